@@ -53,7 +53,7 @@ public final class KclApplication {
                 .region(REGION)
                 .credentialsProvider(credentials));
         DynamoDbAsyncClient dynamo = DynamoDbAsyncClient.builder()
-                .endpointOverride(options.address(hasOwnLeaseStore() ? "dynamodb" : "kinesis"))
+                .endpointOverride(options.leases())
                 .region(REGION)
                 .credentialsProvider(credentials)
                 .build();

@@ -39,4 +39,9 @@ final class Options {
     URI address(String name) {
         return URI.create(text(name));
     }
+
+    /** Where an application keeps its leases: {@code dynamodb=URL}, or else where its streams are. */
+    URI leases() {
+        return address(has("dynamodb") ? "dynamodb" : "kinesis");
+    }
 }

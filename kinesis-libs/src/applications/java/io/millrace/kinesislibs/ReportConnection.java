@@ -53,6 +53,11 @@ final class ReportConnection implements AutoCloseable {
         flushed("checkpointed");
     }
 
+    /** The worker was asked to give the shard to another one, and has made its last checkpoint. */
+    void handedOver() {
+        flushed("handed-over");
+    }
+
     /** The shard has been read to its end. */
     void ended() {
         flushed("ended");

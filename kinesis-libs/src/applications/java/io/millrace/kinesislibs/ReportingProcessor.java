@@ -63,21 +63,26 @@ final class ReportingProcessor implements ShardRecordProcessor {
 
     @Override
     public void shutdownRequested(ShutdownRequestedInput input) {
-        checkpoint(input.checkpointer());
+        if (checkpoint(input.checkpointer())) {
+            report().handedOver();
+        }
     }
 
     private ReportConnection report() {
         return Objects.requireNonNull(report, "not initialised");
     }
 
-    private void checkpoint(RecordProcessorCheckpointer checkpointer) {
+    /** Returns whether the lease table took it. */
+    private boolean checkpoint(RecordProcessorCheckpointer checkpointer) {
         try {
             checkpointer.checkpoint();
             report().checkpointed();
+            return true;
         } catch (ShutdownException lost) {
             log.info("the lease went to another worker: {}", lost.getMessage());
         } catch (InvalidStateException | ThrottlingException e) {
             log.warn("not checkpointed; the next one covers it", e);
         }
+        return false;
     }
 }

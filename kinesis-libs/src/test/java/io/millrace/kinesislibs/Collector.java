@@ -95,6 +95,7 @@ final class Collector implements AutoCloseable {
                         new BigInteger(words[1]), Long.parseLong(words[2]), words[3], Integer.parseInt(words[4])));
             case "taken" -> answer(turn, worker, out);
             case "checkpointed" -> turn.checkpointed();
+            case "handed-over" -> turn.handedOver();
             case "ended" -> turn.ended();
             default -> throw new IOException("a worker said " + words[0]);
         }

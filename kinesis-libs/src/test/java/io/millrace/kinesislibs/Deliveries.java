@@ -59,6 +59,7 @@ final class Deliveries implements Turns {
         private final List<Delivery> unanswered = new ArrayList<>();
         private BigInteger answered = BigInteger.ZERO;
         private boolean open = true;
+        private boolean handedOver;
 
         private Session(String worker, String shard) {
             this.worker = worker;
@@ -86,6 +87,13 @@ final class Deliveries implements Turns {
         public void checkpointed() {
             synchronized (Deliveries.this) {
                 checkpoints.merge(shard, answered, BigInteger::max);
+            }
+        }
+
+        @Override
+        public void handedOver() {
+            synchronized (Deliveries.this) {
+                handedOver = true;
             }
         }
 
@@ -187,6 +195,14 @@ final class Deliveries implements Turns {
     synchronized List<String> shardsOf(String worker) {
         return sessions.stream()
                 .filter(session -> session.open && session.worker.equals(worker))
+                .map(session -> session.shard)
+                .toList();
+    }
+
+    /** Shards that the worker gave up when it was asked to, after a last checkpoint. */
+    synchronized List<String> handedOverBy(String worker) {
+        return sessions.stream()
+                .filter(session -> session.handedOver && session.worker.equals(worker))
                 .map(session -> session.shard)
                 .toList();
     }

@@ -34,7 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class KclIT {
 
-    private static final int RECORDS = 20_000;
     private static final int SHARDS = 8;
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final String FIRST = "first";
@@ -61,6 +60,10 @@ class KclIT {
             assertThat(isBroken(workers)).as(() -> state(workers)).isFalse();
         }
 
+        boolean allAreDelivered() {
+            return deliveries.distinct() == puts.stored();
+        }
+
         private boolean isBroken(Program... workers) {
             return !deliveries().violations().isEmpty()
                     || !List.of(workers).stream().allMatch(Program::isAlive);
@@ -73,14 +76,20 @@ class KclIT {
         }
     }
 
-    @Test
-    void everyRecordIsProcessedInOrderAcrossASplitAMergeAndWorkersThatComeAndDie() {
-        processAll("kcl-fan-out", Map.of("retrieval", "fan-out"));
+    @ParameterizedTest
+    @ValueSource(strings = {"fan-out", "polling"})
+    void everyRecordIsProcessedInOrderAcrossASplitAMergeAndWorkersThatComeAndDie(String retrieval) {
+        processWithHandOvers("kcl-" + retrieval, Map.of("retrieval", retrieval));
     }
 
-    @Test
-    void theSameWithWorkersThatPoll() {
-        processAll("kcl-polling", Map.of("retrieval", "polling"));
+    @ParameterizedTest
+    @ValueSource(strings = {"fan-out", "polling"})
+    @Needs(Tool.NODE)
+    void theSameWithTheReferenceForLeases(String retrieval) {
+        try (LeaseStore leases = LeaseStore.start()) {
+            processWithHandOvers(
+                    "kcl-reference-" + retrieval, Map.of("retrieval", retrieval, "dynamodb", leases.url()));
+        }
     }
 
     /** Their workers take leases from each other; nobody assigns them. */
@@ -90,11 +99,13 @@ class KclIT {
         processAll("kcl-polling-" + version, Map.of("kcl", version), new Deliveries(true));
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "2"})
     @Needs(Tool.NODE)
-    void theSameWithTheReferenceForLeases() {
+    void olderVersionsWithTheReferenceForLeases(String version) {
         try (LeaseStore leases = LeaseStore.start()) {
-            processAll("kcl-reference", Map.of("retrieval", "polling", "dynamodb", leases.url()));
+            processAll(
+                    "kcl-reference-" + version, Map.of("kcl", version, "dynamodb", leases.url()), new Deliveries(true));
         }
     }
 
@@ -110,29 +121,27 @@ class KclIT {
             NumberedPuts puts = new NumberedPuts(servers.kinesis(), stream);
             Scene there = new Scene(
                     stream, collector, deliveries, puts, Map.of("retrieval", "polling", "dynamodb", leases.url()));
-            puts.until(2_000).join();
+            puts.more(2_000).join();
             try (Program first = worker(there, FIRST, 0)) {
                 there.await("all is read and checkpointed", () -> deliveries.checkpointedUpTo(2_000), first);
             }
             Path export = Path.of("target", "application-" + stream + ".json");
             Files.writeString(export, leases.scan("application-" + stream));
-            assertThat(MillraceCommand.commandLine(
-                                    "group",
-                                    "import",
-                                    export.toString(),
-                                    "--endpoint",
-                                    servers.endpoints().get(0))
-                            .execute(
-                                    "group",
-                                    "import",
-                                    export.toString(),
-                                    "--endpoint",
-                                    servers.endpoints().get(0)))
-                    .isZero();
-            puts.until(4_000).join();
+            String[] command = {
+                "group",
+                "import",
+                export.toString(),
+                "--endpoint",
+                servers.endpoints().get(0)
+            };
+            assertThat(MillraceCommand.commandLine(command).execute(command)).isZero();
+            puts.more(2_000).join();
             Scene here = new Scene(stream, collector, deliveries, puts, Map.of("retrieval", "polling"));
             try (Program second = worker(here, SECOND, 1)) {
                 here.await("the rest is delivered", () -> deliveries.distinct() == 4_000, second);
+                String gauge =
+                        "millrace_application_metric_sum{application=\"application-kcl-import\",metric=\"RecordsProcessed\"";
+                here.await("its metrics are shown", () -> servers.metrics(1).contains(gauge), second);
             }
             assertThat(deliveries.repeated())
                     .as("records from before the checkpoints")
@@ -166,18 +175,21 @@ class KclIT {
                         first,
                         second,
                         third);
-                CompletableFuture<Void> meanwhile = scene.puts().until(RECORDS);
-                servers.restartAll();
-                meanwhile.join();
-                scene.await("all records are delivered", () -> deliveries.distinct() == RECORDS, first, second, third);
+                scene.puts().during(servers::restartAll);
+                scene.puts().more(2_000).join();
+                scene.await("all records are delivered", scene::allAreDelivered, first, second, third);
             }
             assertThat(deliveries.violations()).isEmpty();
             assertThat(deliveries.overlaps()).isEmpty();
         }
     }
 
-    private void processAll(String stream, Map<String, String> options) {
-        processAll(stream, options, new Deliveries());
+    private void processWithHandOvers(String stream, Map<String, String> options) {
+        Deliveries deliveries = new Deliveries();
+        processAll(stream, options, deliveries);
+        assertThat(deliveries.handedOverBy(FIRST))
+                .as("shards that went to the second worker gracefully")
+                .isNotEmpty();
     }
 
     private void processAll(String stream, Map<String, String> options, Deliveries deliveries) {
@@ -186,7 +198,7 @@ class KclIT {
             Scene scene =
                     new Scene(stream, collector, deliveries, new NumberedPuts(servers.kinesis(), stream), options);
             try (Program first = worker(scene, FIRST, 0)) {
-                CompletableFuture<Void> early = scene.puts().until(6_000);
+                CompletableFuture<Void> early = scene.puts().more(6_000);
                 scene.await(
                         "the first worker gets records",
                         () -> scene.deliveries().distinct() >= 2_000,
@@ -218,14 +230,11 @@ class KclIT {
         return Libraries.kcl(scene.name() + "-" + name, options);
     }
 
-    /** The second worker takes over some shards; then one shard is split and two are merged, while records are put. */
+    /** While records are put, the second worker takes over some shards; then one shard is split and two are merged. */
     private void joinAndReshard(Scene scene, String stream, Program first, Program second) {
-        scene.await(
-                "the second worker has shards",
-                () -> !scene.deliveries().shardsOf(SECOND).isEmpty(),
-                first,
-                second);
-        CompletableFuture<Void> meanwhile = scene.puts().until(12_000);
+        BooleanSupplier hasJoined = () -> !scene.deliveries().shardsOf(SECOND).isEmpty();
+        scene.puts().during(() -> scene.await("the second worker has shards", hasJoined, first, second));
+        CompletableFuture<Void> meanwhile = scene.puts().more(6_000);
         servers.split(stream, 0, SHARDS);
         servers.kinesis()
                 .mergeShards(r -> r.streamName(stream).shardToMerge(shard(4)).adjacentShardToMerge(shard(5)));
@@ -234,7 +243,7 @@ class KclIT {
         scene.await(
                 "the parents are read to their ends and all records are delivered",
                 () -> List.of(shard(0), shard(4), shard(5)).stream().allMatch(scene.deliveries()::hasEnded)
-                        && scene.deliveries().distinct() == scene.puts().stored(),
+                        && scene.allAreDelivered(),
                 first,
                 second);
     }
@@ -245,7 +254,7 @@ class KclIT {
                 .as("the first worker still has shards")
                 .isNotEmpty();
         scene.collector().hold(FIRST);
-        CompletableFuture<Void> meanwhile = scene.puts().until(16_000);
+        CompletableFuture<Void> meanwhile = scene.puts().more(4_000);
         scene.await(
                 "the first worker is in the midst of its work",
                 () -> !scene.deliveries().unanswered(FIRST).isEmpty(),
@@ -260,8 +269,8 @@ class KclIT {
     }
 
     private void finish(Scene scene, List<Delivery> unfinished, Program second) {
-        scene.puts().until(RECORDS).join();
-        scene.await("all records are delivered", () -> scene.deliveries().distinct() == RECORDS, second);
+        scene.puts().more(4_000).join();
+        scene.await("all records are delivered", scene::allAreDelivered, second);
         assertThat(scene.deliveries().shardsOf(SECOND))
                 .as("shards that are left: eight, one more by the split, one less by the merge")
                 .hasSize(SHARDS);

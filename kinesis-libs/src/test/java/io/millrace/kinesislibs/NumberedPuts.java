@@ -5,7 +5,9 @@ import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -35,10 +37,27 @@ final class NumberedPuts {
         return stored.get();
     }
 
-    /** Puts in a thread of its own until so many records are stored in all, a multiple of {@link #KEYS}. */
-    CompletableFuture<Void> until(int total) {
+    /** Puts in a thread of its own until so many more records are stored, a multiple of {@link #KEYS}. */
+    CompletableFuture<Void> more(int records) {
+        int total = stored.get() + records;
+        return until(() -> stored.get() >= total);
+    }
+
+    /** Does the work, and puts for as long as it takes. */
+    void during(Runnable work) {
+        AtomicBoolean done = new AtomicBoolean();
+        CompletableFuture<Void> puts = until(done::get);
+        try {
+            work.run();
+        } finally {
+            done.set(true);
+        }
+        puts.join();
+    }
+
+    private CompletableFuture<Void> until(BooleanSupplier enough) {
         return CompletableFuture.runAsync(() -> {
-            while (stored.get() < total) {
+            while (!enough.getAsBoolean()) {
                 putRound(stored.get() / KEYS);
                 stored.addAndGet(KEYS);
             }

@@ -17,6 +17,9 @@ interface Turns {
         /** All that was delivered so far will not come again. */
         void checkpointed();
 
+        /** The worker was asked to give the shard to another one, and has made its last checkpoint. */
+        void handedOver();
+
         /** The shard has been read to its end. */
         void ended();
 

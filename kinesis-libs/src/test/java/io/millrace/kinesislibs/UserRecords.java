@@ -49,6 +49,9 @@ final class UserRecords implements Turns {
             public void checkpointed() {}
 
             @Override
+            public void handedOver() {}
+
+            @Override
             public void ended() {}
 
             @Override

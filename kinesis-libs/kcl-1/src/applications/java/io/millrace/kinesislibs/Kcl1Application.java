@@ -48,7 +48,8 @@ public final class Kcl1Application {
                         .withCredentials(credentials)
                         .build())
                 .dynamoDBClient(AmazonDynamoDBClientBuilder.standard()
-                        .withEndpointConfiguration(millrace)
+                        .withEndpointConfiguration(
+                                new EndpointConfiguration(options.leases().toString(), REGION))
                         .withCredentials(credentials)
                         .build())
                 .cloudWatchClient(AmazonCloudWatchClientBuilder.standard()

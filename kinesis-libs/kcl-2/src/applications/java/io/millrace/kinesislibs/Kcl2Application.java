@@ -31,7 +31,7 @@ public final class Kcl2Application {
                 .region(REGION)
                 .credentialsProvider(credentials));
         DynamoDbAsyncClient dynamo = DynamoDbAsyncClient.builder()
-                .endpointOverride(options.address("kinesis"))
+                .endpointOverride(options.leases())
                 .region(REGION)
                 .credentialsProvider(credentials)
                 .build();
