@@ -40,7 +40,7 @@ import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 class LeaseRaceIT {
 
     private static final int ROUNDS = Integer.getInteger("lease-race.rounds", 10_000);
-    private static final int ROUNDS_PER_KILL = 200;
+    private static final int ROUNDS_PER_KILL = Integer.getInteger("lease-race.rounds-per-kill", 200);
     private static final int WRITERS = 100;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration TRY_AGAIN = Duration.ofMillis(50);
@@ -116,7 +116,11 @@ class LeaseRaceIT {
                 return true;
             } catch (ConditionalCheckFailedException lost) {
                 assertThat(lost.item()).containsEntry("round", number(round));
-                return lost.item().get("writer").equals(number(writer));
+                boolean hadWon = lost.item().get("writer").equals(number(writer));
+                assertThat(hadWon && attempt == 0)
+                        .as("writer %d won round %d with its only call, and was told that it lost", writer, round)
+                        .isFalse();
+                return hadWon;
             } catch (SdkException unknown) {
                 uncertain.incrementAndGet();
                 if (System.nanoTime() - start > PATIENCE.toNanos()) {
