@@ -1,6 +1,7 @@
 package io.millrace.access;
 
 import com.google.protobuf.Message;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -56,9 +57,11 @@ record ActionRule<M extends Message>(
             return List.of();
         }
         String name = resource.apply(request, names);
-        return Stream.concat(
-                        ofRequest.stream().map(action -> new Permission(action, name)),
-                        others.apply(request, names).stream())
-                .toList();
+        List<Permission> permissions = new ArrayList<>();
+        for (String action : ofRequest) {
+            permissions.add(new Permission(action, name));
+        }
+        permissions.addAll(others.apply(request, names));
+        return permissions;
     }
 }

@@ -31,6 +31,7 @@ import io.millrace.proto.api.v1.GetRecordsRequest;
 import io.millrace.proto.api.v1.GetResourcePolicyRequest;
 import io.millrace.proto.api.v1.GetShardIteratorRequest;
 import io.millrace.proto.api.v1.GroupLagRequest;
+import io.millrace.proto.api.v1.ItemWrite;
 import io.millrace.proto.api.v1.ListConsumersRequest;
 import io.millrace.proto.api.v1.ListDeliveriesRequest;
 import io.millrace.proto.api.v1.ListShardsRequest;
@@ -66,6 +67,7 @@ import io.millrace.proto.api.v1.WatchStreamMapRequest;
 import io.millrace.proto.api.v1.WorkerMessage;
 import io.millrace.proto.api.v1.WriteItemsRequest;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -460,18 +462,16 @@ public final class Actions {
     }
 
     private static List<String> writing(WriteItemsRequest request) {
-        if (request.getWritesCount() == 0) {
-            return WRITES;
+        Set<String> actions = new LinkedHashSet<>();
+        for (ItemWrite write : request.getWritesList()) {
+            switch (write.getChangeCase()) {
+                case PUT -> actions.add("dynamodb:PutItem");
+                case UPDATE -> actions.add("dynamodb:UpdateItem");
+                case DELETE -> actions.add("dynamodb:DeleteItem");
+                case CHANGE_NOT_SET -> actions.addAll(WRITES);
+            }
         }
-        return request.getWritesList().stream()
-                .flatMap(write -> switch (write.getChangeCase()) {
-                    case PUT -> Stream.of("dynamodb:PutItem");
-                    case UPDATE -> Stream.of("dynamodb:UpdateItem");
-                    case DELETE -> Stream.of("dynamodb:DeleteItem");
-                    case CHANGE_NOT_SET -> WRITES.stream();
-                })
-                .distinct()
-                .toList();
+        return actions.isEmpty() ? WRITES : List.copyOf(actions);
     }
 
     /** Who does not say which way needs both: a shorter retention deletes records. */

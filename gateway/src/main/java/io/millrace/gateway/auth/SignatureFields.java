@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.regex.Pattern;
 
 /**
  * What a request says of its signature, in its Authorization header or its query.
@@ -25,7 +24,6 @@ record SignatureFields(
 
     static final String ALGORITHM = "AWS4-HMAC-SHA256";
 
-    private static final Pattern SEPARATORS = Pattern.compile("[, ]+");
     private static final String AUTHORIZATION = "authorization";
     private static final String QUERY_ALGORITHM = "X-Amz-Algorithm";
     private static final List<String> HEADER_FIELDS = List.of("Credential", "Signature", "SignedHeaders");
@@ -125,7 +123,7 @@ record SignatureFields(
     /** {@code NAME=VALUE} after the algorithm, parted by commas or blanks. */
     private static Map<String, String> parameters(String authorization) {
         Map<String, String> parameters = new HashMap<>();
-        for (String part : SEPARATORS.split(authorization)) {
+        for (String part : authorization.replace(',', ' ').split(" ", -1)) {
             int equals = part.indexOf('=');
             if (equals > 0) {
                 parameters.put(part.substring(0, equals), part.substring(equals + 1));

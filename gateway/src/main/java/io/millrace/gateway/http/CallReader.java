@@ -14,6 +14,7 @@ import io.millrace.gateway.wire.GzipBody;
 import io.millrace.gateway.wire.InputReader;
 import io.millrace.gateway.wire.InputValidator;
 import io.millrace.gateway.wire.SerializationException;
+import io.netty.util.AsciiString;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,9 +25,10 @@ import java.util.regex.Pattern;
  */
 final class CallReader {
 
-    private static final Pattern RPC = Pattern.compile("/service/(\\w+)/operation/(\\w+)");
-    private static final String[] METRICS = {"GraniteServiceVersion20100801", "PutMetricData"};
-    private static final String TARGET = "x-amz-target";
+    private static final String RPC_START = "/service/";
+    private static final Pattern RPC = Pattern.compile(RPC_START + "(\\w+)/operation/(\\w+)");
+    private static final String METRICS = "GraniteServiceVersion20100801.PutMetricData";
+    private static final AsciiString TARGET = HttpHeaderNames.of("x-amz-target");
     private static final String UNKNOWN_OPERATION = "UnknownOperationException";
     private static final String SERIALIZATION = "SerializationException";
     private static final String ACCESS_DENIED = "AccessDeniedException";
@@ -47,8 +49,7 @@ final class CallReader {
 
     /** The operation that the target names, as far as it is one of ours. */
     Optional<OperationModel> operation(RequestHeaders headers) {
-        String[] target = target(headers);
-        return target.length > 1 ? operations.model(target[0], target[1]) : Optional.empty();
+        return operations.model(target(headers));
     }
 
     /** Throws {@link RefusedException} with the answer when the request is none of the API's. */
@@ -57,9 +58,11 @@ final class CallReader {
             throw new RefusedException(accessDenied());
         }
         String contentType = headers.get(HttpHeaderNames.CONTENT_TYPE, "");
-        Optional<BodyFormat> format = BodyFormat.of(contentType)
-                .filter(known -> service(headers).contentTypes().contains(known.contentType()));
         Optional<OperationModel> operation = operation(headers);
+        Service service =
+                operation.isPresent() ? operation.get().service() : operations.service(targetParts(headers)[0]);
+        Optional<BodyFormat> format = BodyFormat.of(contentType)
+                .filter(known -> service.contentTypes().contains(known.contentType()));
         if (body.length == 0) {
             throw new RefusedException(Answer.refused(
                     format.orElse(BodyFormat.CBOR), operation.isPresent() ? SERIALIZATION : UNKNOWN_OPERATION));
@@ -106,7 +109,7 @@ final class CallReader {
         if (contentType.trim().equalsIgnoreCase(OLD_JSON)) {
             return oldJson(body);
         }
-        String[] target = target(headers);
+        String[] target = targetParts(headers);
         return target.length < 2 || target[0].isEmpty() || target[1].isEmpty()
                 ? accessDenied()
                 : Answer.text(404, XML, "<UnknownOperationException/>\n", UNKNOWN_OPERATION);
@@ -142,21 +145,30 @@ final class CallReader {
                 : body;
     }
 
-    private Service service(RequestHeaders headers) {
-        return operations.service(target(headers)[0]);
+    private String[] targetParts(RequestHeaders headers) {
+        return target(headers).split("\\.", -1);
     }
 
-    /** Service and operation, as the header names them, or the path of Smithy's RPC; only metrics come as forms. */
-    private String[] target(RequestHeaders headers) {
-        Matcher rpc = RPC.matcher(headers.path());
-        if (rpc.matches()) {
-            return new String[] {rpc.group(1), rpc.group(2)};
+    /**
+     * Service, a dot and operation, as the header names them, or the path of Smithy's RPC; only metrics come as forms. What follows a second
+     * dot does not count.
+     */
+    private String target(RequestHeaders headers) {
+        if (headers.path().startsWith(RPC_START)) {
+            Matcher rpc = RPC.matcher(headers.path());
+            if (rpc.matches()) {
+                return rpc.group(1) + "." + rpc.group(2);
+            }
         }
-        boolean metrics = !headers.contains(TARGET)
-                && BodyFormat.of(headers.get(HttpHeaderNames.CONTENT_TYPE, ""))
+        String named = headers.get(TARGET);
+        if (named != null) {
+            int secondDot = named.indexOf('.', named.indexOf('.') + 1);
+            return secondDot < 0 ? named : named.substring(0, secondDot);
+        }
+        boolean metrics = BodyFormat.of(headers.get(HttpHeaderNames.CONTENT_TYPE, ""))
                         .filter(BodyFormat.FORM::equals)
                         .isPresent()
-                && operations.model(METRICS[0], METRICS[1]).isPresent();
-        return metrics ? METRICS : headers.get(TARGET, "").split("\\.", -1);
+                && operations.model(METRICS).isPresent();
+        return metrics ? METRICS : "";
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.gateway.http;
 
+import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.netty.channel.ChannelHandler.Sharable;
@@ -21,14 +22,18 @@ final class Connections extends ChannelOutboundHandlerAdapter {
     private final ChannelGroup open = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
     private final AtomicInteger requests = new AtomicInteger();
 
-    /** Lets it know the connections and requests of a server that is built. */
+    /** Lets it know the connections of a server that is built. */
     void watch(ServerBuilder builder) {
         builder.bossGroupFactory(name -> new BossGroup(name, this))
-                .childChannelPipelineCustomizer(pipeline -> open.add(pipeline.channel()))
-                .decorator((service, context, request) -> {
-                    count(context);
-                    return service.serve(context, request);
-                });
+                .childChannelPipelineCustomizer(pipeline -> open.add(pipeline.channel()));
+    }
+
+    /** Lets it know the requests of a service. A decorator of the whole server would be routed to at each request. */
+    HttpService watch(HttpService service) {
+        return service.decorate((watched, context, request) -> {
+            count(context);
+            return watched.serve(context, request);
+        });
     }
 
     private void count(ServiceRequestContext context) {

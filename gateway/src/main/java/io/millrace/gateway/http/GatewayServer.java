@@ -10,7 +10,9 @@ import io.millrace.gateway.GatewaySettings;
 import io.millrace.gateway.GatewaySettings.Limits;
 import io.millrace.gateway.operation.Operation;
 import io.millrace.gateway.operation.StreamingOperation;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
+import io.netty.handler.flush.FlushConsolidationHandler;
 import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -103,7 +105,9 @@ public final class GatewayServer implements AutoCloseable {
 
     private static Server build(GatewaySettings settings, KinesisService service, EventLoopGroup loops) {
         ServerBuilder builder = ServerDefaults.on(loops);
-        new Connections().watch(builder);
+        Connections connections = new Connections();
+        connections.watch(builder);
+        builder.childChannelPipelineCustomizer(GatewayServer::flushTogether);
         settings.port()
                 .ifPresent(port -> builder.port(new InetSocketAddress(settings.host(), port), SessionProtocol.HTTP));
         settings.tls()
@@ -112,9 +116,17 @@ public final class GatewayServer implements AutoCloseable {
                                 .tls(new GivenKeys(tls.keys()))
                                 .maxConnectionAge(tls.maxConnectionAge()));
         bound(builder, settings.limits());
-        return builder.serviceUnder("/", service)
+        return builder.serviceUnder("/", connections.watch(service))
                 .errorHandler(new TransportErrors(settings.limits().maxRequestBytes()))
                 .build();
+    }
+
+    /** Armeria (1.40) flushes the head and the body of an answer one by one, unless it is reading: two system calls and two packets. */
+    private static void flushTogether(ChannelPipeline pipeline) {
+        pipeline.replace(
+                FlushConsolidationHandler.class,
+                "flush",
+                new FlushConsolidationHandler(FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true));
     }
 
     private static void bound(ServerBuilder builder, Limits limits) {

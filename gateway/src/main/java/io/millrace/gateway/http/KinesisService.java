@@ -1,6 +1,7 @@
 package io.millrace.gateway.http;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.linecorp.armeria.common.ExchangeType;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpHeaders;
 import com.linecorp.armeria.common.HttpHeadersBuilder;
@@ -11,6 +12,7 @@ import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.util.Exceptions;
 import com.linecorp.armeria.common.util.TimeoutMode;
 import com.linecorp.armeria.server.HttpService;
+import com.linecorp.armeria.server.RoutingContext;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.env.Environment;
@@ -27,6 +29,7 @@ import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.StreamingOperation;
 import io.millrace.gateway.wire.OutputWriter;
 import io.millrace.proto.api.v1.Caller;
+import io.netty.util.AsciiString;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -37,6 +40,8 @@ import org.slf4j.LoggerFactory;
 final class KinesisService implements HttpService {
 
     private static final Logger LOG = LoggerFactory.getLogger(KinesisService.class);
+    private static final AsciiString REQUEST_ID = HttpHeaderNames.of("x-amzn-RequestId");
+    private static final AsciiString EXTENDED_ID = HttpHeaderNames.of("x-amz-id-2");
 
     private final GatewaySettings settings;
     private final Operations operations;
@@ -63,6 +68,16 @@ final class KinesisService implements HttpService {
                 operations, settings.authenticator(), settings.limits().maxRequestBytes());
         ids = new RequestIds(environment.random("gateway"));
         time = environment.time();
+    }
+
+    /** Bodies come piece by piece, for each piece is paid for. Answers go whole, but for event streams. */
+    @Override
+    public ExchangeType exchangeType(RoutingContext routing) {
+        return reader.operation(routing.headers())
+                        .flatMap(OperationModel::event)
+                        .isPresent()
+                ? ExchangeType.BIDI_STREAMING
+                : ExchangeType.REQUEST_STREAMING;
     }
 
     @Override
@@ -217,9 +232,9 @@ final class KinesisService implements HttpService {
 
     private HttpHeaders commonHeaders(Exchange exchange) {
         HttpHeadersBuilder headers = HttpHeaders.builder();
-        headers.add("x-amzn-RequestId", exchange.requestId());
+        headers.add(REQUEST_ID, exchange.requestId());
         if (!Preflight.isPreflight(exchange.headers())) {
-            headers.add("x-amz-id-2", ids.extendedId());
+            headers.add(EXTENDED_ID, ids.extendedId());
         }
         Preflight.addHeaders(exchange.headers(), headers);
         return headers.build();

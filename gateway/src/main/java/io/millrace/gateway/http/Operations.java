@@ -7,6 +7,7 @@ import io.millrace.gateway.operation.Operation;
 import io.millrace.gateway.operation.StreamingOperation;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /** The operations that are served, with their models, by their targets: services share names of operations. Immutable. */
 final class Operations {
 
-    private final Map<String, Operation> plain = new HashMap<>();
-    private final Map<String, StreamingOperation> streaming = new HashMap<>();
+    private final Map<OperationModel, Operation> plain = new IdentityHashMap<>();
+    private final Map<OperationModel, StreamingOperation> streaming = new IdentityHashMap<>();
     private final Map<String, OperationModel> models = new HashMap<>();
     private final Map<String, Service> services = new HashMap<>();
 
@@ -23,18 +24,18 @@ final class Operations {
         for (Operation operation : operations) {
             OperationModel model = model(operation.service(), operation.name());
             require(model, model.event().isEmpty(), "answers with an event stream");
-            plain.put(model.target(), operation);
+            plain.put(model, operation);
         }
         for (StreamingOperation operation : streams) {
             OperationModel model = model(ServiceModel.kinesis(), operation.name());
             require(model, model.event().isPresent(), "has no event stream");
-            streaming.put(model.target(), operation);
+            streaming.put(model, operation);
         }
     }
 
-    /** The operation of a service, if both are served. */
-    Optional<OperationModel> model(String service, String operation) {
-        return Optional.ofNullable(models.get(service + "." + operation));
+    /** The operation with a target such as {@code Kinesis_20131202.PutRecord}, if it is served. */
+    Optional<OperationModel> model(String target) {
+        return Optional.ofNullable(models.get(target));
     }
 
     /** A service by its target; Kinesis when it is none that is served. */
@@ -43,11 +44,11 @@ final class Operations {
     }
 
     @Nullable Operation plain(OperationModel model) {
-        return plain.get(model.target());
+        return plain.get(model);
     }
 
     @Nullable StreamingOperation streaming(OperationModel model) {
-        return streaming.get(model.target());
+        return streaming.get(model);
     }
 
     private OperationModel model(ServiceModel service, String name) {

@@ -10,6 +10,8 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
@@ -24,6 +26,9 @@ public enum BodyFormat {
 
     /** No input of the API is deeper than eight; members we do not know may be. */
     private static final int MAX_DEPTH = 64;
+
+    /** What each InputStreamReader allocates; a shorter body is decoded at once. */
+    private static final int READER_BUFFER_BYTES = 8192;
 
     private static final byte[] BOM = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
 
@@ -78,6 +83,11 @@ public enum BodyFormat {
             return new TreeTraversingParser(FormBody.parse(body));
         }
         int start = Arrays.equals(body, 0, Math.min(body.length, BOM.length), BOM, 0, BOM.length) ? BOM.length : 0;
+        if (body.length <= READER_BUFFER_BYTES) {
+            CharBuffer text =
+                    StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body, start, body.length - start));
+            return factory.createParser(text.array(), 0, text.limit());
+        }
         InputStream json = new ByteArrayInputStream(body, start, body.length - start);
         return factory.createParser(new InputStreamReader(json, StandardCharsets.UTF_8.newDecoder()));
     }

@@ -16,6 +16,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class InputReaderTest {
 
+    /** Behind a body: short ones are decoded at once, long ones piece by piece. */
+    private static final String[] SHORT_AND_LONG = {"", " ".repeat(10_000)};
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -196,18 +199,22 @@ class InputReaderTest {
                 "{\"Tags\":{\"caf\u00e9\":\"x\"}}",
             })
     void bytesThatAreNotUtf8AreRefused(String latin1) {
-        byte[] body = latin1.getBytes(StandardCharsets.ISO_8859_1);
-        SerializationException refusal = catchThrowableOfType(
-                SerializationException.class, () -> InputReader.read(BodyFormat.JSON, body, shape("PutRecord")));
-        assertThat(refusal.reason()).contains("The request body is not valid UTF-8.");
+        for (String padding : SHORT_AND_LONG) {
+            byte[] body = (latin1 + padding).getBytes(StandardCharsets.ISO_8859_1);
+            SerializationException refusal = catchThrowableOfType(
+                    SerializationException.class, () -> InputReader.read(BodyFormat.JSON, body, shape("PutRecord")));
+            assertThat(refusal.reason()).contains("The request body is not valid UTF-8.");
+        }
     }
 
     @Test
     void aByteOrderMarkMayPrecedeJson() throws Exception {
-        assertThat(read("PutRecord", "\ufeff{\"PartitionKey\":\"caf\u00e9\"}")
-                        .get("PartitionKey")
-                        .textValue())
-                .isEqualTo("caf\u00e9");
+        for (String padding : SHORT_AND_LONG) {
+            assertThat(read("PutRecord", "\ufeff{\"PartitionKey\":\"caf\u00e9\"}" + padding)
+                            .get("PartitionKey")
+                            .textValue())
+                    .isEqualTo("caf\u00e9");
+        }
     }
 
     private static ObjectNode read(String operation, String json) throws SerializationException {

@@ -111,14 +111,15 @@ final class AttributeTrees {
      * @throws KinesisException for another one
      */
     static ItemKey key(JsonNode tree) {
-        Attributes key = attributes(tree);
-        if (key.getValuesCount() == 1) {
-            Map.Entry<String, AttributeValue> only =
-                    key.getValuesMap().entrySet().iterator().next();
-            if (only.getValue().hasS()) {
+        if (!tree.isObject()) {
+            throw wrong();
+        }
+        for (Map.Entry<String, JsonNode> attribute : tree.properties()) {
+            AttributeValue value = value(attribute.getValue());
+            if (tree.size() == 1 && value.hasS()) {
                 return ItemKey.newBuilder()
-                        .setAttribute(only.getKey())
-                        .setValue(only.getValue().getS())
+                        .setAttribute(attribute.getKey())
+                        .setValue(value.getS())
                         .build();
             }
         }

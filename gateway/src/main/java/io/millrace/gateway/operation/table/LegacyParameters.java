@@ -8,6 +8,7 @@ import io.millrace.proto.api.v1.AttributeTest;
 import io.millrace.proto.api.v1.AttributeValue;
 import io.millrace.proto.api.v1.Condition;
 import io.millrace.proto.api.v1.Conditions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -18,11 +19,10 @@ final class LegacyParameters {
 
     /** {@code Expected}. */
     static Condition condition(Input input) {
-        List<Condition> tests = input.tree().get("Expected").properties().stream()
-                .map(LegacyParameters::test)
-                .map(test -> Condition.newBuilder().setTest(test).build())
-                .toList();
-        Conditions conditions = Conditions.newBuilder().addAllConditions(tests).build();
+        Conditions.Builder conditions = Conditions.newBuilder();
+        for (Map.Entry<String, JsonNode> expected : input.tree().get("Expected").properties()) {
+            conditions.addConditions(Condition.newBuilder().setTest(test(expected)));
+        }
         return input.text("ConditionalOperator").equals("OR")
                 ? Condition.newBuilder().setAny(conditions).build()
                 : Condition.newBuilder().setAll(conditions).build();
@@ -58,9 +58,12 @@ final class LegacyParameters {
 
     /** {@code AttributeUpdates}. */
     static List<AttributeChange> changes(Input input) {
-        return input.tree().get("AttributeUpdates").properties().stream()
-                .map(update -> change(update.getKey(), update.getValue()))
-                .toList();
+        List<AttributeChange> changes = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> update :
+                input.tree().get("AttributeUpdates").properties()) {
+            changes.add(change(update.getKey(), update.getValue()));
+        }
+        return changes;
     }
 
     private static AttributeChange change(String attribute, JsonNode update) {
