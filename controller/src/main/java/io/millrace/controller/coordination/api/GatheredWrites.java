@@ -109,9 +109,9 @@ final class GatheredWrites {
 
     private void send(List<Call> calls) {
         WriteItemsRequest.Builder request = calls.get(0).request().toBuilder();
-        calls.stream()
-                .skip(1)
-                .forEach(call -> request.addAllWrites(call.request().getWritesList()));
+        for (Call call : calls.subList(1, calls.size())) {
+            request.addAllWrites(call.request().getWritesList());
+        }
         leader.accept(request.build(), new StreamObserver<>() {
             @Override
             public void onNext(WriteItemsResponse response) {

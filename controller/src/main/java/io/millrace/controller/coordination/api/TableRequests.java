@@ -165,11 +165,11 @@ final class TableRequests {
         if (conditions.getConditionsCount() == 0) {
             throw invalid("A condition says nothing.");
         }
-        return ConditionsState.newBuilder()
-                .addAllConditions(conditions.getConditionsList().stream()
-                        .map(part -> condition(part, depth + 1))
-                        .toList())
-                .build();
+        ConditionsState.Builder state = ConditionsState.newBuilder();
+        for (Condition part : conditions.getConditionsList()) {
+            state.addConditions(condition(part, depth + 1));
+        }
+        return state.build();
     }
 
     private static AttributeTestState test(AttributeTest test) {

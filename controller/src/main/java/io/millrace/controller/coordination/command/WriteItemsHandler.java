@@ -90,8 +90,10 @@ final class WriteItemsHandler {
     private ItemResult update(LeaseTable table, String key, Optional<AttributesState> before, WrittenItem write) {
         String attribute = table.definition().getKeyAttribute();
         var changes = write.getUpdate().getChangesList();
-        if (changes.stream().anyMatch(change -> change.getAttribute().equals(attribute))) {
-            return ItemResult.refused(TableRefusals.keyChanged(attribute));
+        for (var change : changes) {
+            if (change.getAttribute().equals(attribute)) {
+                return ItemResult.refused(TableRefusals.keyChanged(attribute));
+            }
         }
         AttributesState item = before.orElseGet(() -> AttributesState.newBuilder()
                 .putValues(attribute, AttributeState.newBuilder().setS(key).build())

@@ -4,6 +4,7 @@ import io.millrace.proto.storage.v1.AttributeState;
 import io.millrace.proto.storage.v1.AttributeTestState;
 import io.millrace.proto.storage.v1.AttributesState;
 import io.millrace.proto.storage.v1.ConditionState;
+import io.millrace.proto.storage.v1.ConditionsState;
 
 /** Whether a condition holds. */
 public final class ItemConditions {
@@ -18,11 +19,20 @@ public final class ItemConditions {
     public static boolean hold(ConditionState condition, AttributesState item) {
         return switch (condition.getKindCase()) {
             case TEST -> holds(condition.getTest(), item);
-            case ALL -> condition.getAll().getConditionsList().stream().allMatch(part -> hold(part, item));
-            case ANY -> condition.getAny().getConditionsList().stream().anyMatch(part -> hold(part, item));
+            case ALL -> !anyIs(false, condition.getAll(), item);
+            case ANY -> anyIs(true, condition.getAny(), item);
             case KIND_NOT_SET ->
                 throw new IllegalArgumentException("a condition of a newer version: update this server");
         };
+    }
+
+    private static boolean anyIs(boolean truth, ConditionsState parts, AttributesState item) {
+        for (ConditionState part : parts.getConditionsList()) {
+            if (hold(part, item) == truth) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean holds(AttributeTestState test, AttributesState item) {

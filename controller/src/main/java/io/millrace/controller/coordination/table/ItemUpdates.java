@@ -13,7 +13,8 @@ public final class ItemUpdates {
 
     /** Empty when a number is to be added to something else. */
     public static Optional<AttributesState> apply(AttributesState item, List<AttributeChangeState> changes) {
-        AttributesState.Builder next = item.toBuilder();
+        // toBuilder() would copy the map twice.
+        AttributesState.Builder next = AttributesState.newBuilder().putAllValues(item.getValuesMap());
         for (AttributeChangeState change : changes) {
             String attribute = change.getAttribute();
             switch (change.getChangeCase()) {
