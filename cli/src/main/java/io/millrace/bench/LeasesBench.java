@@ -61,18 +61,20 @@ final class LeasesBench implements Callable<Integer> {
                     + " ${DEFAULT-VALUE}.")
     private int failover;
 
-    @Option(names = "--seconds", defaultValue = "30", description = "Time of each measurement; ${DEFAULT-VALUE}.")
+    /** Workers scan the table once in two failover times: only a multiple of that has the true share of scans. */
+    @Option(names = "--seconds", defaultValue = "20", description = "Time of each measurement; ${DEFAULT-VALUE}.")
     private int seconds;
 
     @Option(
             names = "--turns",
-            defaultValue = "5",
+            defaultValue = "9",
             description = "Measurements with renewals, and as many without; ${DEFAULT-VALUE}.")
     private int turns;
 
+    /** On two busy cores the compilers of three servers work for minutes. */
     @Option(
             names = "--warmup",
-            defaultValue = "150",
+            defaultValue = "480",
             description = "Seconds of renewals without a pause before; ${DEFAULT-VALUE}.")
     private int warmup;
 
