@@ -176,7 +176,7 @@ class KclIT {
                         second,
                         third);
                 scene.puts().during(servers::restartAll);
-                scene.puts().more(2_000).join();
+                scene.puts().more(20_000).join();
                 scene.await("all records are delivered", scene::allAreDelivered, first, second, third);
             }
             assertThat(deliveries.violations()).isEmpty();
