@@ -47,8 +47,17 @@ public final class FeatureLevels {
     /** Lease tables of applications of the Kinesis Client Library. */
     public static final int LEASE_TABLES = 5;
 
+    /** A shard reports an unknown outcome for a first block that a forgotten producer may have sent before. */
+    public static final int FORGOTTEN_PRODUCERS = 6;
+
+    /** An operator can tell readers to skip a block of which no replica has a good copy. */
+    public static final int SKIPPED_BLOCKS = 6;
+
+    /** New deliveries use Firehose's folder layout and Glue's column types; earlier ones keep theirs. */
+    public static final int FIREHOSE_LAYOUT = 6;
+
     /** Highest level that this version decides. */
-    public static final int KNOWN = CLUSTER_TIME;
+    public static final int KNOWN = 6;
 
     /** Up to here every version that may run beside this one knows the rules, and nobody waits for an operator. */
     public static final int UNGATED = RETURNED_LEASES;
