@@ -151,7 +151,12 @@ final class ControllerCluster implements AutoCloseable {
 
     /** As a version without levels has left the cluster; to be called before a controller leads. */
     ControllerCluster madeByAnEarlierVersion() {
-        MetadataEntry made = MetadataCommands.createCluster("made-before", "00".repeat(32), FeatureLevels.BASE);
+        return madeAtLevel(FeatureLevels.BASE);
+    }
+
+    /** As a version of that feature level has left the cluster; to be called before a controller leads. */
+    ControllerCluster madeAtLevel(int level) {
+        MetadataEntry made = MetadataCommands.createCluster("made-before", "00".repeat(32), level);
         Stamp stamp = new Stamp(0, Quotas.of(Limits.UNLIMITED), Optional.empty());
         for (Controller controller : controllers) {
             var unused = controller.stateMachine().apply(new LogPosition(0, 0), MetadataEntryCodec.encode(stamp, made));

@@ -590,4 +590,29 @@ class DeliveryApiTest {
                         .getDeliveriesList())
                 .isEqualTo(List.of());
     }
+
+    @Test
+    void aNewDeliveryHasTheFirehoseLayoutWhateverRequestsSay() {
+        ready();
+        assertThat(create("d", spec()).getSpec().getFirehoseLayout()).isTrue();
+        assertThat(replace("d", spec()).getSpec().getFirehoseLayout()).isTrue();
+    }
+
+    @Test
+    void aDeliveryFromAnEarlierLevelKeepsItsLayout() {
+        cluster.madeAtLevel(FeatureLevels.FIREHOSE_LAYOUT - 1);
+        ready();
+        DeliverySpec.Builder claimed = spec().setFirehoseLayout(true);
+        assertThat(create("d", claimed).getSpec().getFirehoseLayout()).isFalse();
+        assertThat(replace("d", claimed).getSpec().getFirehoseLayout()).isFalse();
+    }
+
+    private Delivery replace(String name, DeliverySpec.Builder spec) {
+        return deliveries(1)
+                .updateDelivery(UpdateDeliveryRequest.newBuilder()
+                        .setName(name)
+                        .setVersion(describe(name).getVersion())
+                        .setSpec(spec)
+                        .build());
+    }
 }

@@ -89,7 +89,8 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
 
     /** A group of that name would tell the new delivery to go on where another one, or somebody's program, has stopped. */
     private MetadataEntry create(CreateDeliveryRequest request) {
-        PutDefinitionCommand command = DeliveryRequests.create(request, drawId(), endpointKeys);
+        PutDefinitionCommand command = DeliveryRequests.create(
+                request, drawId(), endpointKeys, backend.image().cluster());
         requireSchema(request.getSpec());
         String group = Deliveries.group(request.getName());
         boolean isNew = backend.image()

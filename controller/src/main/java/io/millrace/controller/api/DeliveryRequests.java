@@ -7,6 +7,8 @@ import io.millrace.common.delivery.FirehosePrefix;
 import io.millrace.common.delivery.KeyTemplate;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.proto.api.v1.CreateDeliveryRequest;
 import io.millrace.proto.api.v1.CreateStreamRequest;
 import io.millrace.proto.api.v1.DeliverySpec;
@@ -59,12 +61,21 @@ final class DeliveryRequests {
 
     private DeliveryRequests() {}
 
-    /** @param id drawn for the new delivery */
-    static PutDefinitionCommand create(CreateDeliveryRequest request, String id, EndpointKeys keys) {
+    /**
+     * The command that creates a delivery.
+     *
+     * @param id drawn for the new delivery
+     * @param cluster its feature level decides the layout, which the delivery then keeps
+     */
+    static PutDefinitionCommand create(
+            CreateDeliveryRequest request, String id, EndpointKeys keys, ClusterInfo cluster) {
         if (!NAME.matcher(request.getName()).matches()) {
             throw invalid("name", request.getName(), "satisfy regular expression pattern: " + NAME);
         }
-        DeliverySpec spec = keys.sealed(id, checked(request.getName(), request.getSpec()), Optional.empty());
+        DeliverySpec given = request.getSpec().toBuilder()
+                .setFirehoseLayout(cluster.allows(FeatureLevels.FIREHOSE_LAYOUT))
+                .build();
+        DeliverySpec spec = keys.sealed(id, checked(request.getName(), given), Optional.empty());
         PutDefinitionCommand.Builder command =
                 put(request.getName(), spec).setId(id).putAllTags(AdminCommands.tags(request.getTagsMap()));
         if (spec.getDeliveryStream().getDirectPut()) {
@@ -97,8 +108,12 @@ final class DeliveryRequests {
         if (request.getVersion() == 0) {
             throw invalid("version", 0, "be the one that was seen last");
         }
-        DeliverySpec spec = checked(request.getName(), request.getSpec());
         DeliverySpec before = Deliveries.spec(present.getSpec());
+        DeliverySpec spec = checked(
+                request.getName(),
+                request.getSpec().toBuilder()
+                        .setFirehoseLayout(before.getFirehoseLayout())
+                        .build());
         if (!spec.getStart().equals(before.getStart())) {
             throw new MillraceException(
                     ErrorCode.INVALID_ARGUMENT,
