@@ -20,6 +20,9 @@ public final class Deliveries {
     /** Characters that a server may say of why one cannot begin. */
     public static final int MOST_REASON = 1024;
 
+    /** Beginning of the names of the streams that hold direct puts. */
+    public static final String OWN_STREAM_PREFIX = "firehose.";
+
     private Deliveries() {}
 
     /** All of them, by name. */
@@ -36,7 +39,16 @@ public final class Deliveries {
 
     /** Name of the stream that is made for records that are put into a delivery. */
     public static String ownStream(String delivery) {
-        return "firehose." + delivery;
+        return OWN_STREAM_PREFIX + delivery;
+    }
+
+    /** Whether a stream holds the direct puts of a delivery; a user's stream can have such a name, too. */
+    public static boolean isOwnStream(MetadataImage image, String stream) {
+        return stream.startsWith(OWN_STREAM_PREFIX)
+                && image.definitions()
+                        .find(KIND, stream.substring(OWN_STREAM_PREFIX.length()))
+                        .filter(DefinitionState::getOwnsStream)
+                        .isPresent();
     }
 
     /** True for a delivery stream of the Firehose API, false for a channel of the Kinesis API. */

@@ -30,16 +30,19 @@ final class DeliveryPuts {
     /** A stored record has one. */
     private static final String KEY = "-";
 
+    /** The key space divided by the golden ratio: such steps visit any number of shards evenly, which random keys do not in a short burst. */
+    private static final long STEP = 0x9E3779B97F4A7C15L;
+
     private final ClusterView view;
-    private final RandomSource random;
     // Guarded by this.
+    private long place;
     private String hashKey = "";
     private long bytes = BYTES_IN_A_ROW;
     private int records;
 
     DeliveryPuts(ClusterView view, RandomSource random) {
         this.view = view;
-        this.random = random;
+        place = random.nextLong();
     }
 
     /** The same records for the delivery's stream. */
@@ -83,7 +86,8 @@ final class DeliveryPuts {
 
     private synchronized String next(int size) {
         if (bytes >= BYTES_IN_A_ROW || records >= RECORDS_IN_A_ROW) {
-            hashKey = new HashKey(random.nextLong(), random.nextLong()).toString();
+            place += STEP;
+            hashKey = new HashKey(place, 0).toString();
             bytes = 0;
             records = 0;
         }

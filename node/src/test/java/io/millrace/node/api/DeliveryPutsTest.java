@@ -18,8 +18,11 @@ import io.millrace.proto.api.v1.PutToDeliveryRequest;
 import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.DefinitionState;
 import io.millrace.testkit.SimulatedEnvironment;
+import java.math.BigInteger;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -68,6 +71,21 @@ class DeliveryPutsTest {
         assertThat(shards(100, 10)).isEqualTo(first);
         assertThat(shards(500, 10)).hasSize(3);
         assertThat(shards(16, 256 << 10)).hasSizeGreaterThan(14);
+    }
+
+    @Test
+    void aShortBurstIsSpreadEvenly() {
+        Map<Integer, Long> quarters = shards(16, 256 << 10).stream()
+                .collect(Collectors.groupingBy(
+                        key -> new BigInteger(key).shiftRight(126).intValue(), Collectors.counting()));
+        assertThat(quarters.values()).hasSize(4).allMatch(count -> count >= 3 && count <= 5);
+    }
+
+    @Test
+    void onlyTheStreamOfDirectPutsIsADeliverysOwn() {
+        assertThat(List.of("firehose.logs", "firehose.reading", "firehose.none", "s"))
+                .filteredOn(stream -> Deliveries.isOwnStream(cluster.image(), stream))
+                .containsExactly("firehose.logs");
     }
 
     @Test
