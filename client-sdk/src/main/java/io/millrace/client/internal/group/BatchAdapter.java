@@ -22,6 +22,7 @@ final class BatchAdapter implements ProcessorAdapter {
     private final Checkpointer checkpointer = new Checkpointer();
     // Written by the thread that processes, read by the application's.
     private volatile Optional<Position> given = Optional.empty();
+    private volatile Optional<Position> lastOfItsRecord = Optional.empty();
     private volatile @Nullable ShardProcessor made;
 
     BatchAdapter(ShardProcessor.Factory factory, Parts parts) {
@@ -40,6 +41,10 @@ final class BatchAdapter implements ProcessorAdapter {
     @Override
     public void process(Given batch) throws Exception {
         given = Optional.of(batch.positions().get(batch.positions().size() - 1));
+        ConsumerRecord last = batch.records().get(batch.records().size() - 1);
+        if (!given.orElseThrow().isPartial()) {
+            lastOfItsRecord = Optional.of(Position.within(last.sequenceNumber(), last.subSequenceNumber()));
+        }
         processor().process(batch.records(), checkpointer);
     }
 
@@ -85,7 +90,10 @@ final class BatchAdapter implements ProcessorAdapter {
 
         @Override
         public void checkpoint(ConsumerRecord record) {
-            pendingCheckpoints.store(lease.token(), position(record));
+            // A position within a stored record counts as one record of lag, even when nothing of the record is left.
+            Position position = position(record);
+            boolean isWhole = lastOfItsRecord.filter(position::equals).isPresent();
+            pendingCheckpoints.store(lease.token(), isWhole ? Position.after(record.sequenceNumber()) : position);
         }
 
         @Override
