@@ -142,7 +142,7 @@ final class DeliveryTargets {
                         ? names(
                                 delivery,
                                 object,
-                                FirehosePrefix.ofRecords(object.getNames().getPrefix()))
+                                FirehosePrefix.ofRecords(object.getNames().getPrefix(), spec.getFirehoseLayout()))
                         : channelNames(delivery, object),
                 new Sink.Traits(object.getExpectedBucketOwner(), object.getStorageClass()),
                 steps(spec),

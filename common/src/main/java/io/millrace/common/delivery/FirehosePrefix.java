@@ -82,6 +82,7 @@ public final class FirehosePrefix {
         private final List<Function<Values, String>> pieces = new ArrayList<>();
         private boolean hasTime;
         private boolean hasErrorType;
+        private boolean hasKeys;
         private boolean hasExpressions;
 
         Reader(String member, String written, String errorType) {
@@ -131,6 +132,7 @@ public final class FirehosePrefix {
                         throw wrong("has '" + OPEN + expression
                                 + "}'; partition keys have names, and only Prefix can have them");
                     }
+                    hasKeys = true;
                     // Known for each record, and only once it is read.
                     text(OPEN + expression + "}");
                 }
@@ -170,16 +172,25 @@ public final class FirehosePrefix {
     }
 
     /**
-     * Reads the prefix of objects with records. One that tells no time gets the usual one at its end.
+     * Reads the prefix of objects with records. One that has neither a time nor partition keys gets the usual time at its end.
      *
      * @throws IllegalArgumentException that says what is wrong and what to write
      */
     public static FirehosePrefix ofRecords(String written) {
+        return ofRecords(written, true);
+    }
+
+    /**
+     * The same for a delivery of any age.
+     *
+     * @param firehoseLayout false: the delivery is from before feature level 6, and the time follows partition keys too
+     */
+    public static FirehosePrefix ofRecords(String written, boolean firehoseLayout) {
         Reader reader = new Reader(RECORDS, written, PROCESSING_FAILED);
         if (reader.hasErrorType) {
             throw reader.wrong("has !{firehose:error-output-type}, which only ErrorOutputPrefix can have");
         }
-        if (!reader.hasTime) {
+        if (!reader.hasTime && !(firehoseLayout && reader.hasKeys)) {
             reader.time(USUAL_TIME);
         }
         return reader.done();

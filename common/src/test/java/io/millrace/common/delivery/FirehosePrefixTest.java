@@ -87,4 +87,12 @@ class FirehosePrefixTest {
         assertThat(FirehosePrefix.zone("")).isEqualTo(ZoneOffset.UTC);
         assertThatThrownBy(() -> FirehosePrefix.zone("Mars/Base")).hasMessageContaining("'Mars/Base' is not known");
     }
+
+    @Test
+    void noTimeIsAppendedToPartitionKeysUnlessTheDeliveryIsOlder() {
+        String prefix = "k=!{partitionKeyFromQuery:k}/";
+        assertThat(FirehosePrefix.ofRecords(prefix, true).evaluate(VALUES)).isEqualTo(prefix);
+        assertThat(FirehosePrefix.ofRecords(prefix, false).evaluate(VALUES)).isEqualTo(prefix + "2018/08/27/10/");
+        assertThat(FirehosePrefix.ofRecords("logs/", true).evaluate(VALUES)).isEqualTo("logs/2018/08/27/10/");
+    }
 }

@@ -157,7 +157,7 @@ public record FunctionCalls(List<NamedFunction> functions, EndpointCalls calls) 
             if (!isOwn) {
                 one.putObject("kinesisRecordMetadata")
                         .put("sequenceNumber", record.sequenceNumber().toString())
-                        .put("subsequenceNumber", Integer.toString(record.subSequenceNumber()))
+                        .put("subsequenceNumber", record.subSequenceNumber())
                         .put("partitionKey", record.partitionKey())
                         .put("shardId", record.shardId())
                         .put("approximateArrivalTimestamp", record.arrivalMillis());

@@ -27,6 +27,7 @@ final class S3Sink implements Sink {
 
     private static final Logger LOG = LoggerFactory.getLogger(S3Sink.class);
     private static final String CONTENT_TYPE = "application/octet-stream";
+    private static final int FORBIDDEN = 403;
     private static final int NOT_FOUND = 404;
 
     /** Above the 5 MiB that each part but the last must have (Amazon S3 User Guide, "multipart upload limits"). */
@@ -142,9 +143,29 @@ final class S3Sink implements Sink {
                 if (e.statusCode() == NOT_FOUND) {
                     return false;
                 }
+                if (e.statusCode() == FORBIDDEN) {
+                    return canRead(key);
+                }
                 throw e;
             }
         });
+    }
+
+    /**
+     * Without {@code s3:ListBucket}, S3 denies access to a missing object. The answer to HEAD has no body, so only GET tells that from wrong
+     * credentials or a wrong clock.
+     */
+    private boolean canRead(String key) {
+        try {
+            client.getObject(get -> get.bucket(bucket).key(key).range("bytes=0-0"))
+                    .abort();
+            return true;
+        } catch (S3Exception e) {
+            if (e.statusCode() == NOT_FOUND || S3Failure.of(e).code().equals("AccessDenied")) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     @Override
