@@ -21,6 +21,7 @@ import io.millrace.proto.api.v1.DeleteDeliveryRequest;
 import io.millrace.proto.api.v1.DeleteSchemaRequest;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliveryKind;
+import io.millrace.proto.api.v1.DeliveryProgress;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc.DeliveryServiceBlockingStub;
 import io.millrace.proto.api.v1.DeliverySpec;
@@ -613,6 +614,38 @@ class DeliveryApiTest {
                         .setName(name)
                         .setVersion(describe(name).getVersion())
                         .setSpec(spec)
+                        .build());
+    }
+
+    @Test
+    void theLongestStallIsShownUntilItsServerWithdrawsItOrFallsSilent() {
+        ready();
+        Delivery made = report(create("d", spec()), DeliveryStatus.DELIVERY_ACTIVE, "");
+        reportStall(made, "a:1", 2_000_000, "no memory");
+        reportStall(made, "b:1", 1_000_000, "the store is away");
+        assertThat(describe("d"))
+                .returns(DeliveryStatus.DELIVERY_ACTIVE, Delivery::getStatus)
+                .returns(1_000_000L, Delivery::getStalledSinceMillis)
+                .returns(
+                        "Stalled since 1970-01-01T00:16:40Z on server b:1: the store is away",
+                        Delivery::getStatusReason);
+
+        reportStall(made, "b:1", 0, "");
+        assertThat(describe("d").getStatusReason()).endsWith("a:1: no memory");
+        cluster.env.runFor(Duration.ofSeconds(31));
+        assertThat(describe("d").getStalledSinceMillis()).isZero();
+        assertThat(describe("d").getStatusReason()).startsWith("Stalled: no running server has the role delivery");
+    }
+
+    private void reportStall(Delivery delivery, String server, long sinceMillis, String reason) {
+        var unused = deliveries(3)
+                .reportDelivery(ReportDeliveryRequest.newBuilder()
+                        .setName(delivery.getName())
+                        .setId(delivery.getId())
+                        .setProgress(DeliveryProgress.newBuilder()
+                                .setServer(server)
+                                .setStalledSinceMillis(sinceMillis)
+                                .setReason(reason))
                         .build());
     }
 }

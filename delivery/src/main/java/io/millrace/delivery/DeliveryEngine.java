@@ -21,11 +21,11 @@ import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.delivery.shard.DeliveryMemory;
 import io.millrace.delivery.shard.DeliveryWorker;
 import io.millrace.delivery.shard.ErrorRetry;
+import io.millrace.delivery.shard.Stall;
 import io.millrace.delivery.shard.Target;
 import io.millrace.delivery.sink.Place;
 import io.millrace.delivery.sink.Places;
 import io.millrace.delivery.sink.Sink;
-import io.millrace.delivery.sink.SinkException;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliveryStatus;
 import io.millrace.proto.api.v1.ReportDeliveryRequest;
@@ -54,6 +54,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Carries out deliveries on one server. It looks at the defined deliveries, has new destinations checked, and starts
  * and stops a worker for each delivery. Thread {@code millrace-delivery-1} does that, and may wait for consumer groups.
+ * Thread {@code millrace-delivery-status-1} reports stalls, whatever the others wait for.
  * Threads {@code millrace-delivery-writer-N} wait for stores, {@code millrace-delivery-caller-N} for HTTP endpoints.
  */
 public final class DeliveryEngine implements AutoCloseable {
@@ -61,7 +62,12 @@ public final class DeliveryEngine implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryEngine.class);
     private static final Duration LOOK = Duration.ofSeconds(1);
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
+
+    /** A worker that has failed counts as stalled until it has run for so long, or one that fails at each start would seem to work. */
+    private static final Duration PROBATION = Duration.ofSeconds(30);
+
     private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final String NO_START = "the worker cannot start: ";
     private static final int WRITERS = 16;
     private static final int CALLERS = 64;
     private static final int SHARE_READ_AHEAD = 32;
@@ -95,7 +101,7 @@ public final class DeliveryEngine implements AutoCloseable {
     public record Cluster(Supplier<List<Delivery>> deliveries, Consumer<ReportDeliveryRequest> reports) {}
 
     /** A worker and what it was started for. */
-    private record Running(String id, long version, SchemaSpec schema, DeliveryWorker worker) {
+    private record Running(String id, long version, SchemaSpec schema, DeliveryWorker worker, long startedNanos) {
 
         boolean isOf(Delivery delivery) {
             return id.equals(delivery.getId())
@@ -120,8 +126,12 @@ public final class DeliveryEngine implements AutoCloseable {
     private final Timer timer;
     private final AtomicBoolean looking = new AtomicBoolean();
     private final Set<String> checking = ConcurrentHashMap.newKeySet();
-    // Of the engine's thread alone.
-    private final Map<String, Running> running = new HashMap<>();
+    private final ThreadPoolExecutor statusThread;
+    private final AtomicBoolean reporting = new AtomicBoolean();
+    private final StallReports stalls;
+    // Written by the engine's thread alone.
+    private final Map<String, Running> running = new ConcurrentHashMap<>();
+    private final Map<String, Stall> failedWorkers = new ConcurrentHashMap<>();
     private final Map<String, Long> notBefore = new HashMap<>();
     private volatile boolean closing;
 
@@ -172,6 +182,8 @@ public final class DeliveryEngine implements AutoCloseable {
                 callers,
                 environment,
                 series);
+        statusThread = pool("millrace-delivery-status-", 1);
+        stalls = new StallReports(cluster.reports(), series, environment.time());
         timer = environment.timers().every(LOOK, this::lookSoon);
     }
 
@@ -190,17 +202,31 @@ public final class DeliveryEngine implements AutoCloseable {
     }
 
     private void lookSoon() {
-        if (looking.compareAndSet(false, true)) {
+        unlessBusy(thread, looking, this::look);
+        unlessBusy(
+                statusThread,
+                reporting,
+                () -> stalls.update(cluster.deliveries().get(), this::stall));
+    }
+
+    private static void unlessBusy(ExecutorService thread, AtomicBoolean busy, Runnable task) {
+        if (busy.compareAndSet(false, true)) {
             thread.execute(() -> {
                 try {
-                    look();
+                    task.run();
                 } catch (RuntimeException e) {
                     LOG.error("Deliveries cannot be carried out for now", e);
                 } finally {
-                    looking.set(false);
+                    busy.set(false);
                 }
             });
         }
+    }
+
+    private Optional<Stall> stall(String delivery) {
+        return Optional.ofNullable(failedWorkers.get(delivery))
+                .or(() -> Optional.ofNullable(running.get(delivery))
+                        .flatMap(it -> it.worker().stall()));
     }
 
     private void look() {
@@ -210,15 +236,21 @@ public final class DeliveryEngine implements AutoCloseable {
             boolean wanted = Optional.ofNullable(defined.get(entry.getKey()))
                     .filter(entry.getValue()::isOf)
                     .isPresent();
-            boolean well = entry.getValue().worker().isWell();
-            if (!wanted || !well) {
+            Optional<String> failure = entry.getValue().worker().failure();
+            if (!wanted || failure.isPresent()) {
                 running.remove(entry.getKey());
                 entry.getValue().worker().close();
             }
-            if (!well) {
-                pause(entry.getKey());
+            if (failure.isPresent()) {
+                pause(entry.getKey(), failure.get());
+            } else if (environment.time().monotonicNanos() - entry.getValue().startedNanos() > PROBATION.toNanos()) {
+                failedWorkers.remove(entry.getKey());
             }
         }
+        failedWorkers
+                .keySet()
+                .removeIf(name ->
+                        !defined.containsKey(name) || defined.get(name).getStatus() != DeliveryStatus.DELIVERY_ACTIVE);
         notBefore.keySet().retainAll(defined.keySet());
         for (Delivery delivery : defined.values()) {
             if (closing) {
@@ -249,10 +281,11 @@ public final class DeliveryEngine implements AutoCloseable {
                             Deliveries.group(name),
                             delivery.getSpec().getStreamName(),
                             DeliveryTargets.start(delivery)));
-            running.put(name, new Running(delivery.getId(), delivery.getVersion(), delivery.getSchema(), worker));
+            running.put(name, new Running(delivery.getId(), delivery.getVersion(), delivery.getSchema(), worker, now));
             notBefore.remove(name);
-        } catch (MillraceException | IllegalArgumentException e) {
-            pause(name);
+            failedWorkers.computeIfPresent(name, (key, stall) -> stall.reason().startsWith(NO_START) ? null : stall);
+        } catch (RuntimeException e) {
+            pause(name, NO_START + (e instanceof IllegalArgumentException ? e.getMessage() : Stall.reason(e)));
             LOG.warn("Delivery {} cannot begin on this server, trying again: {}", name, e.getMessage());
         }
     }
@@ -270,7 +303,11 @@ public final class DeliveryEngine implements AutoCloseable {
     }
 
     /** Before the next start. */
-    private void pause(String delivery) {
+    private void pause(String delivery, String reason) {
+        long since = Optional.ofNullable(failedWorkers.get(delivery))
+                .map(Stall::sinceMillis)
+                .orElseGet(environment.time()::wallMillis);
+        failedWorkers.put(delivery, new Stall(Stall.Cause.WORKER, since, reason));
         notBefore.put(delivery, environment.time().monotonicNanos() + AFTER_FAILURE.toNanos());
     }
 
@@ -294,9 +331,12 @@ public final class DeliveryEngine implements AutoCloseable {
                 sink.delete(object.key());
             }
             report.setStatus(DeliveryStatus.DELIVERY_ACTIVE);
-        } catch (SinkException | IllegalArgumentException e) {
-            report.setStatus(DeliveryStatus.DELIVERY_FAILED)
-                    .setReason(QuotedText.shortened(String.valueOf(e.getMessage()), LONGEST_REASON));
+        } catch (RuntimeException | StackOverflowError e) {
+            if (closing) {
+                return; // another server will check it
+            }
+            String reason = e instanceof IllegalArgumentException ? String.valueOf(e.getMessage()) : Stall.reason(e);
+            report.setStatus(DeliveryStatus.DELIVERY_FAILED).setReason(QuotedText.shortened(reason, LONGEST_REASON));
         }
         try {
             cluster.reports().accept(report.build());
@@ -345,6 +385,7 @@ public final class DeliveryEngine implements AutoCloseable {
             running.clear();
             closeAll(all);
         });
+        statusThread.shutdownNow();
         end(thread);
         end(callers);
         end(writers);

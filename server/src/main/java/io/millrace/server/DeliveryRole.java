@@ -58,7 +58,7 @@ final class DeliveryRole implements AutoCloseable {
                         delivery -> EndpointKeys.open(delivery, sealing.get())),
                 new DeliveryEngine.Cluster(
                         () -> Deliveries.in(image.get()),
-                        report -> report(channels, config.advertisedEndpoint(), report)),
+                        report -> report(channels, config.advertisedEndpoint(), signed(report))),
                 this::client,
                 context.environment(),
                 context.metrics());
@@ -80,6 +80,14 @@ final class DeliveryRole implements AutoCloseable {
                             .build())
                     .orElseGet(RetryErrorsResponse::getDefaultInstance);
         });
+    }
+
+    private ReportDeliveryRequest signed(ReportDeliveryRequest report) {
+        return report.hasProgress()
+                ? report.toBuilder()
+                        .setProgress(report.getProgress().toBuilder().setServer(config.advertisedEndpoint()))
+                        .build()
+                : report;
     }
 
     private static void report(Channels channels, String self, ReportDeliveryRequest report) {

@@ -39,6 +39,7 @@ import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.PutDefinitionCommand;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -51,6 +52,9 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
     private static final String NOBODY =
             "No running server has the role delivery, so nothing is delivered yet; add it to the `roles` of one.";
 
+    private static final String STALLED_WITHOUT_SERVER =
+            "Stalled: no running server has the role delivery; start one, or add it to the `roles` of one.";
+
     private static final int ID_BYTES = 8;
     private static final int LISTED = 100;
     private static final int MOST_LISTED = 1000;
@@ -59,6 +63,7 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
     private final AdminCalls calls;
     private final Supplier<CoordinationState> groups;
     private final EndpointKeys endpointKeys;
+    private final DeliveryStalls stalls;
     private final TimeSource time;
     private final RandomSource random;
 
@@ -78,6 +83,7 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
         this.calls = new AdminCalls(backend, forwarding);
         this.groups = groups;
         this.endpointKeys = new EndpointKeys(sealing, env.random("endpoint-keys"));
+        this.stalls = new DeliveryStalls(env.time());
         this.time = env.time();
         this.random = env.random("delivery-ids");
     }
@@ -200,11 +206,23 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
 
     @Override
     public void reportDelivery(ReportDeliveryRequest request, StreamObserver<Delivery> caller) {
+        if (request.hasProgress()) {
+            calls.read(DeliveryServiceGrpc.getReportDeliveryMethod(), request, caller, () -> hear(request));
+            return;
+        }
         change(
                 DeliveryServiceGrpc.getReportDeliveryMethod(),
                 request,
                 caller,
                 it -> MetadataCommands.moveDefinition(DeliveryRequests.report(it)));
+    }
+
+    /** The server may not know yet that the delivery is gone. */
+    private Delivery hear(ReportDeliveryRequest request) {
+        Optional<DefinitionState> found = backend.image().definitions().find(Deliveries.KIND, request.getName());
+        found.filter(it -> it.getId().equals(request.getId()))
+                .ifPresent(it -> stalls.hear(it.getId(), request.getProgress()));
+        return found.map(this::shown).orElseGet(Delivery::getDefaultInstance);
     }
 
     @Override
@@ -246,11 +264,24 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
         Delivery delivery = stored.toBuilder()
                 .setSpec(EndpointKeys.hidden(stored.getSpec()))
                 .build();
+        if (delivery.getStatus() == DeliveryStatus.DELIVERY_ACTIVE) {
+            Delivery active = stalls.shown(delivery);
+            return active.getStatusReason().isEmpty() && isKnownToLackDeliverers()
+                    ? active.toBuilder().setStatusReason(STALLED_WITHOUT_SERVER).build()
+                    : active;
+        }
         boolean waits = delivery.getStatus() == DeliveryStatus.DELIVERY_CREATING
                 || delivery.getStatus() == DeliveryStatus.DELIVERY_UPDATING;
         return waits && delivery.getStatusReason().isEmpty() && !hasDeliverers()
                 ? delivery.toBuilder().setStatusReason(NOBODY).build()
                 : delivery;
+    }
+
+    /** A new leader has not heard of any server yet. */
+    private boolean isKnownToLackDeliverers() {
+        Liveness heard = backend.liveness();
+        long nowNanos = time.monotonicNanos();
+        return nowNanos - heard.sinceNanos() > heard.timeoutNanos() && !hasDeliverers();
     }
 
     private boolean hasDeliverers() {

@@ -113,6 +113,8 @@ public record FailedRecord(ConsumerRecord record, int number, Stage stage) {
             return new RecordContents(format.pieces(record.data(), record, number), false);
         } catch (UnprocessableException problem) {
             return RecordContents.deadLetter(record, arn, problem);
+        } catch (RuntimeException | StackOverflowError failure) {
+            return RecordContents.deadLetter(record, arn, UnprocessableException.unexpected(failure));
         }
     }
 }

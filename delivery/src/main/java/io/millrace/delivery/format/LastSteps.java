@@ -1,6 +1,7 @@
 package io.millrace.delivery.format;
 
 import io.millrace.common.delivery.FirehosePrefix;
+import io.millrace.common.error.QuotedText;
 import io.millrace.delivery.format.WaitingRecords.Waiting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Does the steps that are left with records that have waited, and says which object gets each. One thread. */
@@ -20,6 +22,8 @@ public final class LastSteps {
 
     /** Of files on Linux; a directory can be a place, too. */
     private static final int LONGEST_NAME = 255;
+
+    private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_=.-]{0,47}[A-Za-z0-9_=-]");
 
     private final List<RecordStep> steps;
     private final PayloadFormat format;
@@ -49,8 +53,9 @@ public final class LastSteps {
      * What a record adds, and to which object.
      *
      * @param key name of the object; of no meaning for a dead letter
+     * @param isPlain whether its partition values are such that every store takes them
      */
-    public record Placed(String key, RecordContents contents) {}
+    public record Placed(String key, boolean isPlain, RecordContents contents) {}
 
     /**
      * Of one record.
@@ -71,10 +76,22 @@ public final class LastSteps {
             }
             return new Placed(
                     name(queryKeys, functionKeys),
+                    arePlain(queryKeys) && arePlain(functionKeys),
                     new RecordContents(format.pieces(last, waiting.record(), waiting.number()), false));
         } catch (UnprocessableException e) {
             return dead(waiting, e);
+        } catch (RuntimeException | StackOverflowError failure) {
+            return dead(waiting, UnprocessableException.unexpected(failure));
         }
+    }
+
+    private static boolean arePlain(Map<String, String> keys) {
+        for (String value : keys.values()) {
+            if (!PLAIN.matcher(value).matches()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** A record that cannot be delivered, for a reason that is the range's. */
@@ -83,7 +100,7 @@ public final class LastSteps {
     }
 
     private Placed dead(Waiting waiting, UnprocessableException problem) {
-        return new Placed(key, RecordContents.deadLetter(waiting.record(), arn, problem));
+        return new Placed(key, true, RecordContents.deadLetter(waiting.record(), arn, problem));
     }
 
     /** What a value is must not lead to another folder, nor make a name that no store takes: it would be tried for ever. */
@@ -99,9 +116,11 @@ public final class LastSteps {
                         .allMatch(it -> !it.equals(".")
                                 && !it.equals("..")
                                 && it.getBytes(StandardCharsets.UTF_8).length <= LONGEST_NAME);
-        if (!fits || name.startsWith("/") || name.chars().anyMatch(Character::isISOControl)) {
-            throw new UnprocessableException(
-                    "its partition keys make '" + name + "', which cannot be an object's name");
+        boolean isText = name.codePoints()
+                .noneMatch(it -> Character.isISOControl(it) || Character.getType(it) == Character.SURROGATE);
+        if (!fits || !isText || (name.startsWith("/") && !key.startsWith("/"))) {
+            throw new UnprocessableException("its partition keys make '" + QuotedText.shortened(name, LONGEST_KEY)
+                    + "', which cannot be an object's name");
         }
         return name;
     }

@@ -1,7 +1,6 @@
 package io.millrace.delivery.format;
 
 import io.millrace.client.ConsumerRecord;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -21,14 +20,14 @@ public record RecordContents(List<byte[]> pieces, boolean isDeadLetter) {
     public static RecordContents of(ConsumerRecord record, List<RecordStep> steps, PayloadFormat format, String arn) {
         List<byte[]> payloads = List.of(record.data());
         List<RecordStep> late = RecordStep.late(steps);
-        List<byte[]> pieces = new ArrayList<>();
+        Expansion pieces = new Expansion();
         try {
             for (RecordStep step : steps.subList(0, steps.size() - late.size())) {
-                List<byte[]> next = new ArrayList<>();
+                Expansion next = new Expansion();
                 for (byte[] payload : payloads) {
                     next.addAll(step.apply(payload));
                 }
-                payloads = next;
+                payloads = next.parts();
             }
             for (int number = 0; number < payloads.size(); number++) {
                 byte[] payload = payloads.get(number);
@@ -38,14 +37,21 @@ public record RecordContents(List<byte[]> pieces, boolean isDeadLetter) {
                     pieces.add(WaitingRecords.piece(record, number, payload));
                 }
             }
-            if (format.isForRequests() && pieces.size() > RequestRecords.MOST) {
-                throw new UnprocessableException(
-                        "there are " + pieces.size() + " records in it; a request has at most " + RequestRecords.MOST);
+            if (format.isForRequests() && pieces.parts().size() > RequestRecords.MOST) {
+                throw new UnprocessableException("there are " + pieces.parts().size()
+                        + " records in it; a request has at most " + RequestRecords.MOST);
             }
         } catch (UnprocessableException problem) {
             return deadLetter(record, arn, problem);
+        } catch (RuntimeException | StackOverflowError failure) {
+            return deadLetter(record, arn, UnprocessableException.unexpected(failure));
         }
-        return new RecordContents(pieces, false);
+        return new RecordContents(pieces.parts(), false);
+    }
+
+    /** A record for the error output, for a reason that is not in its payload alone. */
+    public static RecordContents deadLetter(ConsumerRecord record, String arn, String problem) {
+        return deadLetter(record, arn, new UnprocessableException(problem));
     }
 
     static RecordContents deadLetter(ConsumerRecord record, String arn, UnprocessableException problem) {

@@ -9,7 +9,6 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -115,9 +114,9 @@ public record RecordStep(
                 && Arrays.equals(data, data.length - end.length, data.length, end, 0, end.length);
     }
 
-    private List<byte[]> delimited(byte[] data) {
+    private List<byte[]> delimited(byte[] data) throws UnprocessableException {
         byte[] mark = bytes();
-        List<byte[]> records = new ArrayList<>();
+        Expansion records = new Expansion();
         int begin = 0;
         for (int at = 0; at + mark.length <= data.length; ) {
             if (Arrays.equals(data, at, at + mark.length, mark, 0, mark.length)) {
@@ -129,17 +128,17 @@ public record RecordStep(
             }
         }
         add(records, data, begin, data.length);
-        return records;
+        return records.parts();
     }
 
-    private static void add(List<byte[]> records, byte[] data, int begin, int end) {
+    private static void add(Expansion records, byte[] data, int begin, int end) throws UnprocessableException {
         if (end > begin) {
             records.add(Arrays.copyOfRange(data, begin, end));
         }
     }
 
     private static List<byte[]> json(byte[] data) throws UnprocessableException {
-        List<byte[]> records = new ArrayList<>();
+        Expansion records = new Expansion();
         try {
             String text = RecordFormat.text(data);
             try (JsonParser parser = RecordFormat.DOCUMENTS.createParser(text)) {
@@ -161,7 +160,7 @@ public record RecordStep(
         } catch (IOException e) {
             throw new UncheckedIOException("memory cannot be read", e);
         }
-        return records;
+        return records.parts();
     }
 
     private static byte[] decompressed(byte[] data) throws UnprocessableException {

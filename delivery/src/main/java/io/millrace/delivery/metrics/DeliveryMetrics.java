@@ -14,9 +14,11 @@ public final class DeliveryMetrics {
     private final Counter bytes;
     private final Counter objects;
     private final Counter failedRecords;
+    private final Counter droppedRecords;
     private final Counter expiredRecords;
     private final Counter retries;
     private final Gauge freshness;
+    private final Gauge stalled;
     private final Gauge memory;
 
     public DeliveryMetrics(CollectorRegistry registry) {
@@ -27,6 +29,14 @@ public final class DeliveryMetrics {
                 "millrace_delivery_failed_records_total",
                 "Records that are not what the delivery's format says; they are in objects of dead letters.",
                 registry);
+        droppedRecords =
+                counter("millrace_delivery_dropped_records_total", "Records that a function has dropped.", registry);
+        stalled = Gauge.build(
+                        "millrace_delivery_stalled_seconds",
+                        "How long a delivery has made no progress on this server; absent while it does. The cause is destination,"
+                                + " checkpoint, worker or memory.")
+                .labelNames("delivery", "stream", "cause")
+                .register(registry);
         expiredRecords = counter(
                 "millrace_delivery_expired_records_total",
                 "Records of interrupted writes that the stream no longer had when they were to be written again.",
@@ -79,6 +89,15 @@ public final class DeliveryMetrics {
         return new Series(delivery, stream);
     }
 
+    /** Shows for how long a delivery has been stalled, until {@link #notStalled} with the same cause. */
+    public void stalled(String delivery, String stream, String cause, long millis) {
+        stalled.labels(delivery, stream, cause).set(millis / 1e3);
+    }
+
+    public void notStalled(String delivery, String stream, String cause) {
+        stalled.remove(delivery, stream, cause);
+    }
+
     /** The numbers of one delivery. */
     public final class Series implements AutoCloseable {
 
@@ -99,8 +118,10 @@ public final class DeliveryMetrics {
          *
          * @param good records in the object with records
          * @param failed records in the object with dead letters
+         * @param dropped records that a function has dropped
          */
-        public void range(long good, long failed) {
+        public void range(long good, long failed, long dropped) {
+            droppedRecords.labels(labels).inc(dropped);
             records.labels(labels).inc(good);
             failedRecords.labels(labels).inc(failed);
         }

@@ -80,6 +80,11 @@ public final class DeliveryMemory {
         held.addAndGet(to - from);
     }
 
+    /** Bytes that may be in use. */
+    long limit() {
+        return limit;
+    }
+
     /** Bytes in use. */
     public long held() {
         return held.get();

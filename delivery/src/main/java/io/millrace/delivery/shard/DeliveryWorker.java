@@ -41,7 +41,7 @@ public final class DeliveryWorker implements AutoCloseable {
     private final Parts parts;
     private final DeliveryMetrics.Series series;
     private final Set<ShardDelivery> shards = ConcurrentHashMap.newKeySet();
-    private volatile boolean stopped;
+    private volatile Optional<String> stopped = Optional.empty();
     private volatile @Nullable ConsumerGroup group;
 
     /**
@@ -89,7 +89,7 @@ public final class DeliveryWorker implements AutoCloseable {
             worker.group = parts.client().get().consumerGroup(source.group()).stream(source.stream(), source.start())
                     .manualCheckpoints()
                     .onFailure(AGAIN)
-                    .onShardStopped(shard -> worker.stopped = true)
+                    .onShardStopped(worker::stop)
                     .bufferBytes(parts.readAhead())
                     .startBatches(() -> worker.new Processor(target));
             return worker;
@@ -99,10 +99,26 @@ public final class DeliveryWorker implements AutoCloseable {
         }
     }
 
-    /** False: it has left the group, or one of its shards stands still, so it must be started anew. */
-    public boolean isWell() {
+    private void stop(HeldShard shard) {
+        stopped = Optional.of(shard.stream() + "/" + shard.shardId() + ": "
+                + shard.failure().map(Stall::reason).orElse("it cannot be read"));
+    }
+
+    /** Why it must be started anew: it has left the group, or one of its shards stands still. Empty: it works. */
+    public Optional<String> failure() {
         ConsumerGroup joined = group;
-        return !stopped && joined != null && joined.isRunning();
+        return shards.stream()
+                .flatMap(shard -> shard.broken().stream())
+                .findFirst()
+                .or(() -> stopped)
+                .or(() -> joined != null && joined.isRunning()
+                        ? Optional.empty()
+                        : Optional.of("the worker is no longer in its consumer group"));
+    }
+
+    /** What keeps one of its shards from making progress; empty: nothing does. */
+    public Optional<Stall> stall() {
+        return Stall.first(shards.stream().flatMap(shard -> shard.stall().stream()));
     }
 
     private long ageMillis() {
@@ -194,6 +210,7 @@ public final class DeliveryWorker implements AutoCloseable {
         @Override
         public void shardEnded(Checkpointer checkpointer) throws InterruptedException {
             boolean finished = delivery().finish();
+            delivery().broken().ifPresent(reason -> stopped = Optional.of(reason));
             shards.remove(delivery());
             if (!finished) {
                 throw new MillraceException(

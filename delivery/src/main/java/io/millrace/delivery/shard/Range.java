@@ -27,8 +27,10 @@ final class Range {
     private ConsumerRecord last;
     private long count;
     private long deadLetterCount;
+    private long droppedCount;
     private long payloads;
     private boolean compressed;
+    private boolean damaged;
     private boolean written;
     private boolean answered;
     private final Attempts attempts = new Attempts();
@@ -96,6 +98,7 @@ final class Range {
         sorter = null;
         deadLetters.take(by.deadLetters());
         deadLetterCount = Math.min(count, deadLetterCount + by.deadLetterCount());
+        droppedCount = by.droppedCount();
         ObjectBytes whole = by.objects().remove(plan.key());
         records = whole == null ? new ObjectBytes() : whole;
         partitions = by.objects();
@@ -153,6 +156,7 @@ final class Range {
     void compress() {
         if (!compressed) {
             compressed = true;
+            damaged = true;
             records = records.length() == 0 ? records : plan.finished(records, plan.key());
             partitions.replaceAll((key, contents) -> plan.finished(contents, key));
             deadLetters = deadLetters.length() == 0 ? deadLetters : plan.finishedDeadLetters(deadLetters);
@@ -160,7 +164,13 @@ final class Range {
             originals = backup == null || originals.length() == 0
                     ? originals
                     : backup.compression().compress(originals, backup.key());
+            damaged = false;
         }
+    }
+
+    /** Whether {@link #compress} has failed. It has used up records, so the range must be read again, and never written as it is. */
+    boolean isDamaged() {
+        return damaged;
     }
 
     /** The store has all objects. */
@@ -200,6 +210,11 @@ final class Range {
 
     long deadLetterCount() {
         return deadLetterCount;
+    }
+
+    /** Records that a function has dropped. */
+    long droppedCount() {
+        return Math.min(droppedCount, count - deadLetterCount);
     }
 
     long firstArrival() {

@@ -15,10 +15,12 @@ import io.millrace.delivery.http.FunctionCalls;
 import io.millrace.delivery.http.FunctionCalls.Result;
 import io.millrace.delivery.http.FunctionCalls.Transformed;
 import io.millrace.delivery.shard.RequestWriter.TryAgainException;
+import io.millrace.delivery.shard.Tally.Fate;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Has the records of one range transformed by a function, if there is one, and sorts them into objects by their partition keys. What is done stays done when a
@@ -26,13 +28,13 @@ import java.util.Optional;
  */
 final class RangeSorter {
 
-    /** As many as Amazon Data Firehose has open; each is an object of its own. */
-    private static final int MOST_OBJECTS = 500;
-
     private static final String FAILED_STATUS = "Lambda.ProcessingFailedStatus";
     private static final String FAILED_CALL = "Lambda.FunctionError";
     private static final String TIMED_OUT = "Lambda.FunctionTimedOut";
     private static final String NO_FUNCTION = "Lambda.ResourceNotFound";
+    private static final String TOO_LARGE =
+            "the records of its file have grown by more than delivery.memory while they were"
+                    + " processed; make the files smaller, or raise that setting";
 
     private final String arn;
     private final FunctionCalls functions;
@@ -44,18 +46,31 @@ final class RangeSorter {
     private final long batchBytes;
     private final Map<String, ObjectBytes> objects = new LinkedHashMap<>();
     private final ObjectBytes deadLetters = new ObjectBytes();
-    private long deadLetterCount;
+    private final Tally tally = new Tally();
+    private final PartitionNames names;
+    private final AtomicLong handled;
+
+    /** Bytes that the objects may still take. */
+    private long room;
+
+    /** Records of the present batch that must not be added again after a failure. */
+    private int doneOfBatch;
+
     private int failures;
 
     /**
      * For a range that gets no more records.
      *
-     * @param arn whose delivery it is
+     * @param handled counts payloads, so that others see progress
      */
-    RangeSorter(Range range, String arn, FunctionCalls functions, Environment environment) {
-        this.arn = arn;
-        this.functions = functions;
-        this.environment = environment;
+    RangeSorter(Range range, ShardDelivery.Parts parts, AtomicLong handled) {
+        this.arn = parts.target().arn();
+        this.functions = parts.functions();
+        this.environment = parts.environment();
+        this.handled = handled;
+        names = new PartitionNames(
+                range.plan(), parts.sinks().apply(range.plan().bucket()));
+        room = range.records().length() + parts.memory().limit();
         random = environment.random("delivery-functions");
         List<RecordStep> steps = RecordStep.late(range.plan().steps());
         function = steps.stream()
@@ -74,19 +89,21 @@ final class RangeSorter {
      * Goes on where it was.
      *
      * @throws TryAgainException when the function has to be asked again
+     * @throws io.millrace.delivery.sink.SinkException when the store cannot tell whether it takes a name
      */
     void run() {
         for (WaitingRecords.Batch batch = waiting.next(batchBytes);
                 !batch.records().isEmpty();
                 batch = waiting.next(batchBytes)) {
+            List<Waiting> left =
+                    batch.records().subList(doneOfBatch, batch.records().size());
             if (function.isPresent()) {
-                transform(function.get(), batch.records());
+                transform(function.get(), left);
             } else {
-                batch.records()
-                        .forEach(
-                                record -> add(last.place(record, record.record().data(), Map.of()), record));
+                left.forEach(record -> add(last.place(record, record.record().data(), Map.of()), record));
             }
             waiting.done(batch);
+            doneOfBatch = 0;
             failures = 0;
         }
     }
@@ -113,6 +130,8 @@ final class RangeSorter {
                 untransformed(step, List.of(record), FAILED_STATUS, "the function has answered ProcessingFailed");
             } else if (transformed.result() == Result.OK) {
                 add(last.place(record, transformed.data(), transformed.keys()), record);
+            } else {
+                done(record, Fate.DROPPED);
             }
         }
     }
@@ -123,25 +142,35 @@ final class RangeSorter {
         for (Waiting record : records) {
             deadLetters.write(
                     LastSteps.untransformed(record, failure, step.text()).pieces());
-            deadLetterCount++;
+            done(record, Fate.FAILED);
         }
     }
 
     private void add(Placed placed, Waiting record) {
         if (placed.contents().isDeadLetter()) {
             deadLetters.write(placed.contents().pieces());
-            deadLetterCount++;
-        } else if (objects.containsKey(placed.key()) || objects.size() < MOST_OBJECTS) {
-            objects.computeIfAbsent(placed.key(), key -> new ObjectBytes())
-                    .write(placed.contents().pieces());
-        } else {
-            add(
-                    last.dead(
-                            record,
-                            "its partition keys need one more object, and a shard writes " + MOST_OBJECTS
-                                    + " at a time at most"),
-                    record);
+            done(record, Fate.FAILED);
+            return;
         }
+        if (placed.contents().bytes() > room) {
+            add(last.dead(record, TOO_LARGE), record);
+            return;
+        }
+        PartitionNames.Verdict name = names.of(placed.key(), placed.isPlain());
+        if (name.isRefused()) {
+            add(last.dead(record, name.problem()), record);
+            return;
+        }
+        objects.computeIfAbsent(name.key(), key -> new ObjectBytes())
+                .write(placed.contents().pieces());
+        room -= placed.contents().bytes();
+        done(record, Fate.DELIVERED);
+    }
+
+    private void done(Waiting record, Fate fate) {
+        tally.add(record.record(), fate);
+        doneOfBatch++;
+        handled.incrementAndGet();
     }
 
     /** By their names, once everything is done. */
@@ -154,7 +183,11 @@ final class RangeSorter {
     }
 
     long deadLetterCount() {
-        return deadLetterCount;
+        return tally.count(Fate.FAILED);
+    }
+
+    long droppedCount() {
+        return tally.count(Fate.DROPPED);
     }
 
     long allocated() {

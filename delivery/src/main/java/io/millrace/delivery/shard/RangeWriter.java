@@ -4,12 +4,14 @@ import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.shard.RequestWriter.TryAgainException;
 import io.millrace.delivery.sink.Sink;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Gives the records of a range to whoever is to have them. Any thread; calls wait for functions, endpoints and stores. */
 final class RangeWriter {
 
     private final ShardDelivery.Parts parts;
     private final Optional<RequestWriter> requests;
+    private final AtomicLong steps = new AtomicLong();
 
     RangeWriter(ShardDelivery.Parts parts) {
         this.parts = parts;
@@ -37,8 +39,7 @@ final class RangeWriter {
      */
     void give(Range range) {
         if (range.isUnsorted()) {
-            RangeSorter sorter = range.sorter(
-                    it -> new RangeSorter(it, parts.target().arn(), parts.functions(), parts.environment()));
+            RangeSorter sorter = range.sorter(it -> new RangeSorter(it, parts, steps));
             sorter.run();
             range.sorted(sorter);
         }
@@ -80,5 +81,11 @@ final class RangeWriter {
             sink.write(key, contents, new Sink.Traits(plan.bucketOwner(), plan.storageClass()));
             parts.series().object(contents.length());
         }
+        steps.incrementAndGet();
+    }
+
+    /** Grows as long as writing makes progress. */
+    long steps() {
+        return steps.get();
     }
 }

@@ -14,7 +14,6 @@ import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.delivery.shard.Range.Entry;
 import io.millrace.delivery.shard.RequestWriter.TryAgainException;
 import io.millrace.delivery.sink.Sink;
-import io.millrace.delivery.sink.SinkException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -88,6 +87,13 @@ final class ShardDelivery implements DeliveryMemory.Holder {
     private int failures;
     private boolean over;
     private boolean hurried;
+    private final StallWatch watch;
+
+    /** Arrival of the record that has found no room. */
+    private OptionalLong refusedArrival = OptionalLong.empty();
+
+    /** Why the shard must be read again from its checkpoint. */
+    private @Nullable String broken;
 
     /**
      * Begins.
@@ -101,6 +107,7 @@ final class ShardDelivery implements DeliveryMemory.Holder {
         this.lease = lease;
         this.random = parts.environment().random("delivery");
         this.writer = new RangeWriter(parts);
+        this.watch = new StallWatch(shard, parts.environment().time());
         this.payloads = parts.target().payloads();
         this.repeatedPayloads =
                 prepared.map(Prepared::plan).map(RangePlan::payloads).orElse(payloads);
@@ -130,20 +137,34 @@ final class ShardDelivery implements DeliveryMemory.Holder {
             first = Optional.ofNullable(repeated);
         }
         Target target = parts.target();
-        Entry entry = new Entry(
+        RecordContents contents = RecordContents.of(
                 record,
-                RecordContents.of(
-                        record,
-                        first.map(Prepared::plan).map(RangePlan::steps).orElse(target.steps()),
-                        first.isPresent() ? repeatedPayloads : payloads,
-                        target.arn()));
+                first.map(Prepared::plan).map(RangePlan::steps).orElse(target.steps()),
+                first.isPresent() ? repeatedPayloads : payloads,
+                target.arn());
+        Entry entry = new Entry(record, fitting(record, contents));
         synchronized (lock) {
             boolean added = first.isPresent() ? addRepeated(first.get(), entry) : add(entry);
             if (added) {
                 taken = mark;
+                watch.taken();
+            } else {
+                watch.refused();
             }
+            refusedArrival = added ? OptionalLong.empty() : OptionalLong.of(record.arrivalMillis());
             return added;
         }
+    }
+
+    /** A record that needs most of the memory might never find room, so it goes to the error output as it came in. */
+    private RecordContents fitting(ConsumerRecord record, RecordContents contents) {
+        return contents.isDeadLetter() || contents.bytes() <= parts.memory().limit() / 2
+                ? contents
+                : RecordContents.deadLetter(
+                        record,
+                        parts.target().arn(),
+                        "the record grows to " + contents.bytes()
+                                + " bytes, more than half of delivery.memory; raise that setting, or put less into one record");
     }
 
     private boolean add(Entry entry) {
@@ -226,6 +247,7 @@ final class ShardDelivery implements DeliveryMemory.Holder {
         growing = null;
         writing = range;
         parts.memory().cut(range.allocated());
+        watch.writing(writer.steps());
         tryToWrite(range);
     }
 
@@ -257,7 +279,7 @@ final class ShardDelivery implements DeliveryMemory.Holder {
             } else {
                 failed(range, e);
             }
-        } catch (RuntimeException | OutOfMemoryError e) {
+        } catch (RuntimeException | VirtualMachineError | LinkageError e) {
             failed(range, e);
         }
     }
@@ -303,12 +325,14 @@ final class ShardDelivery implements DeliveryMemory.Holder {
     }
 
     private void done(Range range) {
-        parts.series().range(range.count() - range.deadLetterCount(), range.deadLetterCount());
+        long failed = range.deadLetterCount();
+        parts.series().range(range.count() - failed - range.droppedCount(), failed, range.droppedCount());
         synchronized (lock) {
             if (failures > 0) {
                 LOG.info("Delivery {} goes on with {}", parts.target().name(), shard);
             }
             failures = 0;
+            watch.written();
             writing = null;
             ended(range);
             if (due) {
@@ -334,13 +358,24 @@ final class ShardDelivery implements DeliveryMemory.Holder {
             }
             trying = false;
             failures++;
+            watch.failed(e);
+            if (range.isDamaged()) {
+                LOG.error(
+                        "Delivery {} cannot finish an object of {}, and reads its records again",
+                        parts.target().name(),
+                        shard,
+                        e);
+                broken = shard + ": an object cannot be finished: " + Stall.reason(e);
+                abandon();
+                return;
+            }
             Duration pause = e instanceof TryAgainException again ? again.pause() : Backoff.after(failures, random);
             if (failures == 1) {
                 LOG.warn(
                         "Delivery {} waits with {}, and tries again until it can go on: {}",
                         parts.target().name(),
                         shard,
-                        reason(e));
+                        Stall.reason(e));
             }
             retry = parts.environment().timers().after(pause, () -> {
                 synchronized (lock) {
@@ -351,13 +386,6 @@ final class ShardDelivery implements DeliveryMemory.Holder {
             });
             lock.notifyAll();
         }
-    }
-
-    /** Stores and groups say what is the matter; anything else needs its name. */
-    private static String reason(Throwable e) {
-        return e instanceof SinkException || e instanceof MillraceException || e instanceof TryAgainException
-                ? String.valueOf(e.getMessage())
-                : e.toString();
     }
 
     // ---- coming to an end
@@ -428,7 +456,24 @@ final class ShardDelivery implements DeliveryMemory.Holder {
     OptionalLong oldestArrival() {
         synchronized (lock) {
             Range oldest = writing != null ? writing : growing;
-            return oldest == null || over ? OptionalLong.empty() : OptionalLong.of(oldest.firstArrival());
+            if (over) {
+                return OptionalLong.empty();
+            }
+            return oldest == null ? refusedArrival : OptionalLong.of(oldest.firstArrival());
+        }
+    }
+
+    /** What keeps it from making progress; empty: nothing does. */
+    Optional<Stall> stall() {
+        synchronized (lock) {
+            return over ? Optional.empty() : watch.stall(writer.steps());
+        }
+    }
+
+    /** Why it cannot go on, and the shard must be read again from its checkpoint; empty: it can. */
+    Optional<String> broken() {
+        synchronized (lock) {
+            return Optional.ofNullable(broken);
         }
     }
 }

@@ -247,7 +247,7 @@ public record Target(
     }
 
     /** Partition keys are not known yet. */
-    private static String folder(String key) {
+    static String folder(String key) {
         int keys = key.indexOf("!{");
         return key.substring(0, key.lastIndexOf('/', keys < 0 ? key.length() : keys) + 1);
     }

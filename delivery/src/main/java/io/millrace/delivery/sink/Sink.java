@@ -60,4 +60,14 @@ public interface Sink {
      * and no failure.
      */
     void discardInterrupted(String key);
+
+    /** The same for all names that may lead to one object here, as {@code a/b} and {@code a//b} do in a directory. */
+    default String identity(String key) {
+        return key;
+    }
+
+    /** Whether something in the store may be in the way of a valid name, such as a file where its folder would be. */
+    default boolean mayBeBlocked(String key) {
+        return false;
+    }
 }

@@ -9,6 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RecordContentsTest {
+
+    private static final ConsumerRecord SOME = new ConsumerRecord(
+            "s", "shardId-000000000000", new SequenceNumber(1, 0, 0), 0, "key", Optional.empty(), new byte[] {'1'}, 0);
 
     private static final RecordStep APPEND = new RecordStep(Kind.APPEND_DELIMITER, "\n");
     private static final RecordStep JSON = new RecordStep(Kind.SPLIT_JSON, "");
@@ -75,5 +79,40 @@ class RecordContentsTest {
         assertThat(text(contents(utf8("{\"a\":1}{"), JSON))).contains("the payload is not JSON");
         assertThat(text(contents(utf8("1 2"), JSON))).contains("neither object nor array");
         assertThat(text(contents(gzip(new byte[11 << 20]), GUNZIP))).contains("more than 10485760 bytes");
+    }
+
+    @Test
+    void anyFailureOfAFormatSendsItsRecordToTheErrorOutput() {
+        PayloadFormat failing = (payload, record, number) -> {
+            throw new ArithmeticException("long overflow");
+        };
+        PayloadFormat endless = (payload, record, number) -> {
+            throw new StackOverflowError();
+        };
+        assertThat(errorLine(RecordContents.of(SOME, List.of(), failing, "arn")))
+                .contains("long overflow");
+        assertThat(errorLine(RecordContents.of(SOME, List.of(), endless, "arn")))
+                .contains("nested too deeply");
+        WaitingRecords.Waiting waiting = new WaitingRecords.Waiting(SOME, 0);
+        assertThat(errorLine(new LastSteps(List.of(), failing, "key", "arn")
+                        .place(waiting, SOME.data(), Map.of())
+                        .contents()))
+                .contains("long overflow");
+        assertThat(errorLine(
+                        new FailedRecord(SOME, 0, FailedRecord.Stage.FINISHED).contents(List.of(), endless, "arn")))
+                .contains("nested too deeply");
+    }
+
+    @Test
+    void aRecordCannotBeSplitIntoMillionsOfPieces() {
+        ConsumerRecord tiny = SOME.withData("a,".repeat(2_000_000).getBytes(StandardCharsets.UTF_8));
+        List<RecordStep> split = List.of(new RecordStep(RecordStep.Kind.SPLIT_DELIMITED, ","));
+        assertThat(errorLine(RecordContents.of(tiny, split, RecordFormat.BYTES, "arn")))
+                .contains("grows to more than 48 MiB");
+    }
+
+    private static String errorLine(RecordContents contents) {
+        assertThat(contents.isDeadLetter()).isTrue();
+        return new String(contents.pieces().get(0), StandardCharsets.UTF_8);
     }
 }

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.zip.GZIPInputStream;
 
 /** A store in memory that can be away. */
@@ -22,6 +23,9 @@ final class MemorySink implements Sink {
     final Map<String, byte[]> files = new TreeMap<>();
 
     boolean away;
+    /** Names that it does not take. */
+    Predicate<String> refuses = key -> false;
+
     int tries;
 
     @Override
@@ -29,6 +33,9 @@ final class MemorySink implements Sink {
         tries++;
         if (away) {
             throw new SinkException("the store is away");
+        }
+        if (refuses.test(key)) {
+            throw new SinkException("the name is invalid");
         }
         try (InputStream in = contents.open();
                 InputStream plain = key.endsWith(".gz") ? new GZIPInputStream(in) : in) {

@@ -2,14 +2,18 @@ package io.millrace.delivery.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.SimulatedEnvironment;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ShardDeliveryTest {
@@ -198,5 +202,76 @@ class ShardDeliveryTest {
         assertThat(finished).isNotDone();
         delivery.abandon();
         assertThat(finished.join()).isFalse();
+    }
+
+    @Test
+    void aShardThatCannotWriteSaysWhyAndSinceWhen() {
+        TestShard shard = new TestShard(1);
+        shard.store.away = true;
+        ShardDelivery delivery = hold(shard);
+        delivery.take(shard.records.get(0));
+        assertThat(delivery.stall()).isEmpty();
+        long began = environment.time().wallMillis();
+        delivery.cutEarly();
+        environment.runFor(Duration.ofMinutes(10));
+        assertThat(delivery.stall()).contains(new Stall(Stall.Cause.DESTINATION, began, "s/2: the store is away"));
+
+        shard.store.away = false;
+        environment.runFor(Duration.ofMinutes(3));
+        assertThat(delivery.stall()).isEmpty();
+    }
+
+    @Test
+    void aShardThatFindsNoMemorySaysSoAndIsNotFresh() {
+        TestShard shard = new TestShard(1);
+        ShardDelivery delivery = shard.hold(environment, TestShard.target(Compression.NONE), Steps.NONE, 1000);
+        assertThat(delivery.take(shard.records.get(0))).isFalse();
+        assertThat(delivery.stall()).isEmpty();
+        environment.runFor(Duration.ofMinutes(1));
+        assertThat(delivery.stall().map(Stall::cause)).contains(Stall.Cause.MEMORY);
+        assertThat(delivery.oldestArrival()).hasValue(shard.records.get(0).arrivalMillis());
+    }
+
+    @Test
+    void aWriteThatNeverEndsIsAStall() {
+        StallWatch watch = new StallWatch("s/2", environment.time());
+        watch.writing(0);
+        environment.runFor(Duration.ofMinutes(5));
+        assertThat(watch.stall(1)).as("an object was written meanwhile").isEmpty();
+        environment.runFor(Duration.ofMinutes(5));
+        assertThat(watch.stall(1).orElseThrow().reason()).contains("has not answered yet");
+    }
+
+    @Test
+    void aRecordThatCouldNeverFitIntoMemoryGoesToTheErrorOutput() {
+        TestShard shard = new TestShard(0);
+        String columns =
+                IntStream.range(0, 200).mapToObj(i -> "c" + i + " text").collect(Collectors.joining("\n"));
+        ShardDelivery delivery = shard.hold(environment, TestShard.parquetTarget(columns), Steps.NONE, MEMORY);
+        assertThat(delivery.take(TestShard.record(0, 0, "{}".repeat(10_000)))).isTrue();
+        assertThat(delivery.take(TestShard.record(1, 0, "{}"))).isTrue();
+        delivery.cutEarly();
+        assertThat(shard.store.lines("dead/")).singleElement().asString().contains("more than half of delivery.memory");
+        assertThat(shard.count("millrace_delivery_records_total")).isEqualTo(1);
+    }
+
+    /** Parquet has no pages in ZIP, so finishing the file fails. */
+    @Test
+    void anObjectThatCannotBeFinishedIsNeverWrittenAsItIs() {
+        TestShard shard = new TestShard(1);
+        RangePlan plan = TestShard.parquetTarget("n integer").plan(shard.records.get(0));
+        shard.prepared = new Prepared(
+                Mark.of(shard.records.get(0)),
+                RangePlan.of(new ObjectMapper()
+                        .valueToTree(plan.withRecords(1))
+                        .toString()
+                        .replace("\"NONE\"", "\"ZIP\"")
+                        .getBytes(StandardCharsets.UTF_8)));
+        ShardDelivery delivery = hold(shard);
+        delivery.take(shard.records.get(0));
+        environment.runFor(Duration.ofMinutes(5));
+        assertThat(shard.store.objects).isEmpty();
+        assertThat(shard.checkpoint).isNull();
+        assertThat(delivery.broken().orElseThrow()).contains("an object cannot be finished");
     }
 }

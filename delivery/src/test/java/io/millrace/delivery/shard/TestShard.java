@@ -36,6 +36,9 @@ final class TestShard {
     static final Duration FRESHNESS = Duration.ofSeconds(60);
 
     final MemorySink store = new MemorySink();
+    /** Gets the objects. */
+    Sink sink = store;
+
     final MemoryEndpoint endpoint = new MemoryEndpoint();
     /** Called by deliveries that have an endpoint. */
     EndpointCalls calls = endpoint;
@@ -45,9 +48,11 @@ final class TestShard {
     final List<ConsumerRecord> records = new ArrayList<>();
     private final DeliveryMetrics.Series series = new DeliveryMetrics(registry).begin("d", "s", () -> 0);
 
-    @Nullable Mark checkpoint;
+    @Nullable
+    Mark checkpoint;
 
-    @Nullable Prepared prepared;
+    @Nullable
+    Prepared prepared;
 
     private int epoch;
 
@@ -196,7 +201,7 @@ final class TestShard {
     private ShardDelivery.Parts parts(Environment environment, Target target, Steps steps, long memory) {
         return new ShardDelivery.Parts(
                 target,
-                bucket -> steps.around(store),
+                bucket -> steps.around(sink),
                 steps.around(calls),
                 new FunctionCalls(List.of(NamedFunction.parse("clean=https://functions.example/")), function),
                 new DeliveryMemory(memory, task -> environment.timers().after(Duration.ZERO, task)),
@@ -270,6 +275,16 @@ final class TestShard {
                 @Override
                 public void discardInterrupted(String key) {
                     sink.discardInterrupted(key);
+                }
+
+                @Override
+                public String identity(String key) {
+                    return sink.identity(key);
+                }
+
+                @Override
+                public boolean mayBeBlocked(String key) {
+                    return sink.mayBeBlocked(key);
                 }
             };
         }

@@ -80,12 +80,18 @@ class TransformedDeliveryTest {
                 .isEqualTo(shard.records.get(2).data());
         assertThat(shard.count("millrace_delivery_failed_records_total")).isEqualTo(1);
 
+        assertThat(shard.count("millrace_delivery_dropped_records_total")).isEqualTo(1);
+        assertThat(shard.count("millrace_delivery_records_total")).isEqualTo(4);
+
         JsonNode asked = shard.function.asked.get(0);
         assertThat(asked.path("region").asText()).isEqualTo("eu-1");
         assertThat(asked.path("sourceKinesisStreamArn").asText())
                 .isEqualTo("arn:aws:kinesis:eu-1:123456789012:stream/s");
         assertThat(asked.at("/records/0/kinesisRecordMetadata/partitionKey").asText())
                 .isEqualTo("key");
+        assertThat(asked.at("/records/3/kinesisRecordMetadata/subsequenceNumber")
+                        .isInt())
+                .isTrue();
     }
 
     @Test
@@ -143,10 +149,10 @@ class TransformedDeliveryTest {
             try {
                 deliver(target, () -> {
                     if (++steps[0] >= last) {
-                        throw new StackOverflowError("killed");
+                        throw new Killed();
                     }
                 });
-            } catch (StackOverflowError killed) {
+            } catch (Killed killed) {
                 assertThat(shard.checkpoint)
                         .as("step " + step)
                         .isEqualTo(step == 8 ? Mark.of(shard.records.get(5)) : null);
@@ -155,5 +161,9 @@ class TransformedDeliveryTest {
             assertThat(shard.store.objects).as("step " + step).hasSize(2);
             assertThat(shard.store.lines("")).as("step " + step).hasSize(6);
         }
+    }
+
+    private static final class Killed extends Error {
+        private static final long serialVersionUID = 1;
     }
 }
