@@ -76,7 +76,9 @@ public final class FakeCoordinator {
             } else {
                 position = entry.getPosition();
                 // As precise as tests need it: they checkpoint what they have prepared.
-                if (isEnded() || position.equals(prepared.getEnd())) {
+                boolean isWholeEnd = position.getRecord()
+                        .equals(prepared.getEnd().getRecord().toBuilder().clearSubSequenceNumber().build());
+                if (isEnded() || isWholeEnd || position.equals(prepared.getEnd())) {
                     prepared = Prepared.getDefaultInstance();
                 }
             }
