@@ -77,7 +77,9 @@ public final class FakeCoordinator {
                 position = entry.getPosition();
                 // As precise as tests need it: they checkpoint what they have prepared.
                 boolean isWholeEnd = position.getRecord()
-                        .equals(prepared.getEnd().getRecord().toBuilder().clearSubSequenceNumber().build());
+                        .equals(prepared.getEnd().getRecord().toBuilder()
+                                .clearSubSequenceNumber()
+                                .build());
                 if (isEnded() || isWholeEnd || position.equals(prepared.getEnd())) {
                     prepared = Prepared.getDefaultInstance();
                 }

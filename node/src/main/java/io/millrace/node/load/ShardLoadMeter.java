@@ -1,5 +1,6 @@
 package io.millrace.node.load;
 
+import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.limits.ShardCapacity;
 import io.millrace.common.metadata.ShardInfo;
@@ -113,9 +114,11 @@ final class ShardLoadMeter {
         long count = records.sumThenReset();
         long turnedAway = refused.sumThenReset();
         idleIntervals = count == 0 && turnedAway == 0 ? idleIntervals + 1 : 0;
-        double use = capacity.use(accepted / seconds, count / seconds);
+        boolean byBytes = stream.name().startsWith(Deliveries.OWN_STREAM_PREFIX);
+        double use = capacity.use(accepted / seconds, byBytes ? 0 : count / seconds);
         if (turnedAway > 0) {
-            use = Math.max(use, 1) + turnedAway / seconds / capacity.recordsPerSecond();
+            double share = byBytes && count > 0 ? use / count : 1 / seconds / capacity.recordsPerSecond();
+            use = Math.max(use, 1) + turnedAway * share;
         }
         ShardLoad load = new ShardLoad(
                 stream,

@@ -1,5 +1,6 @@
 package io.millrace.node.write;
 
+import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
@@ -150,7 +151,9 @@ final class LeaderWriter {
             return full.get();
         }
         TrafficMetrics.ShardTraffic traffic = metrics.shard(stream, shard);
-        Duration wait = throttles.takeWrite(shard.uid(), amount.bytes(), amount.records());
+        // Direct puts are limited by bytes alone: log shippers send many tiny records and drop what is throttled.
+        int records = Deliveries.isOwnStream(view.image(), stream.name()) ? 0 : amount.records();
+        Duration wait = throttles.takeWrite(shard.uid(), amount.bytes(), records);
         if (wait.isZero()) {
             loads.accepted(stream, shard, amount.bytes(), amount.records(), sample);
             return null;
