@@ -26,7 +26,7 @@ final class SchemaGuess {
     /** Less than schemas take. */
     private static final int MOST_LEVELS = 8;
 
-    private static final int DATE_LENGTH = "2026-05-17".length();
+    private static final int MAX_DATE_LENGTH = "17/May/2026".length();
 
     private enum Kind {
         INTEGER,
@@ -100,8 +100,10 @@ final class SchemaGuess {
 
     private static Kind kind(JsonNode value) {
         if (value.isTextual()) {
-            boolean isMoment = Moments.parse(value.textValue()).isPresent();
-            Kind moment = value.textValue().strip().length() == DATE_LENGTH ? Kind.DATE : Kind.TIME;
+            String text = value.textValue().strip();
+            // Digits alone are more often an identifier than a date.
+            boolean isMoment = Moments.parse(text).isPresent() && !text.chars().allMatch(Character::isDigit);
+            Kind moment = text.length() <= MAX_DATE_LENGTH ? Kind.DATE : Kind.TIME;
             return isMoment ? moment : Kind.TEXT;
         }
         if (value.isNumber()) {

@@ -29,7 +29,7 @@ class SchemaCommandsTest {
 
     @Test
     void aSchemaIsStoredShownAndDeleted() throws IOException {
-        assertThat(cli.run("schema", "put", "orders", file("id int\r\ntotal decimal(10,2)\r\n")))
+        assertThat(cli.run("schema", "put", "orders", file("id bigint\r\ntotal decimal(10,2)\r\n")))
                 .isZero();
         assertThat(cli.out).contains("schema orders is stored: 2 columns");
         assertThat(cli.cluster.schemas.columns).containsEntry("orders", "id integer, total decimal(10,2)");

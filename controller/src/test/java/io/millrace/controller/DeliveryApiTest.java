@@ -214,10 +214,10 @@ class DeliveryApiTest {
         refused(ErrorCode.INVALID_ARGUMENT, "line 1: 'moeny' is no type", () -> put("shop.orders", "total moeny"));
         refused(ErrorCode.VALIDATION, "'name'", () -> put("shop/orders", "id integer"));
         assertThat(put("shop.orders", "id int").getVersion()).isEqualTo(1);
-        assertThat(create("d", tables).getSchema().getColumns()).isEqualTo("id integer");
+        assertThat(create("d", tables).getSchema().getColumns()).isEqualTo("id int");
 
         assertThat(put("shop.orders", "id int\ntotal double")).returns(2L, Schema::getVersion);
-        assertThat(describe("d").getSchema().getColumns()).isEqualTo("id integer, total double");
+        assertThat(describe("d").getSchema().getColumns()).isEqualTo("id int, total double");
         assertThat(schemas(1)
                         .listSchemas(ListSchemasRequest.getDefaultInstance())
                         .getSchemasList())

@@ -163,9 +163,12 @@ final class DeliveryTargets {
             throw new IllegalArgumentException("there is no schema " + name + " any more; write it again with `millrace"
                     + " schema put " + name + " FILE`");
         }
-        return name.isEmpty()
-                ? Optional.empty()
-                : Optional.of(Schema.parse(delivery.getSchema().getColumns()));
+        if (name.isEmpty()) {
+            return Optional.empty();
+        }
+        Schema schema = Schema.parse(delivery.getSchema().getColumns());
+        // The files of an earlier delivery have numbers of 64 bits, and readers expect the same types in all of them.
+        return Optional.of(delivery.getSpec().getFirehoseLayout() ? schema : schema.widened());
     }
 
     /** A back-up has the records as they came in. */

@@ -193,6 +193,25 @@ class DeliveryTargetsTest {
     }
 
     @Test
+    void anEarlierDeliveryKeepsItsColumnTypesWhenItsSchemaIsStoredAgain() {
+        Delivery.Builder delivery =
+                delivery(object()).toBuilder().setSchema(SchemaSpec.newBuilder().setColumns("id int, weight float"));
+        delivery.getSpecBuilder()
+                .setFormat(io.millrace.proto.api.v1.RecordFormat.FORMAT_PARQUET)
+                .setSchemaName("orders");
+        assertThat(DeliveryTargets.of(delivery.build(), Delivery::getId, it -> "")
+                        .schema()
+                        .orElseThrow())
+                .hasToString("id integer, weight double");
+
+        delivery.getSpecBuilder().setFirehoseLayout(true);
+        assertThat(DeliveryTargets.of(delivery.build(), Delivery::getId, it -> "")
+                        .schema()
+                        .orElseThrow())
+                .hasToString("id int, weight float");
+    }
+
+    @Test
     void aDestinationOfANewerVersionIsNotGuessed() {
         assertThatThrownBy(() -> DeliveryTargets.of(Delivery.getDefaultInstance(), Delivery::getId, it -> ""))
                 .hasMessage("this server's version knows no such destination; update it");

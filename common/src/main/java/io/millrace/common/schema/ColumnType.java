@@ -6,6 +6,16 @@ import java.util.Locale;
 /** What a column holds. */
 public sealed interface ColumnType {
 
+    /** This type with every narrow number replaced by the one of 64 bits, as deliveries from before feature level 6 write it. */
+    default ColumnType widened() {
+        return this;
+    }
+
+    /** Whether servers from before feature level 6 know this type, once it is {@linkplain #widened widened}. */
+    default boolean isKnownToEarlierServers() {
+        return true;
+    }
+
     /** Types without parameters. */
     enum Plain implements ColumnType {
         /** Text in UTF-8. */
@@ -19,7 +29,31 @@ public sealed interface ColumnType {
         /** A point in time, in microseconds. */
         TIMESTAMP,
         /** A day. */
-        DATE;
+        DATE,
+        /** A whole number of 32 bits. */
+        INT,
+        /** A whole number of 16 bits. */
+        SMALLINT,
+        /** A whole number of 8 bits. */
+        TINYINT,
+        /** A binary fraction of 32 bits. */
+        FLOAT,
+        /** Bytes, which records have in Base64. */
+        BINARY;
+
+        @Override
+        public ColumnType widened() {
+            return switch (this) {
+                case INT, SMALLINT, TINYINT -> INTEGER;
+                case FLOAT -> DOUBLE;
+                default -> this;
+            };
+        }
+
+        @Override
+        public boolean isKnownToEarlierServers() {
+            return this != BINARY;
+        }
 
         @Override
         public String toString() {
@@ -53,6 +87,18 @@ public sealed interface ColumnType {
         }
 
         @Override
+        public Group widened() {
+            return new Group(members.stream()
+                    .map(it -> new Column(it.name(), it.type().widened()))
+                    .toList());
+        }
+
+        @Override
+        public boolean isKnownToEarlierServers() {
+            return members.stream().allMatch(it -> it.type().isKnownToEarlierServers());
+        }
+
+        @Override
         public String toString() {
             return "{" + Schema.text(members, ", ") + "}";
         }
@@ -62,8 +108,41 @@ public sealed interface ColumnType {
     record Sequence(ColumnType element) implements ColumnType {
 
         @Override
+        public ColumnType widened() {
+            return new Sequence(element.widened());
+        }
+
+        @Override
+        public boolean isKnownToEarlierServers() {
+            return element.isKnownToEarlierServers();
+        }
+
+        @Override
         public String toString() {
             return "[" + element + "]";
+        }
+    }
+
+    /**
+     * An object with any members, whose values are of one type.
+     *
+     * @param key what the names of the members are read as; never an object, a list or a map
+     */
+    record Mapping(ColumnType key, ColumnType value) implements ColumnType {
+
+        @Override
+        public ColumnType widened() {
+            return new Mapping(key.widened(), value.widened());
+        }
+
+        @Override
+        public boolean isKnownToEarlierServers() {
+            return false;
+        }
+
+        @Override
+        public String toString() {
+            return "map<" + key + "," + value + ">";
         }
     }
 }

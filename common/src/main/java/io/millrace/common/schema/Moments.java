@@ -6,30 +6,42 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
-import java.time.temporal.TemporalAccessor;
-import java.time.temporal.TemporalQueries;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/** Points in time as records have them: texts in ISO 8601 or as databases print them, and numbers since 1970. */
+/** Points in time as records have them: texts as standards, databases and web servers write them, and numbers since 1970. */
 public final class Moments {
 
-    /** {@code 2026-05-17T10:05:03.123+02:00} and what people leave out of it; without a zone it is UTC. */
-    private static final DateTimeFormatter TEXT = new DateTimeFormatterBuilder()
-            .parseCaseInsensitive()
-            .append(DateTimeFormatter.ISO_LOCAL_DATE)
-            .optionalStart()
-            .appendPattern("['T'][' ']")
-            .append(DateTimeFormatter.ISO_LOCAL_TIME)
-            .appendPattern("[' '][XXX][XX][X]['UTC']['GMT']")
-            .optionalEnd()
-            .toFormatter(Locale.ROOT);
+    private static final String ZONE =
+            " ?(?:Z|UTC|GMT)? ?(?<offset>[+-]\\d\\d(?::?\\d\\d){0,2})?" + "(?: UTC|GMT|UTC|\\[(?<region>[\\w/+-]+)])?";
+    private static final String FRACTION = "(?:[.,](?<fraction>\\d*))?";
+    private static final String TIME = "(?<hour>\\d\\d?):(?<minute>\\d\\d?)(?::(?<second>\\d\\d?)" + FRACTION + ")?";
 
-    /** {@code 2026-05-17} at least. */
-    private static final int SHORTEST = 10;
+    /** Only those in which day and month cannot be confused. */
+    private static final List<Pattern> NOTATIONS = List.of(
+            // 2026-05-17T10:05:03.123+02:00, 2026-5-17 9:05, 2026/05/17
+            notation("(?<year>\\d{4})(?<mark>[-/.])(?<month>\\d\\d?)\\k<mark>(?<day>\\d\\d?)(?:T? {0,2}" + TIME + ")?"
+                    + ZONE),
+            // 20260517, 20260517T100503Z, 20260517100503
+            notation("(?<year>(?:19|2[01])\\d\\d)(?<month>\\d\\d)(?<day>\\d\\d)"
+                    + "(?:[T ]?(?<hour>\\d\\d):?(?<minute>\\d\\d):?(?<second>\\d\\d)" + FRACTION + ")?" + ZONE),
+            // Apache's [17/May/2026:10:05:03 +0200], and HTTP's Sun, 17 May 2026 10:05:03 GMT
+            notation("\\[?(?:[a-z]{3}, )?(?<day>\\d\\d?)[-/ ](?<month>[a-z]{3})[-/ ](?<year>\\d{4})(?:[: ]" + TIME
+                    + ")?" + ZONE + "]?"));
+
+    private static final List<String> MONTHS =
+            List.of("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec");
+
+    private static final int MAX_TEXT_LENGTH = 100;
+    private static final int NANO_DIGITS = 9;
+    private static final int LAST_SECOND = 59;
 
     private static final BigDecimal MOST_SECONDS = BigDecimal.TEN.pow(11);
     private static final int THOUSAND = 3;
@@ -37,23 +49,79 @@ public final class Moments {
 
     private Moments() {}
 
-    /** Reads a text; empty: it is no point in time. */
+    private static Pattern notation(String pattern) {
+        return Pattern.compile(pattern, Pattern.CASE_INSENSITIVE);
+    }
+
+    /** Reads a text, which is in UTC unless it has a zone; empty: it is no point in time. */
     public static Optional<Instant> parse(String text) {
-        String moment = text.strip().replace(',', '.');
-        if (moment.length() < SHORTEST || !Character.isDigit(moment.charAt(0))) {
-            return Optional.empty();
+        return read(text).map(OffsetDateTime::toInstant);
+    }
+
+    /** The day that a text names, whatever its time and zone are; empty: it names none. */
+    public static Optional<LocalDate> date(String text) {
+        return read(text).map(OffsetDateTime::toLocalDate);
+    }
+
+    /** Whether a text is written like a date, even an impossible one such as {@code 20261340}. It is then no number since 1970. */
+    public static boolean looksLikeDate(String text) {
+        return match(text).isPresent();
+    }
+
+    private static Optional<Matcher> match(String text) {
+        String stripped = text.strip();
+        if (stripped.length() <= MAX_TEXT_LENGTH) {
+            for (Pattern notation : NOTATIONS) {
+                Matcher parts = notation.matcher(stripped);
+                if (parts.matches()) {
+                    return Optional.of(parts);
+                }
+            }
         }
+        return Optional.empty();
+    }
+
+    private static Optional<OffsetDateTime> read(String text) {
         try {
-            TemporalAccessor read = TEXT.parse(moment);
-            LocalDate date = LocalDate.from(read);
-            LocalTime time =
-                    Optional.ofNullable(read.query(TemporalQueries.localTime())).orElse(LocalTime.MIDNIGHT);
-            ZoneOffset offset =
-                    Optional.ofNullable(read.query(TemporalQueries.offset())).orElse(ZoneOffset.UTC);
-            return Optional.of(date.atTime(time).toInstant(offset));
-        } catch (DateTimeException notOne) {
+            return match(text)
+                    .map(parts ->
+                            date(parts).atTime(time(parts)).atZone(zone(parts)).toOffsetDateTime());
+        } catch (DateTimeException impossible) {
             return Optional.empty();
         }
+    }
+
+    private static LocalDate date(Matcher parts) {
+        String month = parts.group("month").toLowerCase(Locale.ROOT);
+        return LocalDate.of(
+                number(parts.group("year")),
+                Character.isDigit(month.charAt(0)) ? number(month) : MONTHS.indexOf(month) + 1,
+                number(parts.group("day")));
+    }
+
+    /** A leap second counts as the second before it. */
+    private static LocalTime time(Matcher parts) {
+        String fraction = parts.group("fraction");
+        int nanos = fraction == null ? 0 : number((fraction + "0".repeat(NANO_DIGITS)).substring(0, NANO_DIGITS));
+        int second = number(parts.group("second"));
+        return LocalTime.of(
+                number(parts.group("hour")),
+                number(parts.group("minute")),
+                second == LAST_SECOND + 1 ? LAST_SECOND : second,
+                nanos);
+    }
+
+    private static ZoneId zone(Matcher parts) {
+        String offset = parts.group("offset");
+        String region = parts.group("region");
+        if (offset != null) {
+            return ZoneOffset.of(offset);
+        }
+        return region == null ? ZoneOffset.UTC : ZoneId.of(region);
+    }
+
+    private static int number(@Nullable String digits) {
+        return digits == null ? 0 : Integer.parseInt(digits);
     }
 
     /**

@@ -46,6 +46,11 @@ public record Schema(List<Column> columns) {
         return schema;
     }
 
+    /** The same columns, with numbers of 64 bits in place of narrower ones. */
+    public Schema widened() {
+        return new Schema(new ColumnType.Group(columns).widened().members());
+    }
+
     private int compressedBytes() {
         Deflater deflater = new Deflater(Deflater.BEST_COMPRESSION);
         try {

@@ -2,6 +2,7 @@ package io.millrace.common.schema;
 
 import io.millrace.common.schema.ColumnType.Decimal;
 import io.millrace.common.schema.ColumnType.Group;
+import io.millrace.common.schema.ColumnType.Mapping;
 import io.millrace.common.schema.ColumnType.Plain;
 import io.millrace.common.schema.ColumnType.Sequence;
 import java.util.ArrayList;
@@ -21,7 +22,8 @@ final class SchemaParser {
     private static final char END = '\0';
     private static final String SPECIAL = "{}[]()<>,:;\"'`#";
     private static final String TYPES =
-            "text, integer, double, decimal(18,2), boolean, timestamp, date, {…} for an object" + " and […] for a list";
+            "text, integer, int, smallint, tinyint, double, float, decimal(18,2), boolean, timestamp, date, binary,"
+                    + " map<text,TYPE>, {…} for an object and […] for a list";
 
     private static final Map<String, ColumnType> PLAIN = Map.ofEntries(
             Map.entry("text", Plain.TEXT),
@@ -31,20 +33,22 @@ final class SchemaParser {
             Map.entry("uuid", Plain.TEXT),
             Map.entry("json", Plain.TEXT),
             Map.entry("integer", Plain.INTEGER),
-            Map.entry("int", Plain.INTEGER),
+            Map.entry("int", Plain.INT),
             Map.entry("bigint", Plain.INTEGER),
-            Map.entry("smallint", Plain.INTEGER),
-            Map.entry("tinyint", Plain.INTEGER),
+            Map.entry("smallint", Plain.SMALLINT),
+            Map.entry("tinyint", Plain.TINYINT),
             Map.entry("long", Plain.INTEGER),
             Map.entry("double", Plain.DOUBLE),
-            Map.entry("float", Plain.DOUBLE),
-            Map.entry("real", Plain.DOUBLE),
+            Map.entry("float", Plain.FLOAT),
+            Map.entry("real", Plain.FLOAT),
             Map.entry("number", Plain.DOUBLE),
             Map.entry("boolean", Plain.BOOLEAN),
             Map.entry("bool", Plain.BOOLEAN),
             Map.entry("timestamp", Plain.TIMESTAMP),
             Map.entry("timestamptz", Plain.TIMESTAMP),
             Map.entry("datetime", Plain.TIMESTAMP),
+            Map.entry("binary", Plain.BINARY),
+            Map.entry("varbinary", Plain.BINARY),
             Map.entry("date", Plain.DATE));
 
     private final String text;
@@ -135,6 +139,9 @@ final class SchemaParser {
         if ((word.equals("array") || word.equals("list")) && take('<')) {
             return new Sequence(element(column, '>', level + 1));
         }
+        if (word.equals("map") && take('<')) {
+            return mapping(column, level + 1);
+        }
         List<Integer> numbers = numbers();
         if (word.equals("decimal") || word.equals("numeric")) {
             return decimal(column, numbers);
@@ -167,6 +174,19 @@ final class SchemaParser {
             throw wrong("a '" + close + "' is missing behind the type of the elements of '" + column + "'");
         }
         return element;
+    }
+
+    private ColumnType mapping(String column, int level) {
+        skip();
+        ColumnType key = type(column, level);
+        if (!(key instanceof Plain || key instanceof Decimal)) {
+            throw wrong("the keys of map '" + column + "' cannot be of type " + key + "; use a type such as text");
+        }
+        skipSpace();
+        if (!take(',')) {
+            throw wrong("map '" + column + "' needs the types of its keys and values, such as map<text,integer>");
+        }
+        return new Mapping(key, element(column, '>', level));
     }
 
     private ColumnType decimal(String column, List<Integer> numbers) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SchemaTest {
 
     private static final String SHOP =
-            "id integer, total decimal(10,2), customer {name text, born date}, items [{sku text, count integer}]";
+            "id integer, total decimal(10,2), customer {name text, born date}, items [{sku text, count int}]";
 
     @ParameterizedTest
     @ValueSource(
@@ -26,7 +26,7 @@ class SchemaTest {
                 total     decimal(10, 2)   -- in pounds
 
                 customer  {name text, born date}
-                items     [{sku text, count integer}]
+                items     [{sku text, count int}]
                 """,
                 // JSON
                 """
@@ -38,7 +38,7 @@ class SchemaTest {
                 }
                 """,
                 // YAML, saved by Windows
-                "id: int\r\ntotal: decimal(10,2)\r\ncustomer: {name: text, born: date}\r\nitems: [{sku: text, count: int}]\r\n",
+                "id: integer\r\ntotal: decimal(10,2)\r\ncustomer: {name: text, born: date}\r\nitems: [{sku: text, count: int}]\r\n",
                 // SQL and Hive
                 "`id` BIGINT,\n`total` NUMERIC(10,2),\n`customer` struct<name:string,born:date>,\n`items` array<struct<sku:varchar(20),count:int>>",
                 // as the AWS CLI prints a table of Amazon Glue
@@ -49,6 +49,15 @@ class SchemaTest {
     void peopleWriteTheSameColumnsInManyWays(String text) {
         assertThat(Schema.parse(text)).hasToString(SHOP);
         assertThat(Schema.parse(String.join("\n", Schema.parse(text).lines()))).hasToString(SHOP);
+    }
+
+    @Test
+    void narrowNumbersKeepTheirWidthUnlessTheSchemaIsWidened() {
+        Schema schema = Schema.parse("a INT, b array<smallint>, c struct<d:real>, e map<tinyint, float>, f binary");
+        assertThat(schema).hasToString("a int, b [smallint], c {d float}, e map<tinyint,float>, f binary");
+        assertThat(Schema.parse(schema.toString())).isEqualTo(schema);
+        assertThat(schema.widened())
+                .hasToString("a integer, b [integer], c {d double}, e map<integer,double>, f binary");
     }
 
     @Test
@@ -72,6 +81,8 @@ class SchemaTest {
                 "user_id text\\nUser.ID text | line 2: there is another column 'User.ID'",
                 "a {b text | a '}' is missing at the end",
                 "a [text, b text | a ']' is missing",
+                "a map<text> | such as map<text,integer>",
+                "a map<[text],text> | the keys of map 'a' cannot be of type [text]",
                 "a {} | there is no column",
                 "'' | there is no column",
                 "{a text} b text | 'b text' stands behind the last column",

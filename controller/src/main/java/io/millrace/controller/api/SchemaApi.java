@@ -5,6 +5,7 @@ import io.millrace.common.delivery.Schemas;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.controller.api.AdminCalls.Change;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Response;
@@ -63,10 +64,19 @@ public final class SchemaApi extends SchemaServiceGrpc.SchemaServiceImplBase {
                 .build());
     }
 
-    /** In the form in which all are stored. */
-    private static String columns(String written) {
+    /** In the form in which all are stored. Until an upgrade is finalized, that is a form which earlier servers read in the same way. */
+    private String columns(String written) {
+        io.millrace.common.schema.Schema schema = parse(written);
+        ClusterInfo cluster = backend.image().cluster();
+        if (!schema.columns().stream().allMatch(it -> it.type().isKnownToEarlierServers())) {
+            cluster.require(FeatureLevels.FIREHOSE_LAYOUT, "the column types map and binary");
+        }
+        return (cluster.allows(FeatureLevels.FIREHOSE_LAYOUT) ? schema : schema.widened()).toString();
+    }
+
+    private static io.millrace.common.schema.Schema parse(String written) {
         try {
-            return io.millrace.common.schema.Schema.parse(written).toString();
+            return io.millrace.common.schema.Schema.parse(written);
         } catch (IllegalArgumentException wrong) {
             throw new MillraceException(
                     ErrorCode.INVALID_ARGUMENT, "The schema is wrong, " + wrong.getMessage(), wrong);

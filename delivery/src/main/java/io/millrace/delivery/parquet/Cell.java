@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.common.schema.ColumnType;
 import io.millrace.common.schema.ColumnType.Decimal;
 import io.millrace.common.schema.ColumnType.Group;
+import io.millrace.common.schema.ColumnType.Mapping;
 import io.millrace.common.schema.ColumnType.Plain;
 import io.millrace.common.schema.ColumnType.Sequence;
 import java.io.DataOutputStream;
@@ -27,12 +28,22 @@ interface Cell {
     /** The type in the file. */
     Type type(String name);
 
+    /** Whether a value stands for none. Programs that convert CSV or forms write an empty text for that. */
+    default boolean isAbsent(JsonNode value) {
+        return value.isTextual() && value.textValue().isBlank();
+    }
+
     static Cell of(ColumnType type) {
         if (type instanceof Plain plain) {
             return switch (plain) {
-                case TEXT -> new TextCell();
+                case TEXT -> BytesCell.TEXT;
                 case INTEGER -> NumberCell.INTEGER;
+                case INT -> new NarrowIntegerCell(Integer.SIZE);
+                case SMALLINT -> new NarrowIntegerCell(Short.SIZE);
+                case TINYINT -> new NarrowIntegerCell(Byte.SIZE);
                 case DOUBLE -> NumberCell.DOUBLE;
+                case FLOAT -> NumberCell.FLOAT;
+                case BINARY -> BytesCell.BINARY;
                 case BOOLEAN -> new BooleanCell();
                 case TIMESTAMP -> TimeCell.TIMESTAMP;
                 case DATE -> TimeCell.DATE;
@@ -41,6 +52,9 @@ interface Cell {
         if (type instanceof Decimal decimal) {
             return new DecimalCell(decimal.precision(), decimal.scale());
         }
+        if (type instanceof Mapping mapping) {
+            return new MapCell(of(mapping.key()), of(mapping.value()));
+        }
         return type instanceof Group group
                 ? new ObjectCell(group.members())
                 : new ListCell(of(((Sequence) type).element()));
@@ -48,7 +62,7 @@ interface Cell {
 
     /** A value that may be missing: one byte says whether it is there. */
     static void takeOptional(Cell cell, JsonNode value, DataOutputStream row) throws MisfitException, IOException {
-        boolean isThere = !value.isNull() && !value.isMissingNode();
+        boolean isThere = !value.isNull() && !value.isMissingNode() && !cell.isAbsent(value);
         row.writeBoolean(isThere);
         if (isThere) {
             cell.take(value, row);

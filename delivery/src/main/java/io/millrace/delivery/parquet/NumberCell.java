@@ -4,12 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import org.apache.parquet.io.api.RecordConsumer;
 import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.apache.parquet.schema.Type;
 import org.apache.parquet.schema.Types;
 
-/** Numbers of 64 bits. */
+/** Whole numbers of 64 bits, and binary fractions. */
 enum NumberCell implements Cell {
     INTEGER(PrimitiveTypeName.INT64) {
         @Override
@@ -26,9 +27,9 @@ enum NumberCell implements Cell {
     DOUBLE(PrimitiveTypeName.DOUBLE) {
         @Override
         public void take(JsonNode value, DataOutputStream row) throws MisfitException, IOException {
-            double number =
-                    value.isNumber() ? value.doubleValue() : Numbers.read(value).doubleValue();
-            if (Double.isInfinite(number)) {
+            Double special = value.isTextual() ? SPECIAL.get(value.textValue()) : null;
+            double number = special != null ? special : fraction(value).doubleValue();
+            if (special == null && Double.isInfinite(number)) {
                 throw new MisfitException(value, "is too large for a double");
             }
             row.writeDouble(number);
@@ -38,7 +39,28 @@ enum NumberCell implements Cell {
         public void give(ByteBuffer row, RecordConsumer file) {
             file.addDouble(row.getDouble());
         }
+    },
+    FLOAT(PrimitiveTypeName.FLOAT) {
+        @Override
+        public void take(JsonNode value, DataOutputStream row) throws MisfitException, IOException {
+            Double special = value.isTextual() ? SPECIAL.get(value.textValue()) : null;
+            float number =
+                    special != null ? special.floatValue() : fraction(value).floatValue();
+            if (special == null && Float.isInfinite(number)) {
+                throw new MisfitException(value, "is too large for a float");
+            }
+            row.writeFloat(number);
+        }
+
+        @Override
+        public void give(ByteBuffer row, RecordConsumer file) {
+            file.addFloat(row.getFloat());
+        }
     };
+
+    /** JSON has no numbers for these, so Jackson and Protocol Buffers write them as texts. */
+    private static final Map<String, Double> SPECIAL =
+            Map.of("NaN", Double.NaN, "Infinity", Double.POSITIVE_INFINITY, "-Infinity", Double.NEGATIVE_INFINITY);
 
     private final PrimitiveTypeName type;
 
@@ -49,6 +71,10 @@ enum NumberCell implements Cell {
     @Override
     public Type type(String name) {
         return Types.optional(type).named(name);
+    }
+
+    private static Number fraction(JsonNode value) throws MisfitException {
+        return value.isNumber() ? value.numberValue() : Numbers.read(value);
     }
 
     private static long wholeNumber(JsonNode value) throws MisfitException {

@@ -6,9 +6,8 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.temporal.ChronoUnit;
-import java.util.Optional;
+import java.time.LocalDate;
+import java.time.temporal.ChronoField;
 import org.apache.parquet.io.api.RecordConsumer;
 import org.apache.parquet.schema.LogicalTypeAnnotation;
 import org.apache.parquet.schema.LogicalTypeAnnotation.TimeUnit;
@@ -16,18 +15,20 @@ import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.apache.parquet.schema.Type;
 import org.apache.parquet.schema.Types;
 
-/** Points in time and days, in UTC. */
+/** Points in time, in UTC, and days, as they are written. */
 enum TimeCell implements Cell {
     TIMESTAMP {
         @Override
         public void take(JsonNode value, DataOutputStream row) throws MisfitException, IOException {
-            Instant moment = Optional.of(value)
-                    .filter(JsonNode::isTextual)
-                    .flatMap(it -> Moments.parse(it.textValue()))
-                    .or(() -> Numbers.find(value).flatMap(Moments::of))
+            String text = value.isTextual() ? value.textValue() : "";
+            Instant moment = Moments.parse(text)
+                    .or(() -> Numbers.find(value)
+                            .filter(number -> !Moments.looksLikeDate(text))
+                            .flatMap(Moments::of))
                     .orElseThrow(() -> new MisfitException(
                             value, "is no time, such as \"2026-05-17T10:05:00Z\" or seconds since 1970"));
-            row.writeLong(ChronoUnit.MICROS.between(Instant.EPOCH, moment));
+            // Not by way of nanoseconds, which overflow outside the years 1677 to 2262.
+            row.writeLong(moment.getEpochSecond() * MICROS_PER_SECOND + moment.get(ChronoField.MICRO_OF_SECOND));
         }
 
         @Override
@@ -45,12 +46,9 @@ enum TimeCell implements Cell {
     DATE {
         @Override
         public void take(JsonNode value, DataOutputStream row) throws MisfitException, IOException {
-            Instant moment = Optional.of(value)
-                    .filter(JsonNode::isTextual)
-                    .flatMap(it -> Moments.parse(it.textValue()))
+            LocalDate date = Moments.date(value.asText())
                     .orElseThrow(() -> new MisfitException(value, "is no date, such as \"2026-05-17\""));
-            row.writeInt(Math.toIntExact(
-                    moment.atOffset(ZoneOffset.UTC).toLocalDate().toEpochDay()));
+            row.writeInt(Math.toIntExact(date.toEpochDay()));
         }
 
         @Override
@@ -64,5 +62,7 @@ enum TimeCell implements Cell {
                     .as(LogicalTypeAnnotation.dateType())
                     .named(name);
         }
-    }
+    };
+
+    private static final long MICROS_PER_SECOND = 1_000_000;
 }
