@@ -28,6 +28,8 @@ final class CallReader {
     private static final String RPC_START = "/service/";
     private static final Pattern RPC = Pattern.compile(RPC_START + "(\\w+)/operation/(\\w+)");
     private static final String METRICS = "GraniteServiceVersion20100801.PutMetricData";
+    private static final String IDENTITY = "AWSSecurityTokenServiceV20110615.GetCallerIdentity";
+    private static final String STS_SCOPE = "/sts/aws4_request";
     private static final AsciiString TARGET = HttpHeaderNames.of("x-amz-target");
     private static final String UNKNOWN_OPERATION = "UnknownOperationException";
     private static final String SERIALIZATION = "SerializationException";
@@ -150,7 +152,7 @@ final class CallReader {
     }
 
     /**
-     * Service, a dot and operation, as the header names them, or the path of Smithy's RPC; only metrics come as forms. What follows a second
+     * Service, a dot and operation, as the header names them, or the path of Smithy's RPC; forms are for CloudWatch, or signed for STS. What follows a second
      * dot does not count.
      */
     private String target(RequestHeaders headers) {
@@ -165,10 +167,11 @@ final class CallReader {
             int secondDot = named.indexOf('.', named.indexOf('.') + 1);
             return secondDot < 0 ? named : named.substring(0, secondDot);
         }
-        boolean metrics = BodyFormat.of(headers.get(HttpHeaderNames.CONTENT_TYPE, ""))
+        String form = headers.get(HttpHeaderNames.AUTHORIZATION, "").contains(STS_SCOPE) ? IDENTITY : METRICS;
+        boolean isServedForm = BodyFormat.of(headers.get(HttpHeaderNames.CONTENT_TYPE, ""))
                         .filter(BodyFormat.FORM::equals)
                         .isPresent()
-                && operations.model(METRICS).isPresent();
-        return metrics ? METRICS : "";
+                && operations.model(form).isPresent();
+        return isServedForm ? form : "";
     }
 }

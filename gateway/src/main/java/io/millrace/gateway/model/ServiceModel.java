@@ -16,6 +16,7 @@ public final class ServiceModel {
     private static final ServiceModel FIREHOSE = load("firehose-2015-08-04.model");
     private static final ServiceModel DYNAMO_DB = load("dynamodb-2012-08-10.model");
     private static final ServiceModel CLOUD_WATCH = load("monitoring-2010-08-01.model");
+    private static final ServiceModel STS = load("sts-2011-06-15.model");
 
     private final Service service;
     private final Map<String, OperationModel> operations;
@@ -43,6 +44,11 @@ public final class ServiceModel {
     /** The part of CloudWatch's API that takes metrics. */
     public static ServiceModel cloudWatch() {
         return CLOUD_WATCH;
+    }
+
+    /** The part of STS' API that tells callers who they are. */
+    public static ServiceModel sts() {
+        return STS;
     }
 
     public Service service() {

@@ -18,6 +18,7 @@ import io.millrace.gateway.operation.record.SubscribeOperation;
 import io.millrace.gateway.operation.shard.ShardOperations;
 import io.millrace.gateway.operation.stream.StreamOperations;
 import io.millrace.gateway.operation.stream.StreamSettingOperations;
+import io.millrace.gateway.operation.sts.CallerIdentity;
 import io.millrace.gateway.operation.table.LibraryOperations;
 import java.time.Duration;
 import java.util.List;
@@ -59,7 +60,11 @@ public record KinesisOperations(List<Operation> unary, List<StreamingOperation> 
                 .map(limit::limit)
                 .toList();
         return new KinesisOperations(
-                Stream.of(unary, new FirehoseOperations(backend).all(), new LibraryOperations(backend).all())
+                Stream.of(
+                                unary,
+                                new FirehoseOperations(backend).all(),
+                                new LibraryOperations(backend).all(),
+                                new CallerIdentity(backend).all())
                         .flatMap(List::stream)
                         .toList(),
                 List.of(limit.limit(new SubscribeOperation(backend, environment.timers(), subscriptionLife))));

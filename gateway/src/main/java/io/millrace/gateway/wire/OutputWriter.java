@@ -39,6 +39,9 @@ public final class OutputWriter {
 
     /** The bytes of the tree. Throws {@link IllegalArgumentException} for a tree that is not of the shape. */
     public static byte[] write(BodyFormat format, ObjectNode tree, StructureShape shape) {
+        if (format == BodyFormat.FORM) {
+            return XmlAnswers.result(shape.name().replaceFirst("Output$", ""), tree);
+        }
         try (ByteArrayBuilder bytes = new ByteArrayBuilder();
                 JsonGenerator out = format.factory().createGenerator(bytes)) {
             new OutputWriter(out).structure(tree, shape);

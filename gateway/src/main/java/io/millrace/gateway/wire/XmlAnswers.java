@@ -1,5 +1,6 @@
 package io.millrace.gateway.wire;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
 
 /** Answers in XML, to those who send forms. */
@@ -7,11 +8,23 @@ final class XmlAnswers {
 
     private static final String NAMESPACE = " xmlns=\"http://monitoring.amazonaws.com/doc/2010-08-01/\"";
 
+    private static final String STS_NAMESPACE = " xmlns=\"https://sts.amazonaws.com/doc/2011-06-15/\"";
+
     private XmlAnswers() {}
 
     /** Of an operation that answers nothing. */
     static byte[] done(String operation) {
         return bytes("<" + operation + "Response" + NAMESPACE + "><ResponseMetadata/></" + operation + "Response>");
+    }
+
+    /** Of an operation of STS whose members are texts. */
+    static byte[] result(String operation, ObjectNode members) {
+        StringBuilder xml = new StringBuilder();
+        members.properties()
+                .forEach(it -> xml.append(
+                        "<" + it.getKey() + ">" + escaped(it.getValue().asText()) + "</" + it.getKey() + ">"));
+        return bytes("<" + operation + "Response" + STS_NAMESPACE + "><" + operation + "Result>" + xml + "</"
+                + operation + "Result><ResponseMetadata/></" + operation + "Response>");
     }
 
     static byte[] error(String code, String message) {
