@@ -518,6 +518,10 @@ class DeliveryApiTest {
         }
         refused(
                 ErrorCode.VALIDATION,
+                "Value 'https://***@hooks.example/***' at",
+                () -> create("d", endpoint(it -> it.setUrl("https://ann:secret@hooks.example/token"))));
+        refused(
+                ErrorCode.VALIDATION,
                 "'***' at 'http.access_key'",
                 () -> create("d", endpoint(it -> it.setAccessKey("a\r\nHost: b"))));
         refused(

@@ -89,17 +89,21 @@ final class CallerGuard implements AutoCloseable {
 
     /** For calls from the network; the first is asked first. */
     List<ServerInterceptor> ofNetwork() {
-        return List.of(authentication, logging, authorization);
+        return List.of(authentication, logging, authorization, new DeliverySecrets(authorization));
     }
 
     /** For calls of this server's gateway, which has checked their signatures. */
     List<ServerInterceptor> ofGateway() {
-        return List.of(Callers.believing(this::identified), logging, authorization);
+        return List.of(Callers.believing(this::identified), logging, authorization, new DeliverySecrets(authorization));
     }
 
     /** For calls of this server's console, which knows whose they are. */
     List<ServerInterceptor> ofConsole() {
-        return List.of(Callers.believing(UnaryOperator.identity()), logging, authorization);
+        return List.of(
+                Callers.believing(UnaryOperator.identity()),
+                logging,
+                authorization,
+                new DeliverySecrets(authorization));
     }
 
     /**

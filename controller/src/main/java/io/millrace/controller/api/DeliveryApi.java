@@ -124,7 +124,8 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
     }
 
     private MetadataEntry update(UpdateDeliveryRequest request) {
-        PutDefinitionCommand command = DeliveryRequests.update(request, find(request.getName()), endpointKeys);
+        PutDefinitionCommand command = DeliveryRequests.update(
+                request, find(request.getName()), endpointKeys, backend.image().cluster());
         requireSchema(request.getSpec());
         return MetadataCommands.putDefinition(command);
     }

@@ -3,6 +3,7 @@ package io.millrace.controller.api;
 import io.millrace.common.delivery.Buckets;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.delivery.EndpointKeys;
+import io.millrace.common.delivery.EndpointUrls;
 import io.millrace.common.delivery.FirehosePrefix;
 import io.millrace.common.delivery.KeyTemplate;
 import io.millrace.common.error.ErrorCode;
@@ -72,7 +73,7 @@ final class DeliveryRequests {
         if (!NAME.matcher(request.getName()).matches()) {
             throw invalid("name", request.getName(), "satisfy regular expression pattern: " + NAME);
         }
-        DeliverySpec given = request.getSpec().toBuilder()
+        DeliverySpec given = storable(request.getSpec(), cluster)
                 .setFirehoseLayout(cluster.allows(FeatureLevels.FIREHOSE_LAYOUT))
                 .build();
         DeliverySpec spec = keys.sealed(id, checked(request.getName(), given), Optional.empty());
@@ -82,6 +83,23 @@ final class DeliveryRequests {
             command.setOwnStream(ownStream(spec));
         }
         return command.build();
+    }
+
+    /** Without the members that servers of the version before do not know, as long as the cluster may go back to it. */
+    private static DeliverySpec.Builder storable(DeliverySpec given, ClusterInfo cluster) {
+        DeliverySpec.Builder spec = given.toBuilder();
+        if (!cluster.allows(FeatureLevels.FIREHOSE_LAYOUT)) {
+            if (spec.hasDeliveryStream()) {
+                spec.getDeliveryStreamBuilder().clearPartitionRetrySeconds();
+            }
+            if (spec.hasBackup()) {
+                spec.getBackupBuilder().clearRoleArn().clearLoggingConfiguration();
+            }
+            if (spec.getHttp().hasIndex()) {
+                spec.getHttpBuilder().getIndexBuilder().clearIdOptionsNamed();
+            }
+        }
+        return spec;
     }
 
     private static CreateStreamCommand ownStream(DeliverySpec spec) {
@@ -104,14 +122,15 @@ final class DeliveryRequests {
     }
 
     /** @param present the delivery as the leading controller knows it */
-    static PutDefinitionCommand update(UpdateDeliveryRequest request, DefinitionState present, EndpointKeys keys) {
+    static PutDefinitionCommand update(
+            UpdateDeliveryRequest request, DefinitionState present, EndpointKeys keys, ClusterInfo cluster) {
         if (request.getVersion() == 0) {
             throw invalid("version", 0, "be the one that was seen last");
         }
         DeliverySpec before = Deliveries.spec(present.getSpec());
         DeliverySpec spec = checked(
                 request.getName(),
-                request.getSpec().toBuilder()
+                storable(EndpointUrls.restored(request.getSpec(), before), cluster)
                         .setFirehoseLayout(before.getFirehoseLayout())
                         .build());
         if (!spec.getStart().equals(before.getStart())) {
@@ -217,7 +236,13 @@ final class DeliveryRequests {
                 .addAllProcessors(usual(spec.getProcessorsList()))
                 .build();
         between("throughput_mibps", spec.getDeliveryStream().getThroughputMibps(), MOST_THROUGHPUT);
+        between(
+                "partition_retry_seconds",
+                spec.getDeliveryStream().getPartitionRetrySeconds(),
+                EndpointChecks.MOST_RETRIES);
         checkLength("role_arn", spec.getRoleArn());
+        checkLength("backup.role_arn", spec.getBackup().getRoleArn());
+        checkLength("backup.logging_configuration", spec.getBackup().getLoggingConfiguration());
         checkLength("format_conversion", spec.getDeliveryStream().getFormatConversion());
         checkLength("source_role_arn", spec.getDeliveryStream().getSourceRoleArn());
         checkLength("logging_configuration", spec.getLoggingConfiguration());

@@ -6,6 +6,7 @@ import static io.millrace.controller.api.DeliveryRequests.invalid;
 import static io.millrace.controller.api.DeliveryRequests.matching;
 
 import io.millrace.common.delivery.EndpointKeys;
+import io.millrace.common.delivery.EndpointUrls;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.HttpAttribute;
 import io.millrace.proto.api.v1.HttpDestination;
@@ -31,7 +32,7 @@ final class EndpointChecks {
     private static final int MOST_SIZE = 64;
     private static final int MOST_SIZE_OF_DOCUMENTS = 100;
     private static final int USUAL_RETRIES = 300;
-    private static final int MOST_RETRIES = 7200;
+    static final int MOST_RETRIES = 7200;
 
     /** OpenSearch documentation, "Create index", "Index naming restrictions"; the length is Amazon Data Firehose's. */
     private static final Pattern INDEX = Pattern.compile("(?![-_+.])[^\\p{Lu}\\s\\\\/*?\"<>|,#:]{1,80}");
@@ -89,7 +90,9 @@ final class EndpointChecks {
         Set<String> names = new HashSet<>();
         for (HttpAttribute attribute : http.getAttributesList()) {
             matching(ATTRIBUTE_NAME, "http.attributes.name", attribute.getName());
-            matching(ATTRIBUTE_VALUE, "http.attributes.value", attribute.getValue());
+            if (!ATTRIBUTE_VALUE.matcher(attribute.getValue()).matches()) {
+                throw invalid("http.attributes.value", EndpointKeys.HIDDEN, "be one line of at most 1024 characters");
+            }
             if (!names.add(attribute.getName())) {
                 throw invalid("http.attributes.name", attribute.getName(), "be there once");
             }
@@ -118,6 +121,12 @@ final class EndpointChecks {
 
     private static void checkUrl(HttpDestination http) {
         String text = http.getUrl();
+        if (EndpointUrls.isHidden(text)) {
+            throw invalid(
+                    "http.url",
+                    EndpointUrls.hidden(text),
+                    "be the whole URL, not the one with *** that readers are shown");
+        }
         if (text.length() <= MOST_URL) {
             try {
                 URI url = new URI(text);
@@ -132,7 +141,7 @@ final class EndpointChecks {
         }
         throw invalid(
                 "http.url",
-                text,
+                EndpointUrls.hidden(text),
                 http.hasIndex()
                         ? "be the URL of a cluster, like https://search.example.com:9200, of at most " + MOST_URL
                                 + " characters, without a user, a password, a '?' or a '#'"

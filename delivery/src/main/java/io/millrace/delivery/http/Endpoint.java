@@ -23,6 +23,8 @@ public record Endpoint(URI url, Map<String, String> headers, Compression compres
 
     private static final String PREFIX = "X-Amz-Firehose-";
     static final String REQUEST_ID = PREFIX + "Request-Id";
+    static final String ACCESS_KEY = PREFIX + "Access-Key";
+    static final String ATTRIBUTES = PREFIX + "Common-Attributes";
 
     /** Headers are ASCII. */
     private static final JsonMapper JSON =
@@ -63,12 +65,11 @@ public record Endpoint(URI url, Map<String, String> headers, Compression compres
         headers.put(PREFIX + "Protocol-Version", "1.0");
         headers.put(PREFIX + "Source-Arn", arn);
         if (!accessKey.isEmpty()) {
-            headers.put(PREFIX + "Access-Key", accessKey);
+            headers.put(ACCESS_KEY, accessKey);
         }
         if (!attributes.isEmpty()) {
             try {
-                headers.put(
-                        PREFIX + "Common-Attributes", JSON.writeValueAsString(Map.of("commonAttributes", attributes)));
+                headers.put(ATTRIBUTES, JSON.writeValueAsString(Map.of("commonAttributes", attributes)));
             } catch (JsonProcessingException e) {
                 throw new IllegalStateException("texts are JSON", e);
             }

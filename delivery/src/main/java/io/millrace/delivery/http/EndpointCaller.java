@@ -25,6 +25,7 @@ import org.apache.hc.core5.http.ContentType;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpEntity;
 import org.apache.hc.core5.http.HttpHeaders;
+import org.apache.hc.core5.http.HttpStatus;
 import org.apache.hc.core5.http.io.entity.InputStreamEntity;
 import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.util.TimeValue;
@@ -149,7 +150,7 @@ public final class EndpointCaller implements EndpointCalls, AutoCloseable {
                 endpoint.compression() == Compression.GZIP ? "gzip" : null));
         Timers.Timer end = timers.after(longest, request::cancel);
         try {
-            return client().execute(request, response -> answer(response, wanted.mostAnswered()));
+            return client().execute(request, response -> answer(endpoint, response, wanted.mostAnswered()));
         } catch (IOException e) {
             boolean late = request.isCancelled() || e instanceof SocketTimeoutException;
             throw new EndpointException(
@@ -157,23 +158,26 @@ public final class EndpointCaller implements EndpointCalls, AutoCloseable {
                     late
                             ? "the endpoint " + endpoint + " has not answered in time"
                             : "no answer from the endpoint " + endpoint + " ("
-                                    + e.getClass().getSimpleName() + ": " + e.getMessage() + ")");
+                                    + e.getClass().getSimpleName() + ": "
+                                    + EndpointSecrets.without(endpoint, String.valueOf(e.getMessage())) + ")");
         } finally {
             end.cancel();
         }
     }
 
-    private static EndpointAnswer answer(ClassicHttpResponse response, int most) throws IOException {
+    private static EndpointAnswer answer(Endpoint endpoint, ClassicHttpResponse response, int most) throws IOException {
         HttpEntity entity = response.getEntity();
         byte[] body = entity == null ? new byte[0] : entity.getContent().readNBytes(most + 1);
         if (body.length > most) {
             throw new IOException("its answer has more than " + most + " bytes");
         }
+        String text = new String(body, StandardCharsets.UTF_8);
+        // An answer with status 200 is data, and is not quoted.
         return new EndpointAnswer(
                 response.getCode(),
                 header(response, HttpHeaders.CONTENT_TYPE),
                 header(response, HttpHeaders.CONTENT_ENCODING),
-                new String(body, StandardCharsets.UTF_8));
+                response.getCode() == HttpStatus.SC_OK ? text : EndpointSecrets.without(endpoint, text));
     }
 
     private static String header(ClassicHttpResponse response, String name) {

@@ -86,7 +86,7 @@ public record FunctionCalls(List<NamedFunction> functions, EndpointCalls calls) 
         try {
             read = JSON.readTree(answer.body()).path("records");
         } catch (IOException e) {
-            throw wrong("is not JSON: " + e.getMessage());
+            throw wrong("is not JSON");
         }
         for (JsonNode one : read) {
             String id = one.path("recordId").asText();

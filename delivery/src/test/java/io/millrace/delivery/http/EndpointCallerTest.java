@@ -84,6 +84,11 @@ class EndpointCallerTest {
                 status = 302;
                 exchange.getResponseHeaders().set("Location", "/good");
             }
+            case "/hooks/PATHTOKEN" -> {
+                status = 404;
+                body = "Cannot POST " + exchange.getRequestURI() + "; unknown token PATHTOKEN, QUERY/TOKEN, "
+                        + exchange.getRequestHeaders().getFirst("X-Amz-Firehose-Access-Key");
+            }
             case "/endless" -> body = " ".repeat(2 << 20) + GOOD;
             case "/silent" -> {
                 exchange.close();
@@ -228,5 +233,11 @@ class EndpointCallerTest {
             caller.post(endpoint, ID, body("{}"));
         }
         assertThat(asked).hasSize(1);
+    }
+
+    @Test
+    void aRefusalThatQuotesSecretsIsShownWithoutThem() {
+        assertThatThrownBy(() -> post("/hooks/PATHTOKEN?t=QUERY%2FTOKEN", Duration.ofMinutes(1)))
+                .hasMessage("the endpoint answered with status 404: Cannot POST ***?***; unknown token ***, ***, ***");
     }
 }

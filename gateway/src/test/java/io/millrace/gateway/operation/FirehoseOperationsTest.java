@@ -325,7 +325,6 @@ class FirehoseOperationsTest {
         assertThat(described).isEqualTo(JSON.readTree("""
                 {"RoleARN": "arn:aws:iam::123456789012:role/s", "ClusterEndpoint": "https://search.example:9200",
                 "IndexName": "logs", "IndexRotationPeriod": "OneWeek",
-                "DocumentIdOptions": {"DefaultDocumentIdFormat": "FIREHOSE_DEFAULT"},
                 "BufferingHints": {"SizeInMBs": 100, "IntervalInSeconds": 60}, "RetryOptions": {"DurationInSeconds": 9},
                 "CloudWatchLoggingOptions": {"Enabled": false},
                 "ProcessingConfiguration": {"Enabled": false, "Processors": []}, "S3BackupMode": "AllDocuments"}
@@ -375,6 +374,27 @@ class FirehoseOperationsTest {
         assertThat(described.path("ProcessingConfiguration")).isEqualTo(JSON.readTree(processing));
         assertThat(described.at("/DynamicPartitioningConfiguration/Enabled").asBoolean())
                 .isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {"Enabled": false, "RetryOptions": {"DurationInSeconds": 300}}|plain/
+            {"Enabled": true, "RetryOptions": {"DurationInSeconds": 0}}|!{partitionKeyFromLambda:k}/
+            """)
+    void dynamicPartitioningIsDescribedAsItWasGiven(String partitioning, String prefix) throws Exception {
+        call(
+                "CreateDeliveryStream",
+                extended(", \"Prefix\": \"" + prefix + "\", \"DynamicPartitioningConfiguration\": " + partitioning));
+        assertThat(call("DescribeDeliveryStream", create("\"Limit\": 1")).findValue("DynamicPartitioningConfiguration"))
+                .isEqualTo(JSON.readTree(partitioning));
+    }
+
+    @Test
+    void documentIdOptionsAreDescribedWhenTheyWereGiven() throws Exception {
+        String options = "{\"DefaultDocumentIdFormat\": \"FIREHOSE_DEFAULT\"}";
+        call("CreateDeliveryStream", search("\"ClusterEndpoint\": \"https://a\", \"DocumentIdOptions\": " + options));
+        assertThat(call("DescribeDeliveryStream", create("\"Limit\": 1")).findValue("DocumentIdOptions"))
+                .isEqualTo(JSON.readTree(options));
     }
 
     @Test

@@ -32,6 +32,7 @@ final class DeliveryStreamInputs {
     private static final String ELASTICSEARCH = "ElasticsearchDestination";
     private static final String HINTS = "BufferingHints";
     private static final String PARTITIONS = "DynamicPartitioningConfiguration";
+    static final int DEFAULT_RETRY_SECONDS = 300;
     private static final int USUAL_MIB = 5;
     private static final int USUAL_PARQUET_MIB = 128;
     private static final int USUAL_SECONDS = 300;
@@ -173,8 +174,11 @@ final class DeliveryStreamInputs {
         FormatConversion.apply(s3, spec);
         applyBackup(s3, backup, spec);
         if (s3.has(PARTITIONS)) {
+            Input partitions = s3.structure(PARTITIONS);
             spec.getDeliveryStreamBuilder()
-                    .setPartitions(s3.structure(PARTITIONS).flag("Enabled"));
+                    .setPartitions(partitions.flag("Enabled"))
+                    .setPartitionRetrySeconds(
+                            partitions.structure("RetryOptions").number("DurationInSeconds", DEFAULT_RETRY_SECONDS));
         }
         String prefix = spec.getObject().getNames().getPrefix();
         boolean hasKeys = FirehosePrefix.hasKeys(prefix, FirehosePrefix.FROM_QUERY)
@@ -185,7 +189,6 @@ final class DeliveryStreamInputs {
         }
     }
 
-    /** Role and logging options are those of the destination. */
     private static void applyBackup(Input s3, String member, DeliverySpec.Builder spec) {
         boolean isOn = s3.has("S3BackupMode") ? s3.text("S3BackupMode").equals("Enabled") : spec.hasBackup();
         if (!isOn) {
@@ -199,7 +202,12 @@ final class DeliveryStreamInputs {
         if (!spec.hasBackup()) {
             spec.setBackup(usualObjects());
         }
-        applyObjects(s3.structure(member), DeliverySpec.newBuilder(), spec.getBackupBuilder());
+        ObjectDestination.Builder backup = spec.getBackupBuilder();
+        DeliverySpec.Builder own = DeliverySpec.newBuilder()
+                .setRoleArn(backup.getRoleArn())
+                .setLoggingConfiguration(backup.getLoggingConfiguration());
+        applyObjects(s3.structure(member), own, backup);
+        backup.setRoleArn(own.getRoleArn()).setLoggingConfiguration(own.getLoggingConfiguration());
     }
 
     /** The members of every S3 destination. */

@@ -125,18 +125,39 @@ final class DeliveryStreamTrees {
         processing(tree, spec);
         tree.put("S3BackupMode", spec.hasBackup() ? "Enabled" : "Disabled");
         if (spec.hasBackup()) {
-            tree.set("S3BackupDescription", s3(spec, spec.getBackup()));
+            tree.set("S3BackupDescription", backup(spec));
         }
         String conversion = spec.getDeliveryStream().getFormatConversion();
         if (!conversion.isEmpty()) {
             tree.set(FormatConversion.MEMBER, JsonText.read(conversion, FormatConversion.NONE));
         }
-        if (spec.getDeliveryStream().getPartitions()) {
-            tree.putObject("DynamicPartitioningConfiguration").put("Enabled", true);
+        DeliveryStreamOptions options = spec.getDeliveryStream();
+        if (options.getPartitions() || options.hasPartitionRetrySeconds()) {
+            tree.putObject("DynamicPartitioningConfiguration")
+                    .put("Enabled", options.getPartitions())
+                    .putObject("RetryOptions")
+                    .put(
+                            "DurationInSeconds",
+                            options.hasPartitionRetrySeconds()
+                                    ? options.getPartitionRetrySeconds()
+                                    : DeliveryStreamInputs.DEFAULT_RETRY_SECONDS);
         }
         String zone = object.getNames().getTimeZone();
         return tree.put("FileExtension", object.getNames().getFileExtension())
                 .put("CustomTimeZone", zone.isEmpty() ? "UTC" : zone);
+    }
+
+    /** One from before feature level 6 has the role and the logging options of its delivery. */
+    private static ObjectNode backup(DeliverySpec spec) {
+        ObjectDestination backup = spec.getBackup();
+        return s3(
+                backup.getRoleArn().isEmpty()
+                        ? spec
+                        : spec.toBuilder()
+                                .setRoleArn(backup.getRoleArn())
+                                .setLoggingConfiguration(backup.getLoggingConfiguration())
+                                .build(),
+                backup);
     }
 
     static void processing(ObjectNode tree, DeliverySpec spec) {

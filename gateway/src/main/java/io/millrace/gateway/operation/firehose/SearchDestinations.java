@@ -58,7 +58,8 @@ final class SearchDestinations {
             index.setRotation(rotation(given.text(ROTATION)));
         }
         if (given.has(IDS)) {
-            index.setWithoutIds(given.structure(IDS).text(ID_FORMAT).equals(DRAWN_IDS));
+            index.setWithoutIds(given.structure(IDS).text(ID_FORMAT).equals(DRAWN_IDS))
+                    .setIdOptionsNamed(true);
         }
         HttpEndpoints.applyShared(given, s3, spec);
     }
@@ -118,7 +119,10 @@ final class SearchDestinations {
             tree.put("TypeName", index.getType());
         }
         tree.put(ROTATION, period(index.getRotation()));
-        tree.putObject(IDS).put(ID_FORMAT, index.getWithoutIds() ? DRAWN_IDS : "FIREHOSE_DEFAULT");
+        // Terraform takes options that it has not given for a change.
+        if (index.getWithoutIds() || index.getIdOptionsNamed()) {
+            tree.putObject(IDS).put(ID_FORMAT, index.getWithoutIds() ? DRAWN_IDS : "FIREHOSE_DEFAULT");
+        }
         HttpEndpoints.showShared(tree, spec);
         return tree.put("S3BackupMode", http.getAllRecords() ? "AllDocuments" : "FailedDocumentsOnly");
     }

@@ -1,0 +1,276 @@
+package io.millrace.cli.kinesis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import io.millrace.client.DeliveryDescription;
+import io.millrace.client.MillraceClient;
+import io.millrace.client.NewAccessKey;
+import io.millrace.testkit.Await;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.core.SdkBytes;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.firehose.FirehoseClient;
+import software.amazon.awssdk.services.firehose.model.CreateDeliveryStreamRequest;
+import software.amazon.awssdk.services.firehose.model.HttpEndpointCommonAttribute;
+import software.amazon.awssdk.services.firehose.model.HttpEndpointDestinationDescription;
+import software.amazon.awssdk.services.firehose.model.Record;
+import software.amazon.awssdk.services.sts.StsClient;
+import software.amazon.awssdk.services.sts.model.GetCallerIdentityResponse;
+
+/** Delivery streams on a real server with Amazon's limits, as log shippers, operators and tools meet them. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Execution(ExecutionMode.CONCURRENT)
+class DeliveryStreamsIT {
+
+    private static final String ROLE = "arn:aws:iam::000000000000:role/any";
+
+    private KinesisCluster cluster;
+    private Path delivered;
+    private NewAccessKey admin;
+    private NewAccessKey reader;
+    private FirehoseClient firehose;
+    private MillraceClient client;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws IOException {
+        cluster = KinesisCluster.start(
+                1, directory, Map.of("limits.profile", "aws-2026", "gateway.authentication", "required"));
+        delivered = directory.resolve("delivered");
+        admin = cluster.key("ann", "Administrator");
+        reader = cluster.key("bob", "ReadOnly");
+        firehose = firehose(admin);
+        client = client(admin);
+    }
+
+    @AfterAll
+    void stop() {
+        firehose.close();
+        client.close();
+        cluster.close();
+    }
+
+    private FirehoseClient firehose(NewAccessKey key) {
+        return KinesisConnections.firehose(cluster.endpoint(0), key.key().id(), key.secret());
+    }
+
+    private MillraceClient client(NewAccessKey key) {
+        return MillraceClient.builder()
+                .endpoints(cluster.servers.endpoints())
+                .accessKey(key.key().id(), key.secret())
+                .build();
+    }
+
+    private void create(String name, Consumer<CreateDeliveryStreamRequest.Builder> destination) {
+        firehose.createDeliveryStream(r -> destination.accept(r.deliveryStreamName(name)));
+        Await.until(
+                name + " is active",
+                () -> client.deliveries().describe(name).status() == DeliveryDescription.Status.ACTIVE,
+                () -> reason(name));
+    }
+
+    private void createForBucket(String name) {
+        create(
+                name,
+                r -> r.extendedS3DestinationConfiguration(s3 -> s3.roleARN(ROLE)
+                        .bucketARN("arn:aws:s3:::" + name)
+                        .bufferingHints(hints -> hints.sizeInMBs(5).intervalInSeconds(1))));
+    }
+
+    private String reason(String name) {
+        return client.deliveries().describe(name).reason();
+    }
+
+    /** How many were refused. */
+    private int put(String name, List<String> lines) {
+        List<Record> records = lines.stream()
+                .map(line -> Record.builder()
+                        .data(SdkBytes.fromUtf8String(line + "\n"))
+                        .build())
+                .toList();
+        return firehose.putRecordBatch(r -> r.deliveryStreamName(name).records(records))
+                .failedPutCount();
+    }
+
+    private void awaitNoLag(String name) {
+        Await.until(
+                name + " has delivered",
+                () -> metrics().contains("millrace_delivery_records_total{delivery=\"" + name));
+        Await.until(name + " shows no lag", () -> {
+            var lag = client.groups().groupLag("delivery." + name);
+            return !lag.shards().isEmpty() && lag.problems().isEmpty() && lag.records() == 0;
+        });
+    }
+
+    private List<String> lines(String bucket) throws IOException {
+        List<String> lines = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(delivered.resolve(bucket))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                lines.addAll(Files.readAllLines(file));
+            }
+        }
+        return lines;
+    }
+
+    private String metrics() {
+        URI page = URI.create(
+                "http://127.0.0.1:" + cluster.servers.config(0).listen().adminPort() + "/metrics");
+        try (InputStream in = page.toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Fluent Bit sends batches of 500 without a pause. At a refused record it sends all of its chunk again, and at the second it drops it. */
+    @Test
+    void aBurstOfSmallRecordsIsTakenWholeAndLeavesNoLag() throws IOException {
+        createForBucket("burst");
+        List<String> lines = IntStream.range(0, 40_000)
+                .mapToObj(i -> "{\"log\":\"line " + i + " of one burst of lines\"}")
+                .toList();
+        for (int i = 0; i < lines.size(); i += 500) {
+            assertThat(put("burst", lines.subList(i, i + 500)))
+                    .as("refused after " + i)
+                    .isZero();
+        }
+        awaitNoLag("burst");
+        assertThat(lines("burst").stream().sorted().toList())
+                .isEqualTo(lines.stream().sorted().toList());
+    }
+
+    @Test
+    void aStalledDeliverySaysWhyAndSinceWhenUntilItGoesOn() throws IOException {
+        createForBucket("blocked");
+        Path bucket = delivered.resolve("blocked");
+        Files.move(bucket, delivered.resolve("moved"));
+        Files.writeString(bucket, "a file where the bucket was");
+        assertThat(put("blocked", List.of("one"))).isZero();
+
+        Await.until("the stall is shown", () -> !reason("blocked").isEmpty());
+        assertThat(reason("blocked")).matches("Stalled since \\S+Z on server .*shardId-\\d+: cannot write .*blocked.*");
+        assertThat(firehose.describeDeliveryStream(r -> r.deliveryStreamName("blocked"))
+                        .deliveryStreamDescription()
+                        .failureDescription()
+                        .details())
+                .startsWith("Stalled since ");
+        String gauge = "millrace_delivery_stalled_seconds{delivery=\"blocked\"";
+        assertThat(metrics()).contains(gauge + ",stream=\"firehose.blocked\",cause=\"destination\"");
+
+        Files.delete(bucket);
+        Await.until("the stall is over", () -> reason("blocked").isEmpty());
+        assertThat(metrics()).doesNotContain(gauge);
+        assertThat(lines("blocked")).containsExactly("one");
+    }
+
+    @Test
+    void anEndpointsTokensAreShownOnlyToWhoMayChangeThem() throws IOException {
+        HttpServer endpoint = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        endpoint.createContext("/", exchange -> {
+            byte[] body = ("Cannot POST " + exchange.getRequestURI() + " "
+                            + exchange.getRequestHeaders().values())
+                    .getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(404, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        endpoint.start();
+        String host = "http://127.0.0.1:" + endpoint.getAddress().getPort();
+        String url = host + "/hooks/SECRET-path?key=SECRET-query";
+        try (FirehoseClient readOnly = firehose(reader);
+                MillraceClient readOnlyClient = client(reader)) {
+            create(
+                    "hooks",
+                    r -> r.httpEndpointDestinationConfiguration(http -> http.endpointConfiguration(
+                                    it -> it.url(url).accessKey("SECRET-key"))
+                            .requestConfiguration(it -> it.commonAttributes(HttpEndpointCommonAttribute.builder()
+                                    .attributeName("token")
+                                    .attributeValue("SECRET-attribute")
+                                    .build()))
+                            .bufferingHints(hints -> hints.sizeInMBs(1).intervalInSeconds(1))
+                            .retryOptions(retry -> retry.durationInSeconds(0))
+                            .s3Configuration(s3 -> s3.roleARN(ROLE).bucketARN("arn:aws:s3:::hooks"))));
+            assertThat(put("hooks", List.of("one"))).isZero();
+
+            assertThat(described(firehose).endpointConfiguration().url()).isEqualTo(url);
+            assertThat(described(readOnly).endpointConfiguration().url()).isEqualTo(host + "/***");
+            assertThat(described(readOnly)
+                            .requestConfiguration()
+                            .commonAttributes()
+                            .get(0)
+                            .attributeValue())
+                    .isEqualTo("***");
+            assertThat(readOnlyClient.deliveries().describe("hooks").endpoint()).isEqualTo(host + "/***");
+            assertThat(readOnlyClient.deliveries().list().toString())
+                    .contains(host)
+                    .doesNotContain("SECRET");
+
+            awaitNoLag("hooks");
+            assertThat(lines("hooks"))
+                    .singleElement()
+                    .asString()
+                    .contains("Cannot POST")
+                    .doesNotContain("SECRET");
+            assertThat(metrics()).doesNotContain("SECRET");
+        } finally {
+            endpoint.stop(0);
+        }
+    }
+
+    private static HttpEndpointDestinationDescription described(FirehoseClient caller) {
+        return caller.describeDeliveryStream(r -> r.deliveryStreamName("hooks"))
+                .deliveryStreamDescription()
+                .destinations()
+                .get(0)
+                .httpEndpointDestinationDescription();
+    }
+
+    @Test
+    void stsTellsCallersWhoTheyAreAndNothingElse() {
+        try (StsClient sts = sts(reader.secret());
+                StsClient stranger = sts("wrong")) {
+            assertThat(sts.getCallerIdentity())
+                    .returns("000000000000", GetCallerIdentityResponse::account)
+                    .returns("arn:aws:iam::000000000000:user/bob", GetCallerIdentityResponse::arn)
+                    .returns(reader.key().id(), GetCallerIdentityResponse::userId);
+            assertThatThrownBy(() -> sts.assumeRole(r -> r.roleArn(ROLE).roleSessionName("any")))
+                    .hasMessageContaining("Action 'AssumeRole' is not offered");
+            assertThatThrownBy(stranger::getCallerIdentity).hasMessageContaining("signature");
+        }
+    }
+
+    private StsClient sts(String secret) {
+        return StsClient.builder()
+                .endpointOverride(cluster.endpoint(0))
+                .region(Region.US_EAST_1)
+                .credentialsProvider(StaticCredentialsProvider.create(
+                        AwsBasicCredentials.create(reader.key().id(), secret)))
+                .httpClient(UrlConnectionHttpClient.create())
+                .build();
+    }
+}
