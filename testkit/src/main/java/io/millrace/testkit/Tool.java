@@ -32,7 +32,13 @@ public enum Tool {
             "prometheus",
             0,
             List.of("prometheus", "--version"),
-            List.of("promtool", "--version"));
+            List.of("promtool", "--version")),
+    /** Tests look for the provider in {@code plugins} beside its {@code bin}, where conda-forge puts it. */
+    TERRAFORM(
+            "Terraform with its AWS provider (conda-forge: terraform terraform-provider-aws)",
+            "",
+            5,
+            List.of("terraform", "version"));
 
     private static final Pattern MINOR = Pattern.compile("v?1\\.(\\d+)");
 
@@ -86,8 +92,9 @@ public enum Tool {
 
     private boolean succeeds(List<String> command) {
         try {
-            Process process =
-                    new ProcessBuilder(command).redirectErrorStream(true).start();
+            ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+            builder.environment().put("CHECKPOINT_DISABLE", "1"); // or Terraform asks its makers for a newer version
+            Process process = builder.start();
             process.getOutputStream().close();
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             Matcher version = MINOR.matcher(output);
