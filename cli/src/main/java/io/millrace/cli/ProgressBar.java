@@ -41,7 +41,7 @@ final class ProgressBar implements ProgressDisplay {
         drawnNanos = now;
         Duration elapsed = Duration.ofNanos(now - startedNanos);
         String line = total > 0 ? measured(done, total, elapsed) : SPINNER[frames++ % SPINNER.length] + " " + label;
-        String text = remark.isEmpty() ? line : line + "  " + remark;
+        String text = EscapingStream.escaped(remark.isEmpty() ? line : line + "  " + remark);
         err.print(ERASE_LINE + (text.length() < width ? text : text.substring(0, width - 1)));
         err.flush();
     }

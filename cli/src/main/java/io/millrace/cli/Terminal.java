@@ -6,10 +6,11 @@ import java.io.FileOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /**
  * Where a command reads and writes: results go to {@code out}, progress and remarks to {@code err}. Always UTF-8, because
- * records are. One per process; thread-safe as its streams are.
+ * records are. Control characters in text are escaped. One per process; thread-safe as its streams are.
  */
 public final class Terminal {
 
@@ -21,12 +22,15 @@ public final class Terminal {
     private final InputStream in;
     private final PrintStream out;
     private final PrintStream err;
+    private final PrintStream unescapedErr;
     private final TerminalTraits traits;
 
     public Terminal(InputStream in, PrintStream out, PrintStream err, TerminalTraits traits) {
         this.in = in;
-        this.out = out;
-        this.err = err;
+        List<String> styles = traits.colours() ? List.of(GREEN, RED, BOLD, RESET) : List.of();
+        this.out = new EscapingStream(out, styles);
+        this.err = new EscapingStream(err, styles);
+        this.unescapedErr = err;
         this.traits = traits;
     }
 
@@ -56,7 +60,7 @@ public final class Terminal {
     /** A bar on {@code err} if somebody looks at it, else nothing. */
     public ProgressDisplay progress(String label, ProgressDisplay.Unit unit, Verbosity verbosity, TimeSource time) {
         boolean shown = traits.errIsTerminal() && verbosity != Verbosity.QUIET;
-        return shown ? new ProgressBar(label, unit, err, traits.width(), time) : ProgressDisplay.NONE;
+        return shown ? new ProgressBar(label, unit, unescapedErr, traits.width(), time) : ProgressDisplay.NONE;
     }
 
     public String good(String text) {

@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.client.IdentityDescription;
 import io.millrace.testkit.SavedText;
 import java.io.IOException;
@@ -78,6 +79,35 @@ class AccessCommandsTest {
         Path latin = Files.write(directory.resolve("policy.json"), new byte[] {'"', (byte) 0xE4, '"'});
         assertThat(cli.run("policy", "put", "mine", latin.toString())).isEqualTo(ExitCode.USAGE);
         assertThat(cli.err).contains("policy.json: line 1 is not UTF-8, perhaps Windows-1252; save the file as UTF-8");
+    }
+
+    @Test
+    void escapesControlCharactersThatOthersWrote() throws IOException {
+        String hostile = "a\u001b]0;title\u0007\u009b2J\u007f\u202e\r\nb";
+        cli.run("user", "create", "billing", "--policy", hostile);
+        cli.run("stream", "create", "orders", "--shards", "1", "--tag", "note=" + hostile);
+        cli.input = "\u009b2J\u007f\u202e\n";
+        cli.run("put", "orders", "--key", hostile);
+
+        for (String command : List.of(
+                "user list",
+                "user list -o json",
+                "stream describe orders",
+                "stream describe orders -o json",
+                "get orders",
+                "get orders -o json",
+                "policy show \u009b2J")) {
+            cli.run(command.split(" "));
+            assertThat(cli.out + cli.err)
+                    .as(command)
+                    .contains("2J")
+                    .doesNotContainPattern("[\\p{Cc}\\x{202e}&&[^\\n]]");
+        }
+        cli.run("get", "orders", "-o", "json");
+        assertThat(new ObjectMapper().readTree(cli.out).path("partitionKey").asText())
+                .isEqualTo(hostile);
+        cli.run("get", "orders", "-o", "raw");
+        assertThat(cli.out).isEqualTo(cli.input);
     }
 
     @Test
