@@ -8,10 +8,15 @@ import io.millrace.gateway.model.Shape.ListShape;
 import io.millrace.gateway.model.Shape.MapShape;
 import io.millrace.gateway.model.Shape.StructureShape;
 import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
 
 /** How AWS prints a value in a validation message. */
 final class ValueText {
+
+    /** Shapes whose values are secrets or may contain one. Clients write error messages to their logs. */
+    private static final Set<String> SENSITIVE =
+            Set.of("HttpEndpointAccessKey", "HttpEndpointUrl", "HttpEndpointAttributeValue", "ClusterEndpoint");
 
     private ValueText() {}
 
@@ -33,7 +38,7 @@ final class ValueText {
             // Theirs is a Java object's name and hash, which says nothing either.
             return "com.amazonaws.kinesis.v20131202." + shape.name() + "@" + Integer.toHexString(value.hashCode());
         }
-        return value.asText();
+        return SENSITIVE.contains(shape.name()) ? "***" : value.asText();
     }
 
     private static String list(JsonNode value, ListShape shape) {

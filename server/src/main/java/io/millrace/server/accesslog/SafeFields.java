@@ -1,0 +1,125 @@
+package io.millrace.server.accesslog;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The fields of requests whose values the access log may show. Every other field is private, including each new one
+ * until it is listed here. Never list credentials, URLs, records, partition keys, iterators, or text that servers only
+ * pass on.
+ */
+final class SafeFields {
+    private static final String PACKAGE = "millrace.api.v1.";
+
+    /** Each line names a message and its fields. Fields that are messages have lines of their own, except for maps. */
+    private static final String DECLARED = """
+            AppendBlocksRequest stream_name
+            CanStopNodeRequest node_id claim
+            CheckpointRequest group_name
+            CreateAccessKeyRequest description user
+            CreateDeliveryRequest name tags
+            CreateStreamRequest stream_name shard_count retention_seconds tags max_record_size_kib mode
+            CreateStreamRequest warm_throughput_mibps record_distribution
+            CreateTableRequest table_name key_attribute deletion_protection
+            DeleteAccessKeyRequest id
+            DeleteDeliveryRequest name
+            DeleteGroupRequest group_name
+            DeleteIdentityRequest name
+            DeletePolicyRequest name
+            DeleteSchemaRequest name
+            DeleteStreamRequest stream_name enforce_consumer_deletion
+            DeleteTableRequest table_name
+            DeliverySpec stream_name format schema_name role_arn
+            DeliveryStreamOptions direct_put throughput_mibps source_role_arn partitions
+            DeregisterConsumerRequest stream_name consumer_name
+            DescribeConsumerRequest stream_name consumer_name
+            DescribeDeliveryRequest name only_tags
+            DescribeGroupRequest group_name
+            DescribeSchemaRequest name
+            DescribeStreamLoadRequest stream_name limit
+            DescribeStreamRequest stream_name limit exclusive_start_shard_id
+            DescribeStreamSummaryRequest stream_name
+            DescribeTableRequest table_name
+            DrainNodeRequest node_id cancel
+            EndSessionRequest owner
+            ExplainGroupRequest group_name
+            FirehoseNames prefix error_output_prefix file_extension time_zone
+            GetRecordsRequest stream_name limit
+            GetShardIteratorRequest stream_name shard_id
+            GroupLagRequest group_name
+            GroupStream stream_name
+            HttpAttribute name
+            HttpDestination name gzip size_mib freshness_seconds retry_seconds role_arn all_records
+            Identity name policies groups
+            ItemQuery index_name
+            JoinGroup group_name worker_id host read_mode
+            ListConsumersRequest stream_name max_results exclusive_start_consumer_name
+            ListDeliveriesRequest limit exclusive_start_name stream_names id kind
+            ListGroupsRequest limit exclusive_start_group_name
+            ListShardsRequest stream_name exclusive_start_shard_id max_results filter filter_shard_id
+            ListStreamsRequest limit exclusive_start_stream_name
+            ListTablesRequest limit exclusive_start_table_name
+            ListTagsRequest stream_name consumer_name
+            MergeShardsRequest stream_name shard_id adjacent_shard_id
+            ObjectDestination bucket key_template error_prefix compression freshness_seconds
+            ObjectDestination expected_bucket_owner storage_class size_mib
+            PauseDeliveryRequest name
+            ProvisionedUnits read write
+            PutMetricsRequest namespace
+            PutPolicyRequest name document
+            PutRecordRequest stream_name dry_run
+            PutRecordsRequest stream_name dry_run
+            PutResourcePolicyRequest policy
+            PutSchemaRequest name
+            PutToDeliveryRequest delivery_name batch
+            ReadItemsRequest table_name
+            RecordProcessor step function retries batch_bytes role_arn interval_seconds
+            RegisterConsumerRequest stream_name consumer_name tags
+            RemoveNodeRequest node_id
+            ReportDeliveryRequest name id version status
+            ResetGroupRequest group_name
+            Resource stream_name consumer_name
+            ResumeDeliveryRequest name
+            RetryErrorsRequest name
+            SchemaSpec columns
+            SearchIndex name rotation type without_ids user elasticsearch
+            ShardMetrics metrics
+            SimulatePolicyRequest principal action resource
+            SplitShardRequest stream_name shard_id new_starting_hash_key
+            StartingPosition type sequence_number timestamp_millis
+            SubscribeRequest stream_name shard_id consumer_name exclusive
+            TableIndex index_name hash_attribute range_attribute keys_only
+            TagDeliveryRequest name tags removed_keys
+            TagStreamRequest stream_name tags consumer_name
+            UntagStreamRequest stream_name keys consumer_name
+            UpdateAccountRequest committed
+            UpdateDeliveryRequest name version
+            UpdateRetentionRequest stream_name retention_seconds direction
+            UpdateShardCountRequest stream_name target_shard_count
+            UpdateStreamModeRequest stream_name mode
+            UpdateStreamSettingsRequest stream_name max_record_size_kib encryption_key_id
+            UpdateStreamSettingsRequest warm_throughput_mibps record_distribution
+            UpdateTableRequest table_name remove_index deletion_protection
+            WatchStreamMapRequest stream_name
+            WriteItemsRequest table_name
+            """;
+
+    /** Full names of the fields. */
+    static final Set<String> NAMES = DECLARED.lines()
+            .map(line -> line.split(" "))
+            .flatMap(words -> Arrays.stream(words).skip(1).map(field -> PACKAGE + words[0] + "." + field))
+            .collect(Collectors.toUnmodifiableSet());
+
+    private SafeFields() {}
+
+    static boolean contains(FieldDescriptor field) {
+        return NAMES.contains(field.getFullName());
+    }
+
+    /** Whether it is the URL of a destination, of which an audit needs to know the host. */
+    static boolean isDestinationUrl(FieldDescriptor field) {
+        return field.getFullName().equals(PACKAGE + "HttpDestination.url");
+    }
+}
