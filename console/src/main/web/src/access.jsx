@@ -140,7 +140,7 @@ function Keys({ data, reload }) {
                   what="key"
                   name={key.id}
                   kind="small"
-                  may={may.removeKey}
+                  may={key.may.remove}
                   text="Calls that it signs are refused at once."
                   run="AccountService/DeleteAccessKey"
                   request={() => ({ id: key.id })}
@@ -194,7 +194,14 @@ function Policies({ data, reload }) {
       <Table label="Policies" head={['Name', 'Kind', 'Actions']}>
         {data.policies.flatMap((policy) => [
           <tr key={policy.name}>
-            <td>{policy.name}</td>
+            <td>
+              {policy.name}
+              {policy.warnings.map((warning) => (
+                <p key={warning} class="notice warn">
+                  {warning}
+                </p>
+              ))}
+            </td>
             <td class="soft">{policy.builtIn ? 'built in' : 'your own'}</td>
             <td class="buttons">
               <button type="button" class="small" aria-expanded={open?.name === policy.name} onClick={() => show(policy.name)}>

@@ -37,8 +37,12 @@ function place([area = '', name, part], parameters) {
 }
 
 async function leave() {
-  await post('sign-out', {});
-  location.reload();
+  try {
+    await post('sign-out', {});
+    location.reload();
+  } catch (error) {
+    alert(`You are still signed in. ${error.message}`);
+  }
 }
 
 /** Who has signed in at the identity provider sees nothing until somebody has given him policies. */

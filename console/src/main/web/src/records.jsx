@@ -1,6 +1,7 @@
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
 import { get, post } from './api.js';
 import { bytes, count, plural, shardId, timeOfRecord, word } from './format.js';
+import { indented } from './json.js';
 import { navigate, streamPath } from './router.jsx';
 import { Action, Command, Copy, Empty, Field, Page } from './ui.jsx';
 
@@ -63,14 +64,6 @@ function hexDump(data) {
   return lines.join('\n') + (data.length > MOST_HEX ? `\n… ${count(data.length - MOST_HEX)} more bytes` : '');
 }
 
-function asJson(text) {
-  try {
-    return JSON.stringify(JSON.parse(text), null, 2);
-  } catch {
-    return undefined;
-  }
-}
-
 function RecordDetail({ stream, row }) {
   const [record, setRecord] = useState();
   const [error, setError] = useState();
@@ -82,7 +75,7 @@ function RecordDetail({ stream, row }) {
   if (!record) return <p class="notice">{error?.message ?? 'Loading …'}</p>;
   const data = asBytes(record.data);
   const text = new TextDecoder().decode(data);
-  const json = record.readable && !record.cut ? asJson(text) : undefined;
+  const json = record.readable && !record.cut ? indented(text) : undefined;
   const views = [json !== undefined && ['json', 'JSON', json], ['text', 'Text', text], ['hex', 'Hex', hexDump(data)]].filter(Boolean);
   const chosen = views.find(([name]) => name === (view ?? (record.readable ? views[0][0] : 'hex'))) ?? views[0];
   return (

@@ -42,7 +42,7 @@ record ActionRule<M extends Message>(
         return new ActionRule<>(method, all, choice, resource);
     }
 
-    /** The same with permissions for other things than the first. */
+    /** The same with permissions for other things than the first. It follows {@code choosing}, which drops them. */
     ActionRule<M> and(List<String> more, BiFunction<M, ResourceNames, List<Permission>> others) {
         return new ActionRule<>(
                 method, Stream.concat(actions.stream(), more.stream()).toList(), needed, resource, others);

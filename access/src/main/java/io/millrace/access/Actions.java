@@ -1,12 +1,15 @@
 package io.millrace.access;
 
 import com.google.protobuf.Message;
+import io.millrace.common.auth.Callers;
 import io.millrace.proto.api.v1.AppendBlocksRequest;
 import io.millrace.proto.api.v1.CanStopNodeRequest;
 import io.millrace.proto.api.v1.CheckpointRequest;
+import io.millrace.proto.api.v1.CreateAccessKeyRequest;
 import io.millrace.proto.api.v1.CreateDeliveryRequest;
 import io.millrace.proto.api.v1.CreateStreamRequest;
 import io.millrace.proto.api.v1.CreateTableRequest;
+import io.millrace.proto.api.v1.DeleteAccessKeyRequest;
 import io.millrace.proto.api.v1.DeleteDeliveryRequest;
 import io.millrace.proto.api.v1.DeleteGroupRequest;
 import io.millrace.proto.api.v1.DeleteIdentityRequest;
@@ -15,7 +18,6 @@ import io.millrace.proto.api.v1.DeleteSchemaRequest;
 import io.millrace.proto.api.v1.DeleteStreamRequest;
 import io.millrace.proto.api.v1.DeleteTableRequest;
 import io.millrace.proto.api.v1.DeliveryKind;
-import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.DeregisterConsumerRequest;
 import io.millrace.proto.api.v1.DescribeConsumerRequest;
 import io.millrace.proto.api.v1.DescribeDeliveryRequest;
@@ -105,16 +107,17 @@ public final class Actions {
     private static final List<String> TAGS = List.of("firehose:TagDeliveryStream", "firehose:UntagDeliveryStream");
     private static final List<String> DESCRIPTIONS =
             List.of("kinesis:DescribeChannel", "firehose:DescribeDeliveryStream", "firehose:ListTagsForDeliveryStream");
-    private static final String READ_SOURCE = "kinesis:GetRecords";
+    private static final String UPDATE_DESTINATION = "firehose:UpdateDestination";
+    private static final List<String> READ_SOURCE = List.of(IndirectPermissions.READ_SOURCE);
 
     private static final List<String> JOIN = List.of("millrace:JoinGroup");
 
     private static final List<ActionRule<?>> STREAM_SERVICE = List.of(
-            stream("PutRecord", "kinesis:PutRecord", PutRecordRequest::getStreamName),
-            stream("PutRecords", "kinesis:PutRecords", PutRecordsRequest::getStreamName),
+            ownable("PutRecord", "kinesis:PutRecord", PUTS.get(0), PutRecordRequest::getStreamName),
+            ownable("PutRecords", "kinesis:PutRecords", PUTS.get(1), PutRecordsRequest::getStreamName),
             of("PutToDelivery", PUTS.get(0), Actions::puttingTo)
                     .choosing(PUTS, request -> List.of(PUTS.get(request.getBatch() ? 1 : 0))),
-            stream("AppendBlocks", "kinesis:PutRecords", AppendBlocksRequest::getStreamName),
+            ownable("AppendBlocks", "kinesis:PutRecords", PUTS.get(1), AppendBlocksRequest::getStreamName),
             stream("GetShardIterator", "kinesis:GetShardIterator", GetShardIteratorRequest::getStreamName),
             of("GetRecords", "kinesis:GetRecords", Actions::streamOfIterator),
             consumer(
@@ -125,8 +128,11 @@ public final class Actions {
             stream("WatchStreamMap", "kinesis:ListShards", WatchStreamMapRequest::getStreamName));
 
     private static final List<ActionRule<?>> ADMIN_SERVICE = List.of(
-            stream("CreateStream", "kinesis:CreateStream", CreateStreamRequest::getStreamName),
-            stream("DeleteStream", "kinesis:DeleteStream", DeleteStreamRequest::getStreamName),
+            stream("CreateStream", "kinesis:CreateStream", CreateStreamRequest::getStreamName)
+                    .and(
+                            CREATE_DELIVERY_STREAM,
+                            (request, names) -> IndirectPermissions.takeStreamName(request.getStreamName(), names)),
+            ownable("DeleteStream", "kinesis:DeleteStream", UPDATE_DESTINATION, DeleteStreamRequest::getStreamName),
             stream("DescribeStream", "kinesis:DescribeStream", DescribeStreamRequest::getStreamName),
             stream(
                     "DescribeStreamSummary",
@@ -134,15 +140,25 @@ public final class Actions {
                     DescribeStreamSummaryRequest::getStreamName),
             of("ListStreams", "kinesis:ListStreams", (request, names) -> "*"),
             stream("ListShards", "kinesis:ListShards", ListShardsRequest::getStreamName),
-            stream("SplitShard", "kinesis:SplitShard", SplitShardRequest::getStreamName),
-            stream("MergeShards", "kinesis:MergeShards", MergeShardsRequest::getStreamName),
-            stream("UpdateShardCount", "kinesis:UpdateShardCount", UpdateShardCountRequest::getStreamName),
-            stream("UpdateStreamMode", "kinesis:UpdateStreamMode", UpdateStreamModeRequest::getStreamName),
+            ownable("SplitShard", "kinesis:SplitShard", UPDATE_DESTINATION, SplitShardRequest::getStreamName),
+            ownable("MergeShards", "kinesis:MergeShards", UPDATE_DESTINATION, MergeShardsRequest::getStreamName),
+            ownable(
+                    "UpdateShardCount",
+                    "kinesis:UpdateShardCount",
+                    UPDATE_DESTINATION,
+                    UpdateShardCountRequest::getStreamName),
+            ownable(
+                    "UpdateStreamMode",
+                    "kinesis:UpdateStreamMode",
+                    UPDATE_DESTINATION,
+                    UpdateStreamModeRequest::getStreamName),
             stream("DescribeStreamLoad", "millrace:DescribeStreamLoad", DescribeStreamLoadRequest::getStreamName),
             stream("UpdateRetention", INCREASE, UpdateRetentionRequest::getStreamName)
-                    .choosing(RETENTION, Actions::retention),
+                    .choosing(RETENTION, Actions::retention)
+                    .and(List.of(UPDATE_DESTINATION), (request, names) -> updateOwner(request.getStreamName(), names)),
             stream("UpdateStreamSettings", SETTINGS.get(0), UpdateStreamSettingsRequest::getStreamName)
-                    .choosing(SETTINGS, Actions::setting),
+                    .choosing(SETTINGS, Actions::setting)
+                    .and(List.of(UPDATE_DESTINATION), (request, names) -> updateOwner(request.getStreamName(), names)),
             tags(
                     "TagStream",
                     "kinesis:AddTagsToStream",
@@ -173,9 +189,17 @@ public final class Actions {
                     "kinesis:DescribeStreamConsumer",
                     DescribeConsumerRequest::getStreamName,
                     DescribeConsumerRequest::getConsumerName),
-            policy("PutResourcePolicy", "kinesis:PutResourcePolicy", PutResourcePolicyRequest::getResource),
+            policy("PutResourcePolicy", "kinesis:PutResourcePolicy", PutResourcePolicyRequest::getResource)
+                    .and(
+                            List.of(UPDATE_DESTINATION),
+                            (request, names) ->
+                                    updateOwner(request.getResource().getStreamName(), names)),
             policy("GetResourcePolicy", "kinesis:GetResourcePolicy", GetResourcePolicyRequest::getResource),
-            policy("DeleteResourcePolicy", "kinesis:DeleteResourcePolicy", DeleteResourcePolicyRequest::getResource),
+            policy("DeleteResourcePolicy", "kinesis:DeleteResourcePolicy", DeleteResourcePolicyRequest::getResource)
+                    .and(
+                            List.of(UPDATE_DESTINATION),
+                            (request, names) ->
+                                    updateOwner(request.getResource().getStreamName(), names)),
             of("DescribeLimits", "kinesis:DescribeLimits", (request, names) -> "*"),
             of("ClusterStatus", "millrace:ClusterStatus", (request, names) -> names.cluster()));
 
@@ -188,12 +212,14 @@ public final class Actions {
             of("PutPolicy", "millrace:PutPolicy", (request, names) -> names.cluster()),
             of("DeletePolicy", "millrace:DeletePolicy", (request, names) -> names.cluster()),
             of("ListPolicies", "millrace:ListPolicies", (request, names) -> names.cluster()),
-            of("SimulatePolicy", "millrace:SimulatePolicy", (request, names) -> names.cluster()));
+            of("SimulatePolicy", "millrace:SimulatePolicy", (request, names) -> names.cluster()),
+            of("EndSession", "millrace:EndSession", (request, names) -> names.cluster()));
 
     private static final List<ActionRule<?>> ACCOUNT_SERVICE = List.of(
-            of("CreateAccessKey", "millrace:CreateAccessKey", (request, names) -> names.user("*")),
+            user("CreateAccessKey", "millrace:CreateAccessKey", Actions::newKeyOwner)
+                    .and(List.of(IndirectPermissions.CREATE_ADMINISTRATOR_KEY), IndirectPermissions::createKey),
             of("ListAccessKeys", "millrace:ListAccessKeys", (request, names) -> names.user("*")),
-            of("DeleteAccessKey", "millrace:DeleteAccessKey", (request, names) -> names.user("*")),
+            of("DeleteAccessKey", "millrace:DeleteAccessKey", Actions::keyOwner),
             of("DescribeAccount", "kinesis:DescribeAccountSettings", (request, names) -> "*"),
             of("UpdateAccount", "kinesis:UpdateAccountSettings", (request, names) -> "*"));
 
@@ -213,12 +239,9 @@ public final class Actions {
                     .choosing(
                             both(CREATE_CHANNEL, CREATE_DELIVERY_STREAM),
                             request -> request.getSpec().hasDeliveryStream() ? CREATE_DELIVERY_STREAM : CREATE_CHANNEL)
-                    .and(List.of(READ_SOURCE), Actions::source),
-            delivery(
-                    "UpdateDelivery",
-                    "kinesis:UpdateChannel",
-                    "firehose:UpdateDestination",
-                    UpdateDeliveryRequest::getName),
+                    .and(READ_SOURCE, (request, names) -> IndirectPermissions.readSource(request.getSpec(), names)),
+            delivery("UpdateDelivery", "kinesis:UpdateChannel", UPDATE_DESTINATION, UpdateDeliveryRequest::getName)
+                    .and(READ_SOURCE, Actions::updatedSource),
             delivery("DescribeDelivery", DESCRIPTIONS.get(0), DescribeDeliveryRequest::getName)
                     .choosing(DESCRIPTIONS, Actions::describing),
             of("ListDeliveries", "kinesis:ListChannels", Actions::listedDeliveries)
@@ -229,7 +252,8 @@ public final class Actions {
                                             ? "firehose:ListDeliveryStreams"
                                             : "kinesis:ListChannels")),
             delivery("PauseDelivery", "millrace:PauseDelivery", PauseDeliveryRequest::getName),
-            delivery("ResumeDelivery", "millrace:ResumeDelivery", ResumeDeliveryRequest::getName),
+            delivery("ResumeDelivery", "millrace:ResumeDelivery", ResumeDeliveryRequest::getName)
+                    .and(READ_SOURCE, (request, names) -> IndirectPermissions.readSourceOf(request.getName(), names)),
             delivery(
                     "DeleteDelivery",
                     "kinesis:DeleteChannel",
@@ -239,7 +263,8 @@ public final class Actions {
             delivery("TagDelivery", TAGS.get(0), TagDeliveryRequest::getName).choosing(TAGS, Actions::tagging));
 
     private static final List<ActionRule<?>> DELIVERY_ERROR_SERVICE =
-            List.of(delivery("RetryErrors", "millrace:RetryDeliveryErrors", RetryErrorsRequest::getName));
+            List.of(delivery("RetryErrors", "millrace:RetryDeliveryErrors", RetryErrorsRequest::getName)
+                    .and(READ_SOURCE, (request, names) -> IndirectPermissions.readSourceOf(request.getName(), names)));
 
     private static final List<ActionRule<?>> SCHEMA_SERVICE = List.of(
             schema("PutSchema", "millrace:PutSchema", PutSchemaRequest::getName),
@@ -328,6 +353,19 @@ public final class Actions {
         return of(method, action, (request, names) -> names.stream(name.apply(request)));
     }
 
+    /** A call on a stream that also needs an action on the delivery that owns the stream, if one does. */
+    private static <M extends Message> ActionRule<M> ownable(
+            String method, String action, String onOwner, Function<M, String> name) {
+        return stream(method, action, name)
+                .and(
+                        List.of(onOwner),
+                        (request, names) -> IndirectPermissions.onOwner(onOwner, name.apply(request), names));
+    }
+
+    private static List<Permission> updateOwner(String stream, ResourceNames names) {
+        return IndirectPermissions.onOwner(UPDATE_DESTINATION, stream, names);
+    }
+
     private static <M extends Message> ActionRule<M> group(String method, String action, Function<M, String> name) {
         return of(method, action, (request, names) -> names.group(name.apply(request)));
     }
@@ -360,10 +398,19 @@ public final class Actions {
 
     /** Users have their name alone in ARNs; groups and certificates keep what they begin with. */
     private static <M extends Message> ActionRule<M> user(String method, String action, Function<M, String> identity) {
-        return of(
-                method,
-                action,
-                (request, names) -> names.user(identity.apply(request).replaceFirst("^user/", "")));
+        return of(method, action, (request, names) -> userArn(identity.apply(request), names));
+    }
+
+    private static String userArn(String identity, ResourceNames names) {
+        return names.user(identity.replaceFirst("^user/", ""));
+    }
+
+    private static String newKeyOwner(CreateAccessKeyRequest request) {
+        return Callers.ofUser(request.getUser());
+    }
+
+    private static String keyOwner(DeleteAccessKeyRequest request, ResourceNames names) {
+        return userArn(names.lookup().ownerOfKey(request.getId()), names);
     }
 
     private static <M extends Message> ActionRule<M> consumer(
@@ -411,12 +458,12 @@ public final class Actions {
                 : names.stream(request.getSpec().getStreamName());
     }
 
-    /** At Amazon a role says which stream a delivery stream may read. */
-    private static List<Permission> source(CreateDeliveryRequest request, ResourceNames names) {
-        DeliverySpec spec = request.getSpec();
-        return spec.hasDeliveryStream() && !spec.getDeliveryStream().getDirectPut()
-                ? List.of(new Permission(READ_SOURCE, names.stream(spec.getStreamName())))
-                : List.of();
+    /** The controller rejects another source than the stored one, so the request's serves while this server lags. */
+    private static List<Permission> updatedSource(UpdateDeliveryRequest request, ResourceNames names) {
+        List<Permission> stored = IndirectPermissions.readSourceOf(request.getName(), names);
+        return stored.isEmpty() && !request.getSpec().getStreamName().isEmpty()
+                ? IndirectPermissions.readSource(request.getSpec(), names)
+                : stored;
     }
 
     private static boolean isOfDeliveryStreams(ListDeliveriesRequest request) {

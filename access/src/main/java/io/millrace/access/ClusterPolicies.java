@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The policies of a cluster, compiled. Immutable: when the cluster's change, others are made. Any thread. */
@@ -29,13 +29,13 @@ public final class ClusterPolicies {
     private final String account;
     private final AccessRules rules;
     private final PolicyEngine engine;
-    private final Map<String, String> unreadable;
+    private final List<String> warnings;
 
-    private ClusterPolicies(String account, AccessRules rules, PolicyEngine engine, Map<String, String> unreadable) {
+    private ClusterPolicies(String account, AccessRules rules, PolicyEngine engine, List<String> warnings) {
         this.account = account;
         this.rules = rules;
         this.engine = engine;
-        this.unreadable = Map.copyOf(unreadable);
+        this.warnings = warnings.stream().sorted().toList();
     }
 
     /**
@@ -46,14 +46,10 @@ public final class ClusterPolicies {
      */
     public static ClusterPolicies of(String account, AccessRules rules, Map<String, String> resourcePolicies) {
         Map<String, Policy> policies = new HashMap<>();
-        Map<String, String> unreadable = new TreeMap<>();
-        rules.policies().forEach((name, json) -> {
-            try {
-                policies.put(name, new Policy(name, PolicyDocument.parse(PolicyType.IDENTITY, json)));
-            } catch (MillraceException e) {
-                unreadable.put("policy " + name, String.valueOf(e.getMessage()));
-            }
-        });
+        List<String> warnings = new ArrayList<>();
+        rules.policies()
+                .forEach((name, json) -> compile(PolicyType.IDENTITY, json, "Policy " + name, warnings)
+                        .ifPresent(document -> policies.put(name, new Policy(name, document))));
         for (BuiltInPolicy builtIn : BuiltInPolicy.values()) {
             policies.put(builtIn.policy().name(), builtIn.policy());
         }
@@ -69,14 +65,21 @@ public final class ClusterPolicies {
                                 .filter(it -> it != null)
                                 .toList()));
         Map<String, PolicyDocument> ofResources = new HashMap<>();
-        resourcePolicies.forEach((resource, json) -> {
-            try {
-                ofResources.put(resource, PolicyDocument.parse(PolicyType.RESOURCE, json));
-            } catch (MillraceException e) {
-                unreadable.put("the policy of " + resource, String.valueOf(e.getMessage()));
-            }
-        });
-        return new ClusterPolicies(account, rules, new PolicyEngine(byPrincipal, ofResources), unreadable);
+        resourcePolicies.forEach(
+                (resource, json) -> compile(PolicyType.RESOURCE, json, "The policy of " + resource, warnings)
+                        .ifPresent(document -> ofResources.put(resource, document)));
+        return new ClusterPolicies(account, rules, new PolicyEngine(byPrincipal, ofResources), warnings);
+    }
+
+    private static Optional<PolicyDocument> compile(PolicyType type, String json, String name, List<String> warnings) {
+        try {
+            PolicyDocument document = PolicyDocument.parse(type, json);
+            document.warnings().forEach(warning -> warnings.add(name + " does not work as written. " + warning));
+            return Optional.of(document);
+        } catch (MillraceException e) {
+            warnings.add(name + " is invalid and has no effect. " + e.getMessage());
+            return Optional.empty();
+        }
     }
 
     /** Those of an identity and of its groups. */
@@ -93,9 +96,9 @@ public final class ClusterPolicies {
         return principal.equals(Callers.ADMIN) || rules.identity(principal).isPresent();
     }
 
-    /** Documents that were stored and cannot be read, with what is wrong: they allow and deny nothing. */
-    public Map<String, String> unreadable() {
-        return unreadable;
+    /** Stored documents that are invalid or use unsupported condition keys, with what is wrong. */
+    public List<String> warnings() {
+        return warnings;
     }
 
     /** What is asked when a principal makes a call that needs a permission. */

@@ -1,6 +1,7 @@
 package io.millrace.access;
 
 import io.millrace.common.delivery.DeliveryArns;
+import java.util.Optional;
 
 /**
  * How policies name the things of a cluster.
@@ -30,6 +31,15 @@ public record ResourceNames(String region, String account, String clusterId, Loo
 
         /** Whether a delivery of that name was made over the Firehose API. */
         boolean isDeliveryStream(String name);
+
+        /** The stream that a delivery reads; empty when records are put into it, or there is no such delivery. */
+        Optional<String> sourceOf(String delivery);
+
+        /** Whether a delivery keeps the records that are put into it in this stream. */
+        boolean isOwnedByDelivery(String stream);
+
+        /** The identity that an access key calls as, such as {@code user/alice}; {@code user/*} when there is no such key. */
+        String ownerOfKey(String accessKeyId);
     }
 
     /** Name of a stream. */

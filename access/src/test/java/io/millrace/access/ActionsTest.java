@@ -35,6 +35,7 @@ import io.millrace.proto.api.v1.PutToDeliveryRequest;
 import io.millrace.proto.api.v1.ReadItemsRequest;
 import io.millrace.proto.api.v1.Resource;
 import io.millrace.proto.api.v1.RetentionDirection;
+import io.millrace.proto.api.v1.RetryErrorsRequest;
 import io.millrace.proto.api.v1.SubscribeRequest;
 import io.millrace.proto.api.v1.TagStreamRequest;
 import io.millrace.proto.api.v1.UpdateRetentionRequest;
@@ -43,6 +44,7 @@ import io.millrace.proto.api.v1.WorkerHeartbeat;
 import io.millrace.proto.api.v1.WorkerMessage;
 import io.millrace.proto.api.v1.WriteItemsRequest;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,6 +77,21 @@ class ActionsTest {
         @Override
         public boolean isDeliveryStream(String name) {
             return name.startsWith("fh");
+        }
+
+        @Override
+        public Optional<String> sourceOf(String delivery) {
+            return Optional.of("source-of-" + delivery);
+        }
+
+        @Override
+        public boolean isOwnedByDelivery(String stream) {
+            return stream.startsWith("firehose.fh");
+        }
+
+        @Override
+        public String ownerOfKey(String accessKeyId) {
+            return "user/owner-of-" + accessKeyId;
         }
     });
 
@@ -190,7 +207,29 @@ class ActionsTest {
                 arguments(
                         "AccountService/CreateAccessKey",
                         CreateAccessKeyRequest.getDefaultInstance(),
-                        List.of("millrace:CreateAccessKey" + OWN + "user/*")),
+                        List.of(
+                                "millrace:CreateAccessKey" + OWN + "user/admin",
+                                "millrace:CreateAdministratorKey" + OWN + "cluster/c1")),
+                arguments(
+                        "DeliveryErrorService/RetryErrors",
+                        RetryErrorsRequest.newBuilder().setName("fh").build(),
+                        List.of(
+                                "millrace:RetryDeliveryErrors" + FIREHOSE + "fh",
+                                "kinesis:GetRecords" + KINESIS + "source-of-fh")),
+                arguments(
+                        "StreamService/AppendBlocks",
+                        AppendBlocksRequest.newBuilder()
+                                .setStreamName("firehose.fh")
+                                .build(),
+                        List.of(
+                                "kinesis:PutRecords" + KINESIS + "firehose.fh",
+                                "firehose:PutRecordBatch" + FIREHOSE + "fh")),
+                arguments(
+                        "StreamService/AppendBlocks",
+                        AppendBlocksRequest.newBuilder()
+                                .setStreamName("firehose.plain")
+                                .build(),
+                        List.of("kinesis:PutRecords" + KINESIS + "firehose.plain")),
                 arguments("AccessService/GetCaller", GetCallerRequest.getDefaultInstance(), List.of()),
                 arguments(
                         "AccessService/DeleteIdentity",
@@ -224,7 +263,8 @@ class ActionsTest {
                                 .build(),
                         List.of(
                                 "kinesis:CreateChannel" + KINESIS + "a",
-                                "kinesis:AssociateStreamsWithChannel" + KINESIS + "a")),
+                                "kinesis:AssociateStreamsWithChannel" + KINESIS + "a",
+                                "kinesis:GetRecords" + KINESIS + "a")),
                 arguments(
                         "DeliveryService/CreateDelivery",
                         CreateDeliveryRequest.newBuilder()

@@ -94,6 +94,13 @@ final class DevCommand implements Callable<Integer> {
     private @Nullable String accessKey;
 
     @Option(
+            names = "--allow-origin",
+            paramLabel = "ORIGIN",
+            description =
+                    "Let web pages of this origin call the Kinesis port, such as http://localhost:3000; may be repeated.")
+    private List<String> origins = List.of();
+
+    @Option(
             names = "--function",
             paramLabel = "NAME=URL",
             description = "A function that delivery streams can call by that name; may be repeated.")
@@ -156,6 +163,9 @@ final class DevCommand implements Callable<Integer> {
         if (key != null) {
             overrides.put("gateway.authentication", "required");
             overrides.put("gateway.access-keys", key);
+        }
+        if (!origins.isEmpty()) {
+            overrides.put("gateway.allowed-origins", String.join(",", origins));
         }
         if (!functions.isEmpty()) {
             overrides.put("delivery.functions", String.join(",", functions));

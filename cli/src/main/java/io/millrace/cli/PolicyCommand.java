@@ -25,6 +25,7 @@ final class PolicyCommand {
     int list(@Mixin ConnectionOptions connection, @Mixin OutputOption output) throws IOException {
         return connection.run(cluster -> {
             List<PolicyDescription> all = cluster.access().policies();
+            all.forEach(policy -> warn(connection, policy));
             return output.print(all.stream().map(PolicyCommand::json).toList(), () -> table(all));
         });
     }
@@ -44,6 +45,7 @@ final class PolicyCommand {
                     .findFirst()
                     .orElseThrow(() -> CommandFailure.refused(
                             "there is no policy " + name + "; `millrace policy list` shows all"));
+            warn(connection, policy);
             return output.print(json(policy), () -> policy.document().lines().toList());
         });
     }
@@ -136,6 +138,11 @@ final class PolicyCommand {
         });
     }
 
+    private static void warn(ConnectionOptions connection, PolicyDescription policy) {
+        policy.warnings()
+                .forEach(warning -> connection.remark("Warning about policy " + policy.name() + ". " + warning));
+    }
+
     private static String sentence(PolicySimulation decided) {
         return decided.policy().isEmpty() && decided.statement().isEmpty()
                 ? decided.outcome() + ": no policy allows it"
@@ -154,6 +161,7 @@ final class PolicyCommand {
         json.put("name", policy.name());
         json.put("builtIn", policy.builtIn());
         json.put("document", policy.document());
+        json.put("warnings", policy.warnings());
         return json;
     }
 

@@ -42,7 +42,7 @@ final class AccessPage {
                                             text,
                                             keys.getKeysList(),
                                             key -> key.getId() + " " + key.getUser() + " " + key.getDescription()),
-                                    AccessPage::key));
+                                    key -> key(key).set("may", rights.onKey(key.getId()))));
                 });
         visible.lookIfAllowed(AccessServiceGrpc.getListPoliciesMethod(), ListPoliciesRequest.getDefaultInstance())
                 .ifPresent(policies -> {
@@ -93,6 +93,9 @@ final class AccessPage {
 
     /** Documents are asked for one by one: each may have some KiB. */
     private static ObjectNode policy(Policy policy) {
-        return Json.object().put("name", policy.getName()).put("builtIn", policy.getBuiltIn());
+        return Json.object()
+                .put("name", policy.getName())
+                .put("builtIn", policy.getBuiltIn())
+                .set("warnings", Json.texts(policy.getWarningsList()));
     }
 }

@@ -8,6 +8,15 @@ import java.util.function.Function;
 
 /** What the server knows of those who sign in: their keys and their rights. Any thread. */
 public interface Guard {
+    /** How a request has reached the console, as far as its headers and the settings tell. */
+    enum Route {
+        /** By a loopback name or address. */
+        LOCAL,
+        /** By another name or address. */
+        DIRECT,
+        /** Through a proxy. */
+        PROXIED
+    }
 
     /**
      * The id of the access key that has signed something lately.
@@ -37,7 +46,13 @@ public interface Guard {
      * @param caller with the id of its access key, with the principal that the provider knows, or with neither, who proves nothing
      * @throws io.millrace.common.error.MillraceException UNAUTHENTICATED when calls without proof are refused
      */
-    Caller identified(Caller caller);
+    Caller identified(Caller caller, Route route);
+
+    /** Whether the cluster has recorded that this session was signed out. */
+    boolean hasEnded(String sessionId);
+
+    /** Whether the cluster's feature level lets it record that. */
+    boolean recordsEndedSessions();
 
     /** Whether the caller's policies allow a call of the public API now. */
     boolean allows(Caller caller, String method, Message request);

@@ -19,6 +19,9 @@ final class Origins {
     private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|\\[[0-9a-fA-F:.]+]");
     private static final Pattern PORT = Pattern.compile(":[0-9]+$");
 
+    private static final List<String> PROXY_HEADERS =
+            List.of("forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip");
+
     private final String advertisedHost;
     private final String url;
 
@@ -71,6 +74,16 @@ final class Origins {
                 || Loopback.isHost(host)
                 || host.equalsIgnoreCase(advertisedHost)
                 || (!url.isEmpty() && host.equalsIgnoreCase(URI.create(url).getHost()));
+    }
+
+    /** With {@code console.url}, any request may be a proxy's: a proxy need not add or keep a header. */
+    Guard.Route route(Request request) {
+        if (!url.isEmpty()
+                || PROXY_HEADERS.stream()
+                        .anyMatch(name -> request.headers().apply(name).isPresent())) {
+            return Guard.Route.PROXIED;
+        }
+        return Loopback.isHost(PORT.matcher(request.host()).replaceFirst("")) ? Guard.Route.LOCAL : Guard.Route.DIRECT;
     }
 
     private static String opened(Request request) {

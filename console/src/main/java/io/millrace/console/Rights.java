@@ -29,9 +29,7 @@ record Rights(Viewer viewer) {
     private static final Map<String, String> ON_ACCESS = Map.of(
             "putPolicy", "AccessService/PutPolicy",
             "removePolicy", "AccessService/DeletePolicy",
-            "simulate", "AccessService/SimulatePolicy",
-            "createKey", "AccountService/CreateAccessKey",
-            "removeKey", "AccountService/DeleteAccessKey");
+            "simulate", "AccessService/SimulatePolicy");
 
     private static final String PUT_IDENTITY = "AccessService/PutIdentity";
 
@@ -60,7 +58,14 @@ record Rights(Viewer viewer) {
 
     ObjectNode onAccess() {
         return may(ON_ACCESS, Json.object())
+                .put(
+                        "createKey",
+                        PublicCalls.maySome(viewer, "AccountService/CreateAccessKey", name -> named("user", name)))
                 .put("createUser", PublicCalls.maySome(viewer, PUT_IDENTITY, name -> identity(Callers.USER + name)));
+    }
+
+    ObjectNode onKey(String id) {
+        return may(Map.of("remove", "AccountService/DeleteAccessKey"), named("id", id));
     }
 
     ObjectNode onIdentity(String name) {

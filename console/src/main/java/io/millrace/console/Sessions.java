@@ -3,19 +3,23 @@ package io.millrace.console;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.millrace.common.auth.CallSignature;
 import io.millrace.common.auth.Callers;
+import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.hash.HmacSha256;
 import io.millrace.console.IdentityProvider.Attempt;
 import io.millrace.proto.api.v1.Caller;
+import io.millrace.proto.api.v1.EndSessionRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * Who has signed in, as a signed cookie says: every server of the cluster believes it, and none has to remember it. With an access key,
+ * Who has signed in, as a signed cookie says: every server of the cluster believes it, until it expires or is signed out. With an access key,
  * the browser shows that it knows the secret by signing; the same key signs the cookie, so that the session ends with it. Whom the identity
  * provider knows gets a cookie that the servers sign, and until he comes back from there one with what only his browser can bring. Any
  * thread.
@@ -33,7 +37,10 @@ final class Sessions {
     private static final String SESSION = "millrace.console/Session";
     private static final String COOKIE = "millrace-session";
 
-    // What the values begin with that servers sign: kind/content/signature.
+    // Values are key/nonce/signature, or, signed by the servers, kind/content/nonce/signature. Earlier versions wrote
+    // no
+    // nonce, and no kind for keys.
+    private static final String KEY = "key";
     private static final String PERSON = "person";
     private static final String ATTEMPT = "attempt";
     private static final String SERVERS = "servers";
@@ -41,13 +48,21 @@ final class Sessions {
     /** Browsers drop cookies of more than 4 KiB without a word. */
     private static final int LONGEST = 3800;
 
+    private static final int NONCE_BYTES = 12;
+    private static final int ID_BYTES = 16;
+
     /** Clocks of servers may differ a little. */
     private static final Duration SKEW = Duration.ofMinutes(5);
 
     private final Guard guard;
+    private final EndedSessions ended;
     private final TimeSource time;
+    private final RandomSource random;
 
-    Sessions(Guard guard, TimeSource time) {
+    /** @param random fit for secrets */
+    Sessions(Guard guard, EndedSessions ended, TimeSource time, RandomSource random) {
+        this.ended = ended;
+        this.random = random;
         this.guard = guard;
         this.time = time;
     }
@@ -60,7 +75,8 @@ final class Sessions {
      */
     String ofKey(String signature, boolean secure) {
         String id = guard.accessKeyId(signature, SIGN_IN);
-        return cookie(signature(id, guard.secret(id), SESSION), LIFE, secure);
+        String prefix = KEY + "/" + nonce() + "/";
+        return cookie(prefix + signature(id, guard.secret(id), prefix + SESSION), LIFE, secure);
     }
 
     /** The same for whom the identity provider knows. */
@@ -95,8 +111,23 @@ final class Sessions {
         return cookie(signed(ATTEMPT, all.getBytes(StandardCharsets.UTF_8)), AWAY, secure);
     }
 
-    /** The same for who signs out. */
-    static String end(boolean secure) {
+    /**
+     * Ends the session of a request, so that no copy of its cookie works either.
+     *
+     * @param cookies value of the request's Cookie header
+     * @return value of the Set-Cookie header that removes the cookie
+     * @throws MillraceException when the cluster cannot record it
+     */
+    String end(String cookies, boolean secure) {
+        Optional<Session> session = Optional.empty();
+        try {
+            session = session(cookies);
+        } catch (MillraceException e) {
+            if (e.code() != ErrorCode.UNAUTHENTICATED) {
+                throw e;
+            }
+        }
+        session.map(Session::ending).ifPresent(ended::add);
         return cookie("", Duration.ZERO, secure);
     }
 
@@ -121,11 +152,40 @@ final class Sessions {
      * @throws MillraceException UNAUTHENTICATED when the session is over
      */
     Optional<Caller> caller(String cookies) {
-        return value(cookies)
+        return session(cookies).map(Session::caller);
+    }
+
+    private Optional<Session> session(String cookies) {
+        Optional<Session> session = value(cookies)
                 .filter(value -> !value.startsWith(ATTEMPT + "/"))
                 .map(value -> value.startsWith(PERSON + "/")
-                        ? person(value)
-                        : Caller.newBuilder().setAccessKeyId(accessKeyId(value)).build());
+                        ? new Session(person(value), parse(value.substring(value.lastIndexOf('/') + 1)))
+                        : keySession(value));
+        if (session.isPresent() && ended.contains(session.get().id())) {
+            throw new MillraceException(ErrorCode.UNAUTHENTICATED, "the session was signed out; sign in again");
+        }
+        return session;
+    }
+
+    /** @param signature of its cookie, verified */
+    private record Session(Caller caller, CallSignature signature) {
+        /** Follows from the digest alone, because the rest of a cookie can be spelled in several ways. */
+        String id() {
+            return HexFormat.of()
+                    .formatHex(
+                            HmacSha256.of(signature.signature().getBytes(StandardCharsets.UTF_8), SESSION),
+                            0,
+                            ID_BYTES);
+        }
+
+        EndSessionRequest ending() {
+            return EndSessionRequest.newBuilder()
+                    .setId(id())
+                    .setOwner(caller.getAccessKeyId().isEmpty() ? caller.getPrincipal() : caller.getAccessKeyId())
+                    .setExpiresMillis(
+                            signature.signedAtSeconds() * 1000 + LIFE.plus(SKEW).toMillis())
+                    .build();
+        }
     }
 
     private static Optional<String> value(String cookies) {
@@ -145,14 +205,23 @@ final class Sessions {
         }
     }
 
-    private String accessKeyId(String value) {
-        CallSignature signature = parse(value);
-        check(signature, guard.secret(signature.accessKeyId()), SESSION, LIFE);
-        return signature.accessKeyId();
+    private Session keySession(String value) {
+        int start = value.startsWith(KEY + "/") ? value.indexOf('/', KEY.length() + 1) + 1 : 0;
+        CallSignature signature = parse(value.substring(start));
+        check(signature, guard.secret(signature.accessKeyId()), value.substring(0, start) + SESSION, LIFE);
+        return new Session(
+                Caller.newBuilder().setAccessKeyId(signature.accessKeyId()).build(), signature);
+    }
+
+    /** Tells sessions apart that begin in the same second. */
+    private String nonce() {
+        byte[] bytes = new byte[NONCE_BYTES];
+        random.nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes);
     }
 
     private String signed(String kind, byte[] content) {
-        String text = kind + "/" + Base64.getUrlEncoder().withoutPadding().encodeToString(content);
+        String text = kind + "/" + Base64.getUrlEncoder().withoutPadding().encodeToString(content) + "/" + nonce();
         return text + "/" + signature(SERVERS, guard.ownSecret(), text);
     }
 
@@ -160,7 +229,7 @@ final class Sessions {
         int end = value.lastIndexOf('/');
         String text = value.substring(0, end);
         check(parse(value.substring(end + 1)), guard.ownSecret(), text, life);
-        return Base64.getUrlDecoder().decode(text.substring(text.indexOf('/') + 1));
+        return Base64.getUrlDecoder().decode(text.split("/", -1)[1]);
     }
 
     private String signature(String id, String secret, String signed) {

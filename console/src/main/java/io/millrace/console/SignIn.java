@@ -59,7 +59,10 @@ final class SignIn {
                 yield new Answer(Json.object().put("page", page), sessions.ofAttempt(attempt, secure));
             }
             case PATH + "/end" -> new Answer(Json.object(), sessions.ofPerson(person(request, body), secure));
-            case SIGN_OUT -> new Answer(Json.object(), Sessions.end(secure));
+            case SIGN_OUT ->
+                new Answer(
+                        Json.object(),
+                        sessions.end(request.headers().apply("cookie").orElse(""), secure));
             default -> throw new MillraceException(ErrorCode.RESOURCE_NOT_FOUND, "there is no " + request.path());
         };
     }

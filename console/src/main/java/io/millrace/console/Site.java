@@ -8,6 +8,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.gateway.http.WebServer.Answer;
 import io.millrace.gateway.http.WebServer.Request;
+import io.millrace.proto.api.v1.AccessServiceGrpc;
 import io.millrace.proto.api.v1.Caller;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -63,7 +64,9 @@ final class Site {
         this.executor = executor;
         this.server = server;
         this.samples = samples;
-        sessions = new Sessions(guard, environment.time());
+        EndedSessions ended =
+                new EndedSessions(guard, session -> server.call(AccessServiceGrpc.getEndSessionMethod(), session));
+        sessions = new Sessions(guard, ended, environment.time(), environment.random("console-nonces"));
         origins = new Origins(settings.advertisedHost(), settings.url());
         signIn = new SignIn(guard, sessions, origins, environment.random("console"));
     }
@@ -157,7 +160,7 @@ final class Site {
                 .setSecureTransport(request.secure())
                 .build();
         try {
-            return Viewer.of(guard.identified(caller), services, guard);
+            return Viewer.of(guard.identified(caller, origins.route(request)), services, guard);
         } catch (MillraceException e) {
             throw over.orElse(e);
         }

@@ -7,12 +7,17 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.proto.api.v1.Caller;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Looks at signatures as servers do, and at nothing else. */
 final class KnownKeys implements Guard {
+
+    final Set<String> ended = new HashSet<>();
+    boolean recordsEndedSessions = true;
 
     private final Map<String, String> secrets;
 
@@ -53,8 +58,18 @@ final class KnownKeys implements Guard {
     }
 
     @Override
-    public Caller identified(Caller caller) {
+    public Caller identified(Caller caller, Route route) {
         return caller;
+    }
+
+    @Override
+    public boolean hasEnded(String sessionId) {
+        return ended.contains(sessionId);
+    }
+
+    @Override
+    public boolean recordsEndedSessions() {
+        return recordsEndedSessions;
     }
 
     @Override

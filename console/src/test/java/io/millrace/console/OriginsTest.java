@@ -63,6 +63,15 @@ class OriginsTest {
     }
 
     @Test
+    void onlyALoopbackNameWithoutSignsOfAProxyIsLocal() {
+        assertThat(origins.route(post("localhost:7405", Map.of()))).isEqualTo(Guard.Route.LOCAL);
+        assertThat(origins.route(post("streams-1.example.com", Map.of()))).isEqualTo(Guard.Route.DIRECT);
+        assertThat(origins.route(post("localhost:7405", Map.of("x-forwarded-for", "203.0.113.7"))))
+                .isEqualTo(Guard.Route.PROXIED);
+        assertThat(behindProxy.route(post("127.0.0.1:7405", Map.of()))).isEqualTo(Guard.Route.PROXIED);
+    }
+
+    @Test
     void formsOfOtherSitesCannotSendJson() {
         assertThatThrownBy(() -> origins.requireOwnPage(post("localhost:7405", Map.of("content-type", "text/plain"))))
                 .hasMessageContaining("application/json");

@@ -4,12 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.common.auth.CallSignature;
+import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.console.IdentityProvider.Attempt;
 import io.millrace.proto.api.v1.Caller;
+import io.millrace.proto.api.v1.EndSessionRequest;
+import io.millrace.testkit.SimulatedEnvironment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class SessionsTest {
@@ -18,7 +24,7 @@ class SessionsTest {
 
     private final KnownKeys guard = new KnownKeys(Map.of(ID, "of the key"));
     private long now = 1_800_000_000_000L;
-    private final Sessions sessions = new Sessions(guard, new TimeSource() {
+    private final TimeSource time = new TimeSource() {
         @Override
         public long wallMillis() {
             return now;
@@ -28,7 +34,13 @@ class SessionsTest {
         public long monotonicNanos() {
             return 0;
         }
-    });
+    };
+    private final RandomSource random = new SimulatedEnvironment(1).random("nonces");
+    private final Sessions sessions = server(session -> guard.ended.add(session.getId()));
+
+    private Sessions server(Consumer<EndSessionRequest> cluster) {
+        return new Sessions(guard, new EndedSessions(guard, cluster), time, random);
+    }
 
     private String signedIn() {
         return sent(sessions.ofKey(
@@ -49,6 +61,50 @@ class SessionsTest {
         assertThat(sessions.caller(cookies)).map(Caller::getAccessKeyId).contains(ID);
         now += 2000;
         assertThatThrownBy(() -> sessions.caller(cookies)).hasMessageContaining("sign in again");
+    }
+
+    @Test
+    void signingOutEndsThatSessionOnEveryServer() {
+        Sessions otherServer = server(session -> {});
+        String earlierVersion = "millrace-session="
+                + CallSignature.of(ID, "of the key", "millrace.console/Session", now / 1000)
+                        .text()
+                        .replace(' ', '|');
+        for (String cookies : List.of(signedIn(), sent(sessions.ofPerson(bea(List.of()), true)), earlierVersion)) {
+            assertThat(otherServer.caller(cookies)).isPresent();
+
+            sessions.end(cookies, true);
+
+            for (String spelling :
+                    List.of(cookies, cookies.replace('|', ' '), cookies.replace(":" + now / 1000, ":0" + now / 1000))) {
+                assertThatThrownBy(() -> otherServer.caller(spelling)).hasMessageContaining("signed out");
+            }
+        }
+        assertThat(otherServer.caller(signedIn())).isPresent();
+        assertThat(otherServer.caller(sent(sessions.ofPerson(bea(List.of()), true))))
+                .isPresent();
+    }
+
+    @Test
+    void beforeTheUpgradeIsFinalizedTheServerThatEndedASessionRefusesIt() {
+        guard.recordsEndedSessions = false;
+        String cookies = signedIn();
+
+        sessions.end(cookies, true);
+
+        assertThat(guard.ended).isEmpty();
+        assertThatThrownBy(() -> sessions.caller(cookies)).hasMessageContaining("signed out");
+    }
+
+    @Test
+    void aSignOutThatTheClusterCannotRecordFails() {
+        Sessions cutOff = server(session -> {
+            throw new MillraceException(ErrorCode.NO_LEADER, "no leader");
+        });
+        String cookies = signedIn();
+
+        assertThatThrownBy(() -> cutOff.end(cookies, true)).hasMessage("no leader");
+        assertThat(cutOff.caller(cookies)).isPresent();
     }
 
     @Test
@@ -74,7 +130,7 @@ class SessionsTest {
     @Test
     void withoutTheCookieThereIsNoSession() {
         assertThat(sessions.caller("theme=dark")).isEmpty();
-        assertThat(sessions.caller(Sessions.end(true))).isEmpty();
+        assertThat(sessions.caller(sessions.end("", true))).isEmpty();
     }
 
     private static Caller bea(List<String> groups) {

@@ -14,6 +14,7 @@ import javax.net.ssl.X509ExtendedKeyManager;
  * @param tls the TLS listener, if there is one
  * @param accountId twelve digits, as in ARNs
  * @param region as in ARNs; requests may be signed for any region
+ * @param origins web pages that may call
  */
 public record GatewaySettings(
         String host,
@@ -22,6 +23,7 @@ public record GatewaySettings(
         String accountId,
         String region,
         Authenticator authenticator,
+        AllowedOrigins origins,
         Limits limits) {
 
     public GatewaySettings {
@@ -47,7 +49,7 @@ public record GatewaySettings(
      *
      * @param maxRequestBytes of one body; a larger one is refused. Ten MiB of records take fourteen in JSON
      * @param maxBytesInFlight of all bodies that are being received or answered, and of all answers; above it HTTP 503
-     * @param maxConnections connections above it are closed at once
+     * @param maxConnections above it, a connection without an authenticated call in progress is closed
      * @param requestTimeout from a request's head to the last byte of its answer
      * @param streamTimeout the same for event streams
      * @param idleTimeout after which a connection without a request is closed

@@ -46,7 +46,14 @@ public final class TestGateway implements AutoCloseable {
 
     public static GatewaySettings settings(Authenticator authenticator, GatewaySettings.Limits limits) {
         return new GatewaySettings(
-                "127.0.0.1", OptionalInt.of(0), Optional.empty(), ACCOUNT, REGION, authenticator, limits);
+                "127.0.0.1",
+                OptionalInt.of(0),
+                Optional.empty(),
+                ACCOUNT,
+                REGION,
+                authenticator,
+                AllowedOrigins.ANY,
+                limits);
     }
 
     public int port() {

@@ -15,7 +15,6 @@ import io.millrace.node.catalog.StreamCatalog;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.cluster.MetadataFreshness;
 import io.millrace.node.iterator.IteratorTokens;
-import io.millrace.node.load.HotSpotMetrics;
 import io.millrace.node.load.LoadMeters;
 import io.millrace.node.load.LoadSnapshot;
 import io.millrace.node.metrics.TrafficMetrics;
@@ -84,7 +83,7 @@ public final class DataPlane implements AutoCloseable {
                 new Throttles(limits, env),
                 new TrafficMetrics(registry),
                 new LoadMeters(() -> ShardCapacity.of(limits.get()), env));
-        registry.register(new HotSpotMetrics(context.loads()::latest));
+
         DiskGuard disks = new DiskGuard(settings.watermarks(), view::diskFill, env.random("disk-guard"));
         writes = new WritePath(context, disks, settings.batcher(), settings.linger(), threads.replies());
         RepairingReader blocks = new RepairingReader(view, peers, threads.background());

@@ -6,7 +6,6 @@ import io.millrace.common.env.Environment;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.console.Guard;
 import io.millrace.console.IdentityProvider;
-import io.millrace.proto.api.v1.Caller;
 import io.millrace.server.accesslog.AccessLog;
 import io.millrace.server.accesslog.AccessLogging;
 import io.millrace.server.accesslog.DataSums;
@@ -16,6 +15,7 @@ import io.millrace.server.auth.CallerAuthentication;
 import io.millrace.server.auth.CallerAuthorization;
 import io.millrace.server.auth.ConsoleGuard;
 import io.millrace.server.auth.FailedProofs;
+import io.millrace.server.auth.GatewayCallers;
 import io.millrace.server.auth.ProviderSignIn;
 import io.millrace.server.auth.SessionSecret;
 import io.millrace.server.config.GatewayAuthentication;
@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class CallerGuard implements AutoCloseable {
 
     private final ServerConfig config;
+    private final Supplier<MetadataImage> image;
     private final AccessKeys keys;
     private final Optional<BearerTokens> tokens;
     private final AccessLog log;
@@ -53,6 +54,7 @@ final class CallerGuard implements AutoCloseable {
     CallerGuard(ServerConfig config, ServerContext context, LiveSettings live, Supplier<MetadataImage> image)
             throws IOException {
         this.config = config;
+        this.image = image;
         environment = context.environment();
         keys = new AccessKeys(config.gateway().secrets(), image, live::sealing);
         OidcConfig oidc = config.security().oidc();
@@ -94,7 +96,11 @@ final class CallerGuard implements AutoCloseable {
 
     /** For calls of this server's gateway, which has checked their signatures. */
     List<ServerInterceptor> ofGateway() {
-        return List.of(Callers.believing(this::identified), logging, authorization, new DeliverySecrets(authorization));
+        return List.of(
+                new GatewayCallers(keys, config.gateway().authentication() != GatewayAuthentication.NONE),
+                logging,
+                authorization,
+                new DeliverySecrets(authorization));
     }
 
     /** For calls of this server's console, which knows whose they are. */
@@ -121,16 +127,8 @@ final class CallerGuard implements AutoCloseable {
         String ownSecret = provider.isPresent() && !cluster.isEmpty()
                 ? SessionSecret.of(cluster, oidc)
                 : SessionSecret.random(environment.random("console-sessions"));
-        return new ConsoleGuard(keys, authentication, authorization, failed, provider, ownSecret, environment.time());
-    }
-
-    /** The gateway knows the id of the key that has signed a call, but where signatures are not looked at anybody can name one. */
-    private Caller identified(Caller caller) {
-        return caller.getAccessKeyId().isEmpty() || config.gateway().authentication() == GatewayAuthentication.NONE
-                ? caller
-                : caller.toBuilder()
-                        .setPrincipal(Callers.ofUser(keys.user(caller.getAccessKeyId())))
-                        .build();
+        return new ConsoleGuard(
+                keys, image, authentication, authorization, failed, provider, ownSecret, environment.time());
     }
 
     @Override

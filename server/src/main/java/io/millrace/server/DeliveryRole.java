@@ -17,6 +17,7 @@ import io.millrace.proto.api.v1.RetryErrorsRequest;
 import io.millrace.proto.api.v1.RetryErrorsResponse;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.config.TlsConfig;
+import io.millrace.server.grpc.ClusterSecret;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -118,9 +119,7 @@ final class DeliveryRole implements AutoCloseable {
                     tls.certificate().orElseThrow(),
                     tls.privateKey().orElseThrow());
         }
-        if (!config.cluster().secret().isEmpty()) {
-            builder.clusterSecret(config.cluster().secret().value());
-        }
+        builder.clusterSecret(ClusterSecret.presented(config.cluster().secret()));
         return builder.build();
     }
 

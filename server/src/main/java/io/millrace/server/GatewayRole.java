@@ -90,6 +90,7 @@ final class GatewayRole implements AutoCloseable {
                 gateway.accountId(),
                 gateway.region(),
                 authenticator,
+                gateway.origins(),
                 GatewaySettings.Limits.DEFAULT);
     }
 

@@ -14,6 +14,7 @@ import io.millrace.node.cluster.ImageFollower;
 import io.millrace.node.cluster.Membership;
 import io.millrace.node.cluster.NodeCluster;
 import io.millrace.node.cluster.RaftReplicaHost;
+import io.millrace.node.load.HotSpotMetrics;
 import io.millrace.node.replica.NodeStorage;
 import io.millrace.raft.RaftHost;
 import io.millrace.server.config.ServerConfig;
@@ -84,6 +85,13 @@ final class NodeRole implements AutoCloseable {
                 freshness,
                 new DrainedShards(config.node().id(), controllers),
                 context.metrics());
+        context.metrics()
+                .register(
+                        config.security().partitionKeysInMetrics()
+                                ? HotSpotMetrics.withPlainKeys(dataPlane::load)
+                                : HotSpotMetrics.withHashedKeys(
+                                        dataPlane::load,
+                                        () -> cluster.image().cluster().tokenKey()));
         heartbeats = new Heartbeats(
                 membership(config),
                 new DirectoryIdentity(directory, config.node().id(), context.fatal()),

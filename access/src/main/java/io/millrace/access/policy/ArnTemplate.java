@@ -2,6 +2,7 @@ package io.millrace.access.policy;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * An ARN of a condition. Its six parts are compared one by one, so that a {@code *} ends where its part does; the operators ArnEquals
@@ -65,5 +66,10 @@ final class ArnTemplate implements ValueTest {
     @Override
     public boolean readsContext() {
         return parts.stream().anyMatch(Template::readsContext);
+    }
+
+    @Override
+    public Stream<String> variables() {
+        return parts.stream().flatMap(Template::variables);
     }
 }

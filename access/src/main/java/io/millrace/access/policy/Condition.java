@@ -1,6 +1,7 @@
 package io.millrace.access.policy;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * One key of a Condition element with the values it is compared with. All conditions of a statement must hold.
@@ -22,16 +23,35 @@ record Condition(String key, Quantifier quantifier, boolean inverted, boolean wh
         ALL
     }
 
-    boolean holds(AccessRequest request) {
+    /** @param denies whether the statement is a Deny */
+    boolean holds(AccessRequest request, boolean denies) {
         List<String> values = request.valuesOf(key);
         if (values.isEmpty()) {
             return whenMissing;
         }
         return switch (quantifier) {
-            case ONE -> values.size() == 1 && passes(values.get(0), request);
+            case ONE -> values.size() == 1 ? passes(values.get(0), request) : holdsForSeveral(values, request, denies);
             case ANY -> values.stream().anyMatch(value -> passes(value, request));
             case ALL -> values.stream().allMatch(value -> passes(value, request));
         };
+    }
+
+    /**
+     * Tags whose names differ only in case share a key. An added tag must neither lift a Deny nor gain an Allow, so a
+     * Deny needs one value that passes, and an Allow needs all.
+     */
+    private boolean holdsForSeveral(List<String> values, AccessRequest request, boolean denies) {
+        if (!ConditionKeys.isTag(key)) {
+            return false;
+        }
+        return denies
+                ? values.stream().anyMatch(value -> passes(value, request))
+                : values.stream().allMatch(value -> passes(value, request));
+    }
+
+    /** Its own key, and those of the variables in its values. */
+    Stream<String> keys() {
+        return Stream.concat(Stream.of(key), tests.stream().flatMap(ValueTest::variables));
     }
 
     boolean readsContext() {

@@ -31,9 +31,6 @@ final class ConditionReader {
     private static final String NULL = "Null";
     private static final Map<String, Comparison> COMPARISONS = comparisons();
 
-    /** The one key of requests here that has several values. */
-    private static final String TAG_KEYS = "aws:tagkeys";
-
     private final Place place;
     private final PolicyVersion version;
 
@@ -85,7 +82,7 @@ final class ConditionReader {
         if (comparison == null) {
             return presence(values, key, texts);
         }
-        if (comparison.quantifier() == Quantifier.ONE && key.equals(TAG_KEYS)) {
+        if (comparison.quantifier() == Quantifier.ONE && key.equals(ConditionKeys.TAG_KEYS)) {
             throw there.refuse("a request may have several " + compared.getKey() + "; write 'ForAnyValue:" + operator
                     + "' or 'ForAllValues:" + operator + "'.");
         }

@@ -1,5 +1,7 @@
 package io.millrace.access.policy;
 
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import java.util.List;
 
 /** A policy, read and compiled: patterns, values and variables are parsed once, here. Immutable. */
@@ -21,6 +23,41 @@ public final class PolicyDocument {
      */
     public static PolicyDocument parse(PolicyType type, String json) {
         return new DocumentReader(type).read(json);
+    }
+
+    /**
+     * Checks a document that is about to be stored. Unlike {@link #parse}, it also rejects unsupported condition keys.
+     *
+     * @throws MillraceException INVALID_ARGUMENT that names the element, the value and what to write
+     */
+    public static void checkNew(PolicyType type, String json) {
+        List<String> problems = parse(type, json).warnings();
+        if (!problems.isEmpty()) {
+            throw new MillraceException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    problems.get(0) + " The supported keys are " + String.join(", ", ConditionKeys.SUPPORTED) + ".");
+        }
+    }
+
+    /** What does not work as written in a stored document, one sentence each. */
+    public static List<String> warnings(PolicyType type, String json) {
+        try {
+            return parse(type, json).warnings();
+        } catch (MillraceException e) {
+            return List.of("It is invalid and has no effect. " + e.getMessage());
+        }
+    }
+
+    /** One sentence for each use of a condition key that servers do not supply. */
+    public List<String> warnings() {
+        return statements.stream()
+                .flatMap(statement -> statement
+                        .keys()
+                        .filter(key -> !ConditionKeys.isSupported(key))
+                        .distinct()
+                        .map(key -> "Statement " + statement.label() + ": servers do not supply the condition key "
+                                + Place.quote(key) + ", so it is missing in every request; remove or replace it."))
+                .toList();
     }
 
     public PolicyType type() {

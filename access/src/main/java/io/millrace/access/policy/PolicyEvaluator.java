@@ -103,7 +103,8 @@ public final class PolicyEvaluator {
             return false;
         }
         contextRead |= statement.readsContext();
-        return statement.resources().match(request) && statement.conditions().hold(request);
+        return statement.resources().match(request)
+                && statement.conditions().hold(request, statement.effect() == Effect.DENY);
     }
 
     private Decision allowedOrNot() {

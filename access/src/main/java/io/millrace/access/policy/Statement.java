@@ -1,6 +1,7 @@
 package io.millrace.access.policy;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,14 +74,21 @@ record Statement(
             this(all, all.stream().anyMatch(Condition::readsContext));
         }
 
-        boolean hold(AccessRequest request) {
+        boolean hold(AccessRequest request, boolean denies) {
             for (Condition condition : all) {
-                if (!condition.holds(request)) {
+                if (!condition.holds(request, denies)) {
                     return false;
                 }
             }
             return true;
         }
+    }
+
+    /** Condition keys that its conditions and variables name, in lower case. */
+    Stream<String> keys() {
+        return Stream.concat(
+                resources.patterns().stream().flatMap(Template::variables),
+                conditions.all().stream().flatMap(Condition::keys));
     }
 
     /** Whether it may match one request of a principal and not another with the same action and resource. */

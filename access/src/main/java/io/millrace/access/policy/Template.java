@@ -3,6 +3,7 @@ package io.millrace.access.policy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,7 +98,8 @@ final class Template implements ValueTest {
     }
 
     /** A text that it matches, with an {@code x} for each wildcard; null when a variable is missing. */
-    @Nullable String example(AccessRequest request) {
+    @Nullable
+    String example(AccessRequest request) {
         StringBuilder example = new StringBuilder();
         for (Part part : parts) {
             String text = part.kind() == Kind.VARIABLE ? value(part, request) : part.text();
@@ -112,6 +114,11 @@ final class Template implements ValueTest {
     @Override
     public boolean readsContext() {
         return parts.stream().anyMatch(part -> part.kind() == Kind.VARIABLE && !Principal.has(part.text()));
+    }
+
+    @Override
+    public Stream<String> variables() {
+        return parts.stream().filter(part -> part.kind() == Kind.VARIABLE).map(Part::text);
     }
 
     private static Glob constant(Syntax syntax, List<Part> parts) {

@@ -1,5 +1,7 @@
 package io.millrace.access.policy;
 
+import java.util.stream.Stream;
+
 /** What a policy compares a value of a request with. */
 @FunctionalInterface
 interface ValueTest {
@@ -9,5 +11,10 @@ interface ValueTest {
     /** Whether the answer may differ between two requests of a principal with the same value. */
     default boolean readsContext() {
         return false;
+    }
+
+    /** Condition keys that its variables name, in lower case. */
+    default Stream<String> variables() {
+        return Stream.empty();
     }
 }

@@ -56,6 +56,9 @@ public final class FeatureLevels {
     /** New deliveries use Firehose's folder layout and Glue's column types; earlier ones keep theirs. */
     public static final int FIREHOSE_LAYOUT = 6;
 
+    /** A console session that was signed out is refused by every server; before, only by the one that ended it. */
+    public static final int ENDED_SESSIONS = 6;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 6;
 

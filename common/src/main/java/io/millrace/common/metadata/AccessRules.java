@@ -1,5 +1,6 @@
 package io.millrace.common.metadata;
 
+import io.millrace.proto.storage.v1.EndedSessionState;
 import io.millrace.proto.storage.v1.IdentityState;
 import java.util.Optional;
 import org.pcollections.TreePMap;
@@ -9,29 +10,51 @@ import org.pcollections.TreePMap;
  *
  * @param identities users, certificates, tokens' subjects and groups of them, by name ({@code user/alice})
  * @param policies documents by name, without the built-in ones
+ * @param endedSessions console sessions that were signed out, by id
  */
-public record AccessRules(TreePMap<String, IdentityState> identities, TreePMap<String, String> policies) {
+public record AccessRules(
+        TreePMap<String, IdentityState> identities,
+        TreePMap<String, String> policies,
+        TreePMap<String, EndedSessionState> endedSessions) {
 
     /** No identity, no policy. */
     public static final AccessRules NONE = new AccessRules(TreePMap.empty(), TreePMap.empty());
+
+    /** Rules without ended sessions. */
+    public AccessRules(TreePMap<String, IdentityState> identities, TreePMap<String, String> policies) {
+        this(identities, policies, TreePMap.empty());
+    }
+
+    /** Whether both give everybody the same permissions. */
+    public boolean hasSamePolicies(AccessRules other) {
+        return identities.equals(other.identities) && policies.equals(other.policies);
+    }
 
     public Optional<IdentityState> identity(String name) {
         return Optional.ofNullable(identities.get(name));
     }
 
     AccessRules plus(IdentityState identity) {
-        return new AccessRules(identities.plus(identity.getName(), identity), policies);
+        return new AccessRules(identities.plus(identity.getName(), identity), policies, endedSessions);
     }
 
     AccessRules minusIdentity(String name) {
-        return new AccessRules(identities.minus(name), policies);
+        return new AccessRules(identities.minus(name), policies, endedSessions);
     }
 
     AccessRules plusPolicy(String name, String document) {
-        return new AccessRules(identities, policies.plus(name, document));
+        return new AccessRules(identities, policies.plus(name, document), endedSessions);
     }
 
     AccessRules minusPolicy(String name) {
-        return new AccessRules(identities, policies.minus(name));
+        return new AccessRules(identities, policies.minus(name), endedSessions);
+    }
+
+    AccessRules plus(EndedSessionState session) {
+        return new AccessRules(identities, policies, endedSessions.plus(session.getId(), session));
+    }
+
+    AccessRules minusEndedSession(String id) {
+        return new AccessRules(identities, policies, endedSessions.minus(id));
     }
 }

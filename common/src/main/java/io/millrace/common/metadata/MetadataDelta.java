@@ -114,6 +114,8 @@ public final class MetadataDelta {
                 access = access.plusPolicy(
                         change.getPolicy().getName(), change.getPolicy().getDocument());
             case POLICY_GONE -> access = access.minusPolicy(change.getPolicyGone());
+            case ENDED_SESSION -> access = access.plus(change.getEndedSession());
+            case ENDED_SESSION_GONE -> access = access.minusEndedSession(change.getEndedSessionGone());
             case ACCOUNT -> account = OptionCodec.account(change.getAccount());
             case DEFINITION -> definitions = definitions.plus(change.getDefinition());
             case DEFINITION_GONE ->

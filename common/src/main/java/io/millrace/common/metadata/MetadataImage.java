@@ -142,6 +142,7 @@ public record MetadataImage(
         accessKeys.values().forEach(key -> records.add(MetadataRecords.accessKey(key)));
         access.policies().forEach((name, document) -> records.add(MetadataRecords.policy(name, document)));
         access.identities().values().forEach(identity -> records.add(MetadataRecords.identity(identity)));
+        access.endedSessions().values().forEach(session -> records.add(MetadataRecords.endedSession(session)));
         if (!account.equals(AccountInfo.NONE)) {
             records.add(MetadataRecords.account(account));
         }

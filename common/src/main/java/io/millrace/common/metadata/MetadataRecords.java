@@ -13,6 +13,7 @@ import io.millrace.proto.storage.v1.ConsumerGone;
 import io.millrace.proto.storage.v1.ConsumerState;
 import io.millrace.proto.storage.v1.DefinitionGone;
 import io.millrace.proto.storage.v1.DefinitionState;
+import io.millrace.proto.storage.v1.EndedSessionState;
 import io.millrace.proto.storage.v1.GroupState;
 import io.millrace.proto.storage.v1.IdentityState;
 import io.millrace.proto.storage.v1.KeptTime;
@@ -143,6 +144,14 @@ public final class MetadataRecords {
 
     public static MetadataRecord policyGone(String name) {
         return record().setPolicyGone(name).build();
+    }
+
+    public static MetadataRecord endedSession(EndedSessionState session) {
+        return record().setEndedSession(session).build();
+    }
+
+    public static MetadataRecord endedSessionGone(String id) {
+        return record().setEndedSessionGone(id).build();
     }
 
     public static MetadataRecord accessKeyGone(String id) {

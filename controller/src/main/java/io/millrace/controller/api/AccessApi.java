@@ -4,6 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.millrace.access.BuiltInPolicy;
 import io.millrace.access.ClusterPolicies;
 import io.millrace.access.Permission;
+import io.millrace.access.TagContext;
 import io.millrace.access.policy.Decision;
 import io.millrace.access.policy.PolicyDocument;
 import io.millrace.access.policy.PolicyType;
@@ -20,6 +21,8 @@ import io.millrace.proto.api.v1.DeleteIdentityRequest;
 import io.millrace.proto.api.v1.DeleteIdentityResponse;
 import io.millrace.proto.api.v1.DeletePolicyRequest;
 import io.millrace.proto.api.v1.DeletePolicyResponse;
+import io.millrace.proto.api.v1.EndSessionRequest;
+import io.millrace.proto.api.v1.EndSessionResponse;
 import io.millrace.proto.api.v1.GetCallerRequest;
 import io.millrace.proto.api.v1.Identity;
 import io.millrace.proto.api.v1.ListIdentitiesRequest;
@@ -31,6 +34,7 @@ import io.millrace.proto.api.v1.PutIdentityRequest;
 import io.millrace.proto.api.v1.PutPolicyRequest;
 import io.millrace.proto.api.v1.SimulatePolicyRequest;
 import io.millrace.proto.api.v1.SimulatePolicyResponse;
+import io.millrace.proto.storage.v1.EndedSessionState;
 import io.millrace.proto.storage.v1.IdentityState;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import java.util.Arrays;
@@ -51,6 +55,9 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
     /** Certificates and tokens bring names of others' making, and tokens those of groups, too. */
     private static final Pattern IDENTITY =
             Pattern.compile("user/[\\w+=,.@-]{1,128}|(group|certificate|oidc)/\\S{1,1024}");
+
+    private static final Pattern SESSION = Pattern.compile("[0-9a-f]{32}");
+    private static final int MAX_OWNER_LENGTH = 2048;
 
     private final AdminBackend backend;
     private final AdminCalls calls;
@@ -153,7 +160,7 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
         if (isBuiltIn(request.getName())) {
             throw invalid("Policy " + request.getName() + " is built in and cannot be changed; take another name.");
         }
-        PolicyDocument.parse(PolicyType.IDENTITY, request.getDocument());
+        PolicyDocument.checkNew(PolicyType.IDENTITY, request.getDocument());
         return MetadataCommands.putIdentityPolicy(request.getName(), request.getDocument());
     }
 
@@ -194,6 +201,28 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
         calls.read(AccessServiceGrpc.getSimulatePolicyMethod(), request, caller, () -> simulate(request));
     }
 
+    @Override
+    public void endSession(EndSessionRequest request, StreamObserver<EndSessionResponse> caller) {
+        calls.write(
+                AccessServiceGrpc.getEndSessionMethod(),
+                request,
+                caller,
+                new Change<>(this::endedSession, response -> EndSessionResponse.getDefaultInstance()));
+    }
+
+    private MetadataEntry endedSession(EndSessionRequest request) {
+        backend.image().cluster().require(FeatureLevels.ENDED_SESSIONS, "sign-outs that hold on all servers");
+        if (!SESSION.matcher(request.getId()).matches() || request.getOwner().length() > MAX_OWNER_LENGTH) {
+            throw invalid("A session has an id of 32 hexadecimal digits, and an owner of at most " + MAX_OWNER_LENGTH
+                    + " characters.");
+        }
+        return MetadataCommands.endSession(EndedSessionState.newBuilder()
+                .setId(request.getId())
+                .setOwner(request.getOwner())
+                .setExpiresMillis(request.getExpiresMillis())
+                .build());
+    }
+
     /** Of policies of identities; those of streams have their own switch. */
     private SimulatePolicyResponse simulate(SimulatePolicyRequest request) {
         ClusterPolicies policies = ClusterPolicies.of(
@@ -206,10 +235,11 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
         Map<String, List<String>> context = request.getContextMap().entrySet().stream()
                 .collect(Collectors.toMap(
                         entry -> entry.getKey().toLowerCase(Locale.ROOT), entry -> List.of(entry.getValue())));
+        TagContext tags = new TagContext(backend.image(), request.getResource(), request);
         Decision decision = policies.decide(policies.request(
                 request.getPrincipal(),
                 new Permission(request.getAction(), request.getResource()),
-                key -> context.getOrDefault(key, List.of())));
+                key -> context.getOrDefault(key, tags.values(key))));
         return SimulatePolicyResponse.newBuilder()
                 .setOutcome(decision.outcome().name().toLowerCase(Locale.ROOT).replace('_', ' '))
                 .setPolicy(decision.policy())
@@ -224,7 +254,11 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
     }
 
     private static Policy own(String name, String document) {
-        return Policy.newBuilder().setName(name).setDocument(document).build();
+        return Policy.newBuilder()
+                .setName(name)
+                .setDocument(document)
+                .addAllWarnings(PolicyDocument.warnings(PolicyType.IDENTITY, document))
+                .build();
     }
 
     private static boolean isBuiltIn(String name) {

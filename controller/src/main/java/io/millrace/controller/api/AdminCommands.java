@@ -1,5 +1,7 @@
 package io.millrace.controller.api;
 
+import io.millrace.access.policy.PolicyDocument;
+import io.millrace.access.policy.PolicyType;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HashKey;
@@ -141,6 +143,7 @@ final class AdminCommands {
                     ErrorCode.INVALID_ARGUMENT,
                     "The policy has " + request.getPolicy().length() + " characters; give 1 to " + MOST_POLICY + ".");
         }
+        PolicyDocument.checkNew(PolicyType.RESOURCE, request.getPolicy());
         return MetadataCommands.putPolicy(
                 request.getResource().getStreamName(), request.getResource().getConsumerName(), request.getPolicy());
     }

@@ -53,6 +53,7 @@ public final class CommandHandlers {
             case DELETE_IDENTITY -> AccessHandlers.deleteIdentity(image, entry.getDeleteIdentity());
             case PUT_IDENTITY_POLICY -> AccessHandlers.putPolicy(image, entry.getPutIdentityPolicy());
             case DELETE_IDENTITY_POLICY -> AccessHandlers.deletePolicy(image, entry.getDeleteIdentityPolicy());
+            case END_SESSION -> EndSessionHandler.handle(image, stamp, entry.getEndSession());
             case PUT_DEFINITION -> DefinitionHandlers.put(image, stamp, entry.getPutDefinition());
             case MOVE_DEFINITION -> DefinitionHandlers.move(image, entry.getMoveDefinition());
             case DELETE_DEFINITION -> DefinitionHandlers.delete(image, stamp, entry.getDeleteDefinition());

@@ -27,6 +27,7 @@ import io.millrace.proto.storage.v1.DefinitionGone;
 import io.millrace.proto.storage.v1.DeleteStreamCommand;
 import io.millrace.proto.storage.v1.DrainNodeCommand;
 import io.millrace.proto.storage.v1.DropOrphansCommand;
+import io.millrace.proto.storage.v1.EndedSessionState;
 import io.millrace.proto.storage.v1.ForgetShardsCommand;
 import io.millrace.proto.storage.v1.IdentityState;
 import io.millrace.proto.storage.v1.MergeShardsCommand;
@@ -358,6 +359,13 @@ public final class MetadataCommands {
     public static MetadataEntry deleteIdentityPolicy(String name) {
         return entry().setFeatureLevel(FeatureLevels.CALLERS)
                 .setDeleteIdentityPolicy(name)
+                .build();
+    }
+
+    /** Ends a console session on all servers. */
+    public static MetadataEntry endSession(EndedSessionState session) {
+        return entry().setFeatureLevel(FeatureLevels.ENDED_SESSIONS)
+                .setEndSession(session)
                 .build();
     }
 

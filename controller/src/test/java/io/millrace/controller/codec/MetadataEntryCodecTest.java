@@ -31,6 +31,7 @@ import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.command.World;
 import io.millrace.controller.placement.Loads;
+import io.millrace.proto.storage.v1.EndedSessionState;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.MetadataEntry.CommandCase;
 import io.millrace.proto.storage.v1.MetricNames;
@@ -188,6 +189,7 @@ class MetadataEntryCodecTest {
                 CommandCase.DELETE_IDENTITY,
                 CommandCase.PUT_IDENTITY_POLICY,
                 CommandCase.DELETE_IDENTITY_POLICY,
+                CommandCase.END_SESSION,
                 CommandCase.PUT_DEFINITION,
                 CommandCase.MOVE_DEFINITION,
                 CommandCase.DELETE_DEFINITION,
@@ -213,6 +215,8 @@ class MetadataEntryCodecTest {
         assertThat(level(stamp, MetadataCommands.createCluster("c", "00", 3))).isEqualTo(3);
         ClusterTime time = new ClusterTime(5, ClusterTime.Doubt.NONE, new ClusterTime.Followed(-3, 8));
         assertThat(level(stamp, MetadataCommands.keepTime(time))).isEqualTo(FeatureLevels.CLUSTER_TIME);
+        assertThat(level(stamp, MetadataCommands.endSession(EndedSessionState.getDefaultInstance())))
+                .isEqualTo(FeatureLevels.ENDED_SESSIONS);
         StoredSecret.Sealed sealed = new StoredSecret.Sealed("k", ByteString.EMPTY, ByteString.EMPTY);
         assertThat(level(stamp, MetadataCommands.createAccessKey("ID", sealed, "", "")))
                 .isEqualTo(FeatureLevels.SEALED_SECRETS);

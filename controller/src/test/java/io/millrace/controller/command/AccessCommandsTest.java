@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.auth.StoredSecret;
 import io.millrace.common.error.ErrorCode;
+import io.millrace.common.metadata.MetadataDelta;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.proto.storage.v1.EndedSessionState;
 import io.millrace.proto.storage.v1.IdentityState;
+import io.millrace.proto.storage.v1.MetadataEntry;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +56,30 @@ class AccessCommandsTest {
         world.refuse(MetadataCommands.deleteIdentityPolicy("none"), ErrorCode.RESOURCE_NOT_FOUND, "policy none");
         world.refuse(
                 MetadataCommands.createAccessKey("ID", SECRET, "bob", ""), ErrorCode.RESOURCE_NOT_FOUND, "user bob");
+    }
+
+    @Test
+    void endedSessionsAreLimitedPerOwnerAndForgottenWhenTheyExpire() {
+        world.accept(endSession("expired", "ID", 1));
+        for (int i = 0; i < EndSessionHandler.MAX_PER_OWNER; i++) {
+            world.accept(endSession("s" + i, "ID", Long.MAX_VALUE));
+        }
+        world.refuse(endSession("one more", "ID", Long.MAX_VALUE), ErrorCode.LIMIT_EXCEEDED, "delete the access key");
+        world.accept(endSession("other", "OTHER", Long.MAX_VALUE));
+
+        MetadataImage restored =
+                MetadataDelta.next(MetadataImage.EMPTY, 1, world.image().toRecords());
+        assertThat(restored.access().endedSessions())
+                .containsKeys("s0", "other")
+                .doesNotContainKey("expired");
+    }
+
+    private static MetadataEntry endSession(String id, String owner, long expiresMillis) {
+        return MetadataCommands.endSession(EndedSessionState.newBuilder()
+                .setId(id)
+                .setOwner(owner)
+                .setExpiresMillis(expiresMillis)
+                .build());
     }
 
     private static IdentityState identity(String name, List<String> policies, List<String> groups) {

@@ -7,6 +7,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
+import io.millrace.common.error.QuotedText;
 import io.millrace.gateway.operation.KinesisException;
 import io.millrace.gateway.wire.BodyFormat;
 import io.millrace.gateway.wire.ErrorBody;
@@ -59,6 +60,17 @@ record Answer(int status, String contentType, byte[] body, String error) {
                         BAD_REQUEST,
                         "The request has more than " + mostBytes
                                 + " bytes; put fewer or smaller records into one call."));
+    }
+
+    /** To a request of a web page whose origin is not allowed. */
+    static Answer forbiddenOrigin(RequestHeaders request, String origin) {
+        return failure(
+                format(request),
+                new KinesisException(
+                        "AccessDeniedException",
+                        403,
+                        "Web pages of " + QuotedText.shortened(origin, 200)
+                                + " may not call this server; add the origin to gateway.allowed-origins (millrace dev: --allow-origin)."));
     }
 
     /** To a request that there is no memory for. */

@@ -63,11 +63,12 @@ public final class GatewayServer implements AutoCloseable {
         BytesInFlight bytes = new BytesInFlight(settings.limits().maxBytesInFlight());
         GatewayMetrics metrics = new GatewayMetrics(registry, bytes);
         EventStreams streams = new EventStreams(metrics);
+        ConnectionLimit limit = new ConnectionLimit(settings.limits().maxConnections());
         KinesisService service = new KinesisService(
-                settings, new Operations(operations, streaming), bytes, streams, metrics, environment);
+                settings, new Operations(operations, streaming), limit, bytes, streams, metrics, environment);
         EventLoopGroup loops =
                 EventLoopGroups.newEventLoopGroup(Runtime.getRuntime().availableProcessors(), "millrace-gateway", true);
-        GatewayServer gateway = new GatewayServer(build(settings, service, loops), loops, streams);
+        GatewayServer gateway = new GatewayServer(build(settings, service, limit, loops), loops, streams);
         gateway.start();
         return gateway;
     }
@@ -103,10 +104,12 @@ public final class GatewayServer implements AutoCloseable {
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
-    private static Server build(GatewaySettings settings, KinesisService service, EventLoopGroup loops) {
+    private static Server build(
+            GatewaySettings settings, KinesisService service, ConnectionLimit limit, EventLoopGroup loops) {
         ServerBuilder builder = ServerDefaults.on(loops);
         Connections connections = new Connections();
         connections.watch(builder);
+        limit.install(builder);
         builder.childChannelPipelineCustomizer(GatewayServer::flushTogether);
         settings.port()
                 .ifPresent(port -> builder.port(new InetSocketAddress(settings.host(), port), SessionProtocol.HTTP));
@@ -131,7 +134,6 @@ public final class GatewayServer implements AutoCloseable {
 
     private static void bound(ServerBuilder builder, Limits limits) {
         builder.maxRequestLength((long) PASSED_OVER * limits.maxRequestBytes())
-                .maxNumConnections(limits.maxConnections())
                 .requestTimeout(limits.requestTimeout())
                 .idleTimeout(limits.idleTimeout())
                 .http1MaxHeaderSize(MAX_HEADER_BYTES)

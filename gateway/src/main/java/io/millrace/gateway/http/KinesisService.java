@@ -46,6 +46,7 @@ final class KinesisService implements HttpService {
     private final GatewaySettings settings;
     private final Operations operations;
     private final CallReader reader;
+    private final ConnectionLimit connections;
     private final BytesInFlight bytes;
     private final EventStreams streams;
     private final GatewayMetrics metrics;
@@ -55,12 +56,14 @@ final class KinesisService implements HttpService {
     KinesisService(
             GatewaySettings settings,
             Operations operations,
+            ConnectionLimit connections,
             BytesInFlight bytes,
             EventStreams streams,
             GatewayMetrics metrics,
             Environment environment) {
         this.settings = settings;
         this.operations = operations;
+        this.connections = connections;
         this.bytes = bytes;
         this.streams = streams;
         this.metrics = metrics;
@@ -100,6 +103,10 @@ final class KinesisService implements HttpService {
 
     private CompletionStage<HttpResponse> answer(Exchange exchange, byte[] body) {
         RequestHeaders headers = exchange.headers();
+        String origin = headers.get(HttpHeaderNames.ORIGIN);
+        if (origin != null && !settings.origins().allows(origin)) {
+            return CompletableFuture.completedFuture(respond(exchange, Answer.forbiddenOrigin(headers, origin)));
+        }
         if (Preflight.isPreflight(headers)) {
             return CompletableFuture.completedFuture(respond(exchange, Answer.bare(200, GatewayMetrics.NO_ERROR)));
         }
@@ -121,6 +128,7 @@ final class KinesisService implements HttpService {
     }
 
     private CompletionStage<HttpResponse> call(Exchange exchange, Call call) {
+        connections.answering(exchange.context());
         RequestContext context = new RequestContext(
                 exchange.requestId(),
                 settings.accountId(),
@@ -236,7 +244,7 @@ final class KinesisService implements HttpService {
         if (!Preflight.isPreflight(exchange.headers())) {
             headers.add(EXTENDED_ID, ids.extendedId());
         }
-        Preflight.addHeaders(exchange.headers(), headers);
+        Preflight.addHeaders(exchange.headers(), settings.origins(), headers);
         return headers.build();
     }
 

@@ -7,6 +7,7 @@ import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.SessionProtocol;
 import com.linecorp.armeria.common.util.EventLoopGroups;
 import com.linecorp.armeria.server.Server;
+import com.linecorp.armeria.server.ServerBuilder;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -39,7 +40,7 @@ public final class PageServer implements AutoCloseable {
     /**
      * What strangers can make the server hold on to.
      *
-     * @param maxConnections connections above it are closed at once
+     * @param maxConnections above it, a connection that waits for a request is closed
      * @param idleTimeout after which a connection without a whole request is closed
      * @param pageTimeout after which 503 is answered instead of the page
      */
@@ -60,14 +61,15 @@ public final class PageServer implements AutoCloseable {
             String thread, InetSocketAddress address, Function<String, CompletionStage<Page>> pages, Limits limits)
             throws IOException {
         EventLoopGroup loop = EventLoopGroups.newEventLoopGroup(1, thread, true);
-        Server server = ServerDefaults.on(loop)
-                .port(address, SessionProtocol.HTTP)
+        ConnectionLimit connections = new ConnectionLimit(limits.maxConnections());
+        ServerBuilder builder = ServerDefaults.on(loop);
+        connections.install(builder);
+        Server server = builder.port(address, SessionProtocol.HTTP)
                 .childChannelPipelineCustomizer(pipeline -> pipeline.addFirst(new NoUpgrade()))
-                .serviceUnder(
-                        "/",
-                        (context, request) ->
-                                HttpResponse.of(pages.apply(context.path()).thenApply(PageServer::response)))
-                .maxNumConnections(limits.maxConnections())
+                .serviceUnder("/", (context, request) -> {
+                    connections.answering(context);
+                    return HttpResponse.of(pages.apply(context.path()).thenApply(PageServer::response));
+                })
                 .maxRequestLength(MAX_REQUEST_BYTES)
                 .http1MaxHeaderSize(MAX_REQUEST_BYTES)
                 .idleTimeout(limits.idleTimeout())

@@ -4,6 +4,7 @@ import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpHeadersBuilder;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.RequestHeaders;
+import io.millrace.gateway.AllowedOrigins;
 
 /** What browsers ask before and read after a call. */
 final class Preflight {
@@ -18,12 +19,14 @@ final class Preflight {
         return request.method() == HttpMethod.OPTIONS && request.contains(HttpHeaderNames.ORIGIN);
     }
 
-    /** Adds the headers that a request with an Origin gets. */
-    static void addHeaders(RequestHeaders request, HttpHeadersBuilder answer) {
-        if (!request.contains(HttpHeaderNames.ORIGIN)) {
+    /** Adds the headers that a request with an allowed Origin gets. */
+    static void addHeaders(RequestHeaders request, AllowedOrigins allowed, HttpHeadersBuilder answer) {
+        String origin = request.get(HttpHeaderNames.ORIGIN);
+        if (origin == null || !allowed.allows(origin)) {
             return;
         }
-        answer.set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, "*");
+        answer.set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, allowed.isAny() ? "*" : origin);
+        answer.set(HttpHeaderNames.VARY, "Origin");
         if (request.method() != HttpMethod.OPTIONS) {
             answer.set(HttpHeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS, EXPOSED);
             return;

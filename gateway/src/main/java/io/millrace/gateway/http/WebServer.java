@@ -1,13 +1,15 @@
 package io.millrace.gateway.http;
 
-import com.linecorp.armeria.common.AggregatedHttpRequest;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import com.linecorp.armeria.common.SessionProtocol;
 import com.linecorp.armeria.common.util.EventLoopGroups;
+import com.linecorp.armeria.common.util.Exceptions;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.netty.channel.EventLoopGroup;
@@ -25,6 +27,11 @@ import javax.net.ssl.X509ExtendedKeyManager;
 public final class WebServer implements AutoCloseable {
 
     private static final int MAX_HEADER_BYTES = 32 * 1024;
+    private static final int MAX_STREAMS = 32;
+    /** Bodies up to this size, such as those of sign-ins, are read even while stalled large ones hold all memory. */
+    private static final int SMALL_BODY_BYTES = 8 * 1024;
+
+    private static final int MAX_LARGE_BODY_BYTES = 64 << 20;
 
     private final ServerOnOneLoop server;
 
@@ -65,7 +72,7 @@ public final class WebServer implements AutoCloseable {
      * What visitors can make the server hold on to.
      *
      * @param maxRequestBytes of one body
-     * @param maxConnections connections above it are closed at once
+     * @param maxConnections above it, a connection that waits for a request is closed
      * @param requestTimeout from a request's head to the last byte of its answer
      */
     public record Limits(int maxRequestBytes, int maxConnections, Duration idleTimeout, Duration requestTimeout) {
@@ -90,14 +97,25 @@ public final class WebServer implements AutoCloseable {
             Limits limits)
             throws IOException {
         EventLoopGroup loop = EventLoopGroups.newEventLoopGroup(1, thread, true);
+        ConnectionLimit connections = new ConnectionLimit(limits.maxConnections());
+        BytesInFlight bodies = new BytesInFlight(MAX_LARGE_BODY_BYTES);
         ServerBuilder builder = ServerDefaults.on(loop)
-                .serviceUnder("/", (context, request) -> HttpResponse.of(answer(site, context, request)))
-                .maxNumConnections(limits.maxConnections())
+                .serviceUnder(
+                        "/",
+                        (context, request) -> HttpResponse.of(body(context, request, bodies, limits)
+                                .thenCompose(body -> {
+                                    connections.answering(context);
+                                    return site.apply(request(context, request.headers(), body));
+                                })
+                                .thenApply(WebServer::response)
+                                .exceptionally(WebServer::refusal)))
+                .http2MaxStreamsPerConnection(MAX_STREAMS)
                 .maxRequestLength(limits.maxRequestBytes())
                 .http1MaxHeaderSize(MAX_HEADER_BYTES)
                 .http2MaxHeaderListSize(MAX_HEADER_BYTES)
                 .idleTimeout(limits.idleTimeout())
                 .requestTimeout(limits.requestTimeout());
+        connections.install(builder);
         if (keys.isPresent()) {
             builder.port(address, SessionProtocol.HTTPS).tls(new GivenKeys(keys.get()));
         } else {
@@ -116,22 +134,34 @@ public final class WebServer implements AutoCloseable {
         server.close();
     }
 
-    private static CompletionStage<HttpResponse> answer(
-            Function<Request, CompletionStage<Answer>> site, ServiceRequestContext context, HttpRequest request) {
-        return request.aggregate()
-                .thenCompose(whole -> site.apply(request(context, whole)))
-                .thenApply(WebServer::response);
+    private static CompletionStage<byte[]> body(
+            ServiceRequestContext context, HttpRequest request, BytesInFlight bodies, Limits limits) {
+        long length = request.headers().contentLength();
+        boolean small = length >= 0 && length <= SMALL_BODY_BYTES;
+        BytesInFlight.Reservation reservation = (small ? new BytesInFlight(SMALL_BODY_BYTES) : bodies).reservation();
+        var unused = context.log().whenComplete().thenRun(reservation::release);
+        return BodyCollector.collect(request, context.eventLoop(), reservation, limits.maxRequestBytes());
     }
 
-    private static Request request(ServiceRequestContext context, AggregatedHttpRequest whole) {
+    private static HttpResponse refusal(Throwable failure) {
+        Throwable cause = Exceptions.peel(failure);
+        if (cause instanceof BodyCollector.TooLargeException) {
+            return HttpResponse.of(HttpStatus.REQUEST_ENTITY_TOO_LARGE);
+        }
+        return cause instanceof BodyCollector.OverloadedException
+                ? HttpResponse.of(HttpStatus.SERVICE_UNAVAILABLE)
+                : HttpResponse.ofFailure(cause);
+    }
+
+    private static Request request(ServiceRequestContext context, RequestHeaders headers, byte[] body) {
         return new Request(
-                whole.method().name(),
-                Optional.ofNullable(whole.authority()).orElse(""),
+                headers.method().name(),
+                Optional.ofNullable(headers.authority()).orElse(""),
                 context.decodedPath(),
                 context.queryParams().stream()
                         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (first, second) -> first)),
-                name -> Optional.ofNullable(whole.headers().get(name)),
-                whole.content().array(),
+                name -> Optional.ofNullable(headers.get(name)),
+                body,
                 context.remoteAddress().getAddress().getHostAddress(),
                 context.sessionProtocol().isTls());
     }

@@ -113,16 +113,16 @@ class BoundsTest {
     }
 
     @Test
-    void closesConnectionsBeyondItsNumber() throws Exception {
+    void aConnectionBeyondItsNumberReplacesTheOneThatHasWaitedLongest() throws Exception {
         start(64 * KIB, 128 * KIB, 2, LONG, LONG);
         try (Socket first = open();
                 Socket second = open()) {
-            exchange(first);
             exchange(second);
             try (Socket third = open()) {
-                assertThat(isClosed(third)).isTrue();
+                exchange(third);
+                assertThat(isClosed(first)).isTrue();
             }
-            exchange(first);
+            exchange(second);
         }
     }
 

@@ -79,6 +79,7 @@ class HttpVersionsTest {
                         plain.accountId(),
                         plain.region(),
                         plain.authenticator(),
+                        plain.origins(),
                         plain.limits()),
                 List.of(LIST),
                 List.of());

@@ -16,6 +16,7 @@ import io.millrace.common.metadata.StreamStatus;
 import io.millrace.node.fake.ManualEnvironment;
 import io.millrace.node.fake.Samples;
 import io.prometheus.client.CollectorRegistry;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -136,9 +137,30 @@ class LoadMetersTest {
     }
 
     @Test
+    void hotKeysAreLabelledWithHashesThatDependOnTheSecret() {
+        interval(LOW, 4000, i -> "ann@example.com");
+        interval(LOW, 4000, i -> "ann@example.com");
+
+        assertThat(keyLabel("one"))
+                .matches("[0-9a-f]{16}")
+                .isEqualTo(keyLabel("one"))
+                .isNotEqualTo(keyLabel("two"));
+    }
+
+    private String keyLabel(String secret) {
+        return HotSpotMetrics.withHashedKeys(meters::latest, () -> secret.getBytes(StandardCharsets.UTF_8))
+                .collect()
+                .get(1)
+                .samples
+                .get(0)
+                .labelValues
+                .get(2);
+    }
+
+    @Test
     void hotSpotsAreMetricsWithBoundedLabels() {
         CollectorRegistry registry = new CollectorRegistry();
-        registry.register(new HotSpotMetrics(meters::latest));
+        registry.register(HotSpotMetrics.withPlainKeys(meters::latest));
         String longKey = "x".repeat(200);
         for (int n = 0; n < 30; n++) {
             ShardInfo shard = Samples.shard(n, 30, new GroupId(1));

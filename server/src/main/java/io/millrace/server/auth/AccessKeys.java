@@ -70,10 +70,20 @@ public final class AccessKeys {
                                 + " security.sealing-keys too, or make a new access key"));
     }
 
-    /** Name of the user whose key it is; empty for keys of nobody in particular. */
+    /**
+     * Name of the user whose key it is; empty for the administrator's keys.
+     *
+     * @throws MillraceException UNAUTHENTICATED when there is no such key: it may be deleted after its signature was checked
+     */
     public String user(String id) {
         return configured.containsKey(id)
                 ? ""
-                : image.get().accessKey(id).map(AccessKeyInfo::user).orElse("");
+                : image.get().accessKey(id).map(AccessKeyInfo::user).orElseThrow(() -> unknown(id));
+    }
+
+    static MillraceException unknown(String id) {
+        return new MillraceException(
+                ErrorCode.UNAUTHENTICATED,
+                "there is no access key " + id + " in this cluster; `millrace access-key list` shows those there are");
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.server.auth;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.console.Guard;
 import io.millrace.server.config.Authentication;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
@@ -50,6 +51,25 @@ final class AnonymousCalls {
                                 + " a token (MILLRACE_TOKEN_FILE), or let such calls in with"
                                 + " security.authentication: report");
         }
+    }
+
+    /**
+     * As {@link #admit}, of a visitor of the console. A server that listens on loopback trusts its visitors for being on
+     * this machine, which those behind a proxy are not.
+     */
+    void admitVisitor(String address, Guard.Route route) {
+        boolean trusted = switch (route) {
+            case LOCAL -> true;
+            case DIRECT -> cluster.isExposed();
+            case PROXIED -> false;
+        };
+        if (!trusted && cluster.isAutomatic()) {
+            throw new MillraceException(
+                    ErrorCode.UNAUTHENTICATED,
+                    "sign in: console.url or the request's headers show that the console is reached through a proxy."
+                            + " If that proxy checks who calls, set security.authentication: optional");
+        }
+        admit("the console", address);
     }
 
     /** As {@link #admit}, of a call that a server passes on and does not say for whom: older versions cannot. */

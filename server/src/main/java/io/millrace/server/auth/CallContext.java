@@ -1,5 +1,7 @@
 package io.millrace.server.auth;
 
+import io.millrace.access.ResourceNames;
+import io.millrace.access.TagContext;
 import io.millrace.access.policy.RequestContext;
 import io.millrace.common.env.TimeSource;
 import io.millrace.proto.api.v1.Caller;
@@ -7,7 +9,7 @@ import java.time.Instant;
 import java.util.List;
 
 /** What conditions of policies may ask of a call. */
-record CallContext(Caller caller, TimeSource time) implements RequestContext {
+record CallContext(Caller caller, TimeSource time, ResourceNames names, TagContext tags) implements RequestContext {
 
     @Override
     public List<String> values(String key) {
@@ -19,7 +21,9 @@ record CallContext(Caller caller, TimeSource time) implements RequestContext {
                 List.of(Instant.ofEpochMilli(time.wallMillis()).toString());
             case "aws:epochtime" -> List.of(String.valueOf(time.wallMillis() / 1000));
             case "aws:userid" -> present(caller.getAccessKeyId());
-            default -> List.of();
+            case "aws:requestedregion" -> List.of(names.region());
+            case "aws:resourceaccount" -> List.of(names.account());
+            default -> tags.values(key);
         };
     }
 

@@ -16,6 +16,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.console.Guard;
 import io.millrace.proto.api.v1.Caller;
 import io.millrace.server.accesslog.AccessLogging;
 import io.millrace.server.config.Authentication;
@@ -117,12 +118,12 @@ public final class CallerAuthentication implements ServerInterceptor {
     }
 
     /**
-     * Lets somebody in who does not prove who he is, where such calls are served.
+     * Lets a visitor of the console in without sign-in, where such calls are served.
      *
      * @throws MillraceException UNAUTHENTICATED where they are not
      */
-    void admitWithoutProof(String called, String address) {
-        anonymous.admit(called, address);
+    void admitVisitor(String address, Guard.Route route) {
+        anonymous.admitVisitor(address, route);
     }
 
     /** Now, by throwing, or after a pause. */

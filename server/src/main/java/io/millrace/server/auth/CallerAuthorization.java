@@ -7,8 +7,10 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.millrace.access.Actions;
+import io.millrace.access.DeliveryResources;
 import io.millrace.access.Permission;
 import io.millrace.access.ResourceNames;
+import io.millrace.access.TagContext;
 import io.millrace.access.policy.AccessRequest;
 import io.millrace.access.policy.Decision;
 import io.millrace.common.auth.Callers;
@@ -22,6 +24,7 @@ import io.millrace.server.config.GatewayConfig;
 import io.millrace.server.config.ResourcePolicyRule;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -31,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Goes behind the question who calls: refuses what the caller's policies do not allow. A call that a server passes on was decided where
- * it came in. Callers without proof, where such are served, may do everything, as servers may. Any thread.
+ * it came in. Callers without proof, where such are served, may do everything that is not reserved for servers. Any thread.
  */
 public final class CallerAuthorization implements ServerInterceptor, AutoCloseable {
 
@@ -42,6 +45,7 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
     /** What stands before the name in an ARN: {@code arn:aws:kinesis:us-east-1:000000000000:stream/}. */
     private static final Pattern KIND = Pattern.compile("^(?:.*:)?(?:[^/]*/)?");
 
+    private final Supplier<MetadataImage> image;
     private final PoliciesInForce policies;
     private final Supplier<ResourceNames> names;
     private final Supplier<ResourcePolicyRule> ofResources;
@@ -61,11 +65,13 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
             Supplier<ResourcePolicyRule> ofResources,
             Environment environment,
             CollectorRegistry metrics) {
+        this.image = image;
         time = environment.time();
         ClusterLookup lookup = new ClusterLookup(image, time);
         names = () -> new ResourceNames(
                 config.region(), config.accountId(), image.get().cluster().clusterId(), lookup);
         policies = new PoliciesInForce(image, names);
+        metrics.register(policies);
         this.ofResources = ofResources;
         lasting = new LastingCalls(environment.timers());
         wouldBeDenied = Counter.build(
@@ -137,11 +143,17 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
 
     /** Whether a call would be served now; nothing comes of asking. */
     public boolean allows(Caller caller, String method, Message message) {
-        if (!Callers.isKnown(caller) || Callers.isServer(caller)) {
+        if (Callers.isServer(caller)) {
+            return true;
+        }
+        if (DeliveryResources.refusal(image.get(), message).isPresent()) {
+            return false;
+        }
+        if (!Callers.isKnown(caller)) {
             return true;
         }
         return Actions.neededBy(method, message, names.get()).stream().allMatch(permission -> {
-            AccessRequest request = request(caller, permission);
+            AccessRequest request = request(caller, permission, message);
             return policies.all().decide(request).isAllowed()
                     || (ofResources.get() == ResourcePolicyRule.REPORT
                             && policies.ofIdentities().decide(request).isAllowed());
@@ -156,23 +168,36 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
     public boolean allowsSome(Caller caller, String method, Function<String, Message> naming) {
         return allows(caller, method, naming.apply(ANY_NAME))
                 || Actions.neededBy(method, naming.apply(ANY_NAME), names.get()).stream()
-                        .flatMap(permission -> policies.ofIdentities().examples(request(caller, permission)).stream())
+                        .flatMap(permission ->
+                                policies
+                                        .ofIdentities()
+                                        .examples(request(caller, permission, naming.apply(ANY_NAME)))
+                                        .stream())
                         .map(resource -> KIND.matcher(resource).replaceFirst(""))
                         .anyMatch(name -> allows(caller, method, naming.apply(name)));
     }
 
-    private AccessRequest request(Caller caller, Permission permission) {
+    private AccessRequest request(Caller caller, Permission permission, Message message) {
+        TagContext tags = new TagContext(image.get(), permission.resource(), message);
         return policies.ofIdentities()
-                .request(caller.getPrincipal(), caller.getGroupsList(), permission, new CallContext(caller, time));
+                .request(
+                        caller.getPrincipal(),
+                        caller.getGroupsList(),
+                        permission,
+                        new CallContext(caller, time, names.get(), tags));
     }
 
     /** @throws MillraceException ACCESS_DENIED in the words of the real service */
     private void check(Caller caller, String method, Message message) {
+        Optional<String> reserved = DeliveryResources.refusal(image.get(), message);
+        if (reserved.isPresent()) {
+            throw new MillraceException(ErrorCode.ACCESS_DENIED, reserved.get());
+        }
         if (!Callers.isKnown(caller)) {
             return;
         }
         for (Permission permission : Actions.neededBy(method, message, names.get())) {
-            AccessRequest request = request(caller, permission);
+            AccessRequest request = request(caller, permission, message);
             Decision withResources = policies.all().decide(request);
             if (withResources.isAllowed()) {
                 continue;

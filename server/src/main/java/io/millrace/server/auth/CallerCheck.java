@@ -44,9 +44,7 @@ final class CallerCheck {
      * @throws MillraceException UNAUTHENTICATED when there is no such key, or none any more
      */
     String secret(String accessKeyId) {
-        return keys.secret(accessKeyId)
-                .orElseThrow(() -> refused("there is no access key " + accessKeyId
-                        + " in this cluster; `millrace access-key list` shows those there are"));
+        return keys.secret(accessKeyId).orElseThrow(() -> AccessKeys.unknown(accessKeyId));
     }
 
     private void requireCurrent(CallSignature signature) {

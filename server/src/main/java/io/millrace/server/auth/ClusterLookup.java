@@ -1,8 +1,11 @@
 package io.millrace.server.auth;
 
+import io.millrace.access.DeliveryResources;
 import io.millrace.access.ResourceNames;
+import io.millrace.common.auth.Callers;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.metadata.AccessKeyInfo;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.node.iterator.IteratorTokens;
@@ -46,6 +49,22 @@ final class ClusterLookup implements ResourceNames.Lookup {
     @Override
     public boolean isDeliveryStream(String name) {
         return delivery(name).filter(Deliveries::isDeliveryStream).isPresent();
+    }
+
+    @Override
+    public Optional<String> sourceOf(String delivery) {
+        return delivery(delivery).filter(it -> !it.getOwnsStream()).map(DefinitionState::getStreamName);
+    }
+
+    @Override
+    public boolean isOwnedByDelivery(String stream) {
+        return DeliveryResources.ownerOfStream(image.get(), stream).isPresent();
+    }
+
+    @Override
+    public String ownerOfKey(String accessKeyId) {
+        return Callers.ofUser(
+                image.get().accessKey(accessKeyId).map(AccessKeyInfo::user).orElse(GONE));
     }
 
     private Optional<DefinitionState> delivery(String name) {

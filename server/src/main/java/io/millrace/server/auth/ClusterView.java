@@ -34,6 +34,15 @@ final class ClusterView {
         return cluster().isMadeWithAuthentication() ? Authentication.REQUIRED : Authentication.REPORT;
     }
 
+    /** Whether the operator has left it to the server what becomes of calls without proof. */
+    boolean isAutomatic() {
+        return setting.get() == Authentication.AUTOMATIC;
+    }
+
+    boolean isExposed() {
+        return exposed;
+    }
+
     /** Whether servers may run that cannot say for whom they pass a call on. */
     boolean mayHaveOldServers() {
         return !cluster().allows(FeatureLevels.CALLERS);

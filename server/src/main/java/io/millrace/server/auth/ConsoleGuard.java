@@ -3,12 +3,15 @@ package io.millrace.server.auth;
 import com.google.protobuf.Message;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.metadata.MetadataImage;
 import io.millrace.console.Guard;
 import io.millrace.console.IdentityProvider;
 import io.millrace.proto.api.v1.Caller;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The console's visitors are let in as callers of the gRPC port are: with an access key, as whom the identity provider knows, or without
@@ -17,6 +20,7 @@ import java.util.function.Function;
 public final class ConsoleGuard implements Guard {
 
     private final AccessKeys keys;
+    private final Supplier<MetadataImage> image;
     private final CallerCheck check;
     private final CallerAuthentication authentication;
     private final CallerAuthorization authorization;
@@ -32,6 +36,7 @@ public final class ConsoleGuard implements Guard {
      */
     public ConsoleGuard(
             AccessKeys keys,
+            Supplier<MetadataImage> image,
             CallerAuthentication authentication,
             CallerAuthorization authorization,
             FailedProofs failed,
@@ -39,6 +44,7 @@ public final class ConsoleGuard implements Guard {
             String ownSecret,
             TimeSource time) {
         this.keys = keys;
+        this.image = image;
         this.authentication = authentication;
         this.authorization = authorization;
         this.failed = failed;
@@ -68,16 +74,26 @@ public final class ConsoleGuard implements Guard {
     }
 
     @Override
-    public Caller identified(Caller caller) {
+    public Caller identified(Caller caller, Route route) {
         if (caller.getAccessKeyId().isEmpty()) {
             if (!Callers.isKnown(caller)) {
-                authentication.admitWithoutProof("the console", caller.getSourceIp());
+                authentication.admitVisitor(caller.getSourceIp(), route);
             }
             return caller;
         }
         return caller.toBuilder()
                 .setPrincipal(Callers.ofUser(keys.user(caller.getAccessKeyId())))
                 .build();
+    }
+
+    @Override
+    public boolean hasEnded(String sessionId) {
+        return ClusterView.known(image).access().endedSessions().containsKey(sessionId);
+    }
+
+    @Override
+    public boolean recordsEndedSessions() {
+        return ClusterView.known(image).cluster().allows(FeatureLevels.ENDED_SESSIONS);
     }
 
     @Override

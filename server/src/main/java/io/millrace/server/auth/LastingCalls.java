@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LastingCalls implements AutoCloseable {
 
-    static final Duration PAUSE = Duration.ofMinutes(1);
+    static final Duration PAUSE = Duration.ofSeconds(5);
 
     private final Set<LastingCall<?, ?>> open = ConcurrentHashMap.newKeySet();
     private final Timers.Timer timer;

@@ -5,7 +5,10 @@ import io.millrace.access.ResourceNames;
 import io.millrace.common.metadata.AccessRules;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
+import io.prometheus.client.Collector;
+import io.prometheus.client.GaugeMetricFamily;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The cluster's policies as this server knows them, compiled anew when they have changed. Any thread. */
-final class PoliciesInForce {
+final class PoliciesInForce extends Collector {
 
     private static final Logger LOG = LoggerFactory.getLogger(PoliciesInForce.class);
 
@@ -45,6 +48,15 @@ final class PoliciesInForce {
         return current().all();
     }
 
+    /** Reading the metric also compiles, so that a stored policy is reported before a caller depends on it. */
+    @Override
+    public List<MetricFamilySamples> collect() {
+        return List.of(new GaugeMetricFamily(
+                "millrace_policy_warnings",
+                "Problems of stored policies: invalid documents and unsupported condition keys. The log names them.",
+                all().warnings().size()));
+    }
+
     private Compiled current() {
         MetadataImage now = image.get();
         Compiled known = latest;
@@ -61,13 +73,13 @@ final class PoliciesInForce {
         Map<String, String> resources = resourcePolicies(now, resourceNames);
         Compiled next;
         if (known != null
-                && known.rules().equals(now.access())
+                && known.rules().hasSamePolicies(now.access())
                 && known.resources().equals(resources)) {
             next = new Compiled(now.access(), now.streams(), resources, known.own(), known.all());
         } else {
             ClusterPolicies own = ClusterPolicies.of(account, now.access(), Map.of());
             ClusterPolicies all = resources.isEmpty() ? own : ClusterPolicies.of(account, now.access(), resources);
-            all.unreadable().forEach((what, why) -> LOG.warn("{} has no effect: {}", what, why));
+            all.warnings().forEach(LOG::warn);
             next = new Compiled(now.access(), now.streams(), resources, own, all);
         }
         latest = next;

@@ -13,7 +13,7 @@ public record ConsoleConfig(
         @Setting(
                 doc =
                         "Address at which people open the console, such as `https://streams.example.com`, where a proxy in front does"
-                                + " not pass on the header `Host`.")
+                                + " not pass on the header `Host`. With it, everybody has to sign in, unless `security.authentication` is `optional` or `report`.")
         String url) {
 
     private static final Pattern URL = Pattern.compile("https?://[^/?#\\s]+");

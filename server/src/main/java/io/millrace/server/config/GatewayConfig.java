@@ -1,5 +1,6 @@
 package io.millrace.server.config;
 
+import io.millrace.gateway.AllowedOrigins;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -42,7 +43,13 @@ public record GatewayConfig(
                 doc = "How long one SubscribeToShard call lasts; clients call again then, as with the five minutes of"
                         + " the real service. From 1s to 5m.",
                 fallback = "5m")
-        Duration subscriptionLife) {
+        Duration subscriptionLife,
+
+        @Setting(
+                doc =
+                        "Web pages that may call, such as `https://app.example.com` or `http://localhost:*`; `*` for all."
+                                + " Empty: all with `authentication: required`, because a page then needs an access key; otherwise none.")
+        List<String> allowedOrigins) {
 
     public GatewayConfig {
         Check.between(0, 65_535, "port", port);
@@ -55,6 +62,18 @@ public record GatewayConfig(
         Check.that(region.matches("[a-z0-9-]{1,64}"), "region", "'" + region + "' is not a region like us-east-1");
         Check.between(Duration.ofSeconds(1), Duration.ofMinutes(5), "subscription-life", subscriptionLife);
         accessKeys.forEach(GatewayConfig::check);
+        try {
+            var unused = new AllowedOrigins(allowedOrigins);
+        } catch (IllegalArgumentException e) {
+            throw new InvalidSetting("allowed-origins", String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** The web pages that may call. */
+    public AllowedOrigins origins() {
+        return allowedOrigins.isEmpty() && authentication == GatewayAuthentication.REQUIRED
+                ? AllowedOrigins.ANY
+                : new AllowedOrigins(allowedOrigins);
     }
 
     /** Secrets by the id of their key. */

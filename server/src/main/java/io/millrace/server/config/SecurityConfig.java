@@ -29,6 +29,12 @@ public record SecurityConfig(
                 live = true)
         List<Secret> sealingKeys,
 
+        @Setting(
+                doc =
+                        "Show hot partition keys as they are in metrics, which need no sign-in. Otherwise the labels are keyed hashes.",
+                fallback = "false")
+        boolean partitionKeysInMetrics,
+
         OidcConfig oidc) {
 
     public SecurityConfig {

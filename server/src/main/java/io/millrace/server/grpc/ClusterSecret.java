@@ -29,6 +29,9 @@ public final class ClusterSecret {
     private static final Metadata.Key<byte[]> HEADER =
             Metadata.Key.of(Callers.CLUSTER_SECRET, Metadata.BINARY_BYTE_MARSHALLER);
 
+    /** Stands in for the secret of a cluster that has none. It proves nothing; it tells servers from applications. */
+    private static final String NO_SECRET = "this cluster has no secret";
+
     private final byte[] written;
     private final byte[] secret;
 
@@ -40,10 +43,20 @@ public final class ClusterSecret {
 
     /**
      * Whether a server of the cluster sends these headers of a call to a public service. Without a secret every call that is passed
-     * on counts as one of a server.
+     * on counts as one of a server, and so does one with what {@link #presented} gives.
      */
     public boolean isBorneBy(Metadata headers) {
-        return secret.length == 0 ? headers.containsKey(Callers.FORWARDED) : isRight(headers.get(HEADER));
+        byte[] sent = headers.get(HEADER);
+        if (secret.length > 0) {
+            return isRight(sent);
+        }
+        return headers.containsKey(Callers.FORWARDED)
+                || (sent != null && NO_SECRET.equals(new String(sent, StandardCharsets.UTF_8)));
+    }
+
+    /** What a client inside a server presents to be taken for a server. */
+    public static String presented(Secret secret) {
+        return secret.isEmpty() ? NO_SECRET : secret.value();
     }
 
     private boolean isRight(byte @Nullable [] sent) {

@@ -40,6 +40,12 @@ class AccessKeysTest {
     }
 
     @Test
+    void aKeyThatWasJustDeletedIsNotTheAdministrators() {
+        assertThat(keys.user("OWN")).isEmpty();
+        assertThatThrownBy(() -> keys.user("MRAK1")).hasMessageContaining("there is no access key MRAK1");
+    }
+
+    @Test
     void saysWhatIsMissingUntilItIsGiven() {
         store("MRAK1", NEW.seal("MRAK1", "sealed", random));
         assertThatThrownBy(() -> keys.secret("MRAK1"))

@@ -42,7 +42,8 @@ class ServerConfigTest {
                         List.of(),
                         "000000000000",
                         "us-east-1",
-                        Duration.ofMinutes(5)));
+                        Duration.ofMinutes(5),
+                        List.of()));
         assertThat(config.console()).isEqualTo(new ConsoleConfig(0, ""));
         assertThat(config.delivery()).isEqualTo(new DeliveryConfig(List.of(), List.of(), List.of(), DataSize.mib(256)));
         assertThat(config.tls())
@@ -107,6 +108,7 @@ class ServerConfigTest {
               account-id: "123456789012"
               region: eu-west-1
               subscription-life: 1m
+              allowed-origins: [https://app.example.com]
             console:
               port: 16
               url: https://streams.example.com
@@ -118,6 +120,7 @@ class ServerConfigTest {
             security:
               authentication: required
               resource-policies: enforce
+              partition-keys-in-metrics: true
               sealing-keys: [a-key-to-seal-with, one-of-last-year]
               oidc:
                 issuer: https://login.example.com/
@@ -200,6 +203,7 @@ class ServerConfigTest {
         assertThat(config.gateway().accountId()).isEqualTo("123456789012");
         assertThat(config.gateway().region()).isEqualTo("eu-west-1");
         assertThat(config.gateway().subscriptionLife()).isEqualTo(Duration.ofMinutes(1));
+        assertThat(config.gateway().origins().origins()).containsExactly("https://app.example.com");
         assertThat(config.cluster())
                 .isEqualTo(new ClusterConfig(
                         "prod",
@@ -225,6 +229,7 @@ class ServerConfigTest {
                         Authentication.REQUIRED,
                         ResourcePolicyRule.ENFORCE,
                         List.of(new Secret("a-key-to-seal-with"), new Secret("one-of-last-year")),
+                        true,
                         new OidcConfig(
                                 "https://login.example.com/",
                                 "millrace",

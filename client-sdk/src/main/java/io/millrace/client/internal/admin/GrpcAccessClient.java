@@ -72,7 +72,7 @@ public final class GrpcAccessClient extends ServiceCalls<AccessServiceStub> impl
         return call(ListPoliciesRequest.getDefaultInstance(), AccessServiceStub::listPolicies)
                 .getPoliciesList()
                 .stream()
-                .map(it -> new PolicyDescription(it.getName(), it.getDocument(), it.getBuiltIn()))
+                .map(it -> new PolicyDescription(it.getName(), it.getDocument(), it.getBuiltIn(), it.getWarningsList()))
                 .toList();
     }
 

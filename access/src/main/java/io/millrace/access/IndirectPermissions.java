@@ -1,0 +1,57 @@
+package io.millrace.access;
+
+import io.millrace.common.auth.Callers;
+import io.millrace.proto.api.v1.CreateAccessKeyRequest;
+import io.millrace.proto.api.v1.DeliverySpec;
+import java.util.List;
+import java.util.Optional;
+
+/** What a call needs beyond its own action, because it could otherwise be used to get around another permission. */
+final class IndirectPermissions {
+    static final String READ_SOURCE = "kinesis:GetRecords";
+    static final String CREATE_ADMINISTRATOR_KEY = "millrace:CreateAdministratorKey";
+
+    private IndirectPermissions() {}
+
+    /** Servers read the source for the caller. A delivery that records are put into has none. */
+    static List<Permission> readSource(DeliverySpec spec, ResourceNames names) {
+        return spec.getDeliveryStream().getDirectPut()
+                ? List.of()
+                : List.of(new Permission(READ_SOURCE, names.stream(spec.getStreamName())));
+    }
+
+    /** The same for a delivery that exists. */
+    static List<Permission> readSourceOf(String delivery, ResourceNames names) {
+        return names
+                .lookup()
+                .sourceOf(delivery)
+                .map(stream -> new Permission(READ_SOURCE, names.stream(stream)))
+                .stream()
+                .toList();
+    }
+
+    /** To write to or change a delivery's own stream is to do the same to the delivery. */
+    static List<Permission> onOwner(String action, String stream, ResourceNames names) {
+        return onDelivery(
+                action,
+                DeliveryResources.deliveryNamedBy(stream)
+                        .filter(name -> names.lookup().isOwnedByDelivery(stream)),
+                names);
+    }
+
+    /** A stream with such a name blocks the delivery of that name, and gets what agents send to it. */
+    static List<Permission> takeStreamName(String stream, ResourceNames names) {
+        return onDelivery("firehose:CreateDeliveryStream", DeliveryResources.deliveryNamedBy(stream), names);
+    }
+
+    private static List<Permission> onDelivery(String action, Optional<String> delivery, ResourceNames names) {
+        return delivery.isEmpty() ? List.of() : List.of(new Permission(action, names.deliveryStream(delivery.get())));
+    }
+
+    /** A key without a user is the administrator's, which a pattern such as {@code user/*} must not give away. */
+    static List<Permission> createKey(CreateAccessKeyRequest request, ResourceNames names) {
+        return Callers.ofUser(request.getUser()).equals(Callers.ADMIN)
+                ? List.of(new Permission(CREATE_ADMINISTRATOR_KEY, names.cluster()))
+                : List.of();
+    }
+}

@@ -1,0 +1,105 @@
+package io.millrace.access;
+
+import com.google.protobuf.Message;
+import io.millrace.access.policy.ConditionKeys;
+import io.millrace.access.policy.RequestContext;
+import io.millrace.common.delivery.Deliveries;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.StreamInfo;
+import io.millrace.proto.api.v1.CreateDeliveryRequest;
+import io.millrace.proto.api.v1.CreateStreamRequest;
+import io.millrace.proto.api.v1.RegisterConsumerRequest;
+import io.millrace.proto.api.v1.TagDeliveryRequest;
+import io.millrace.proto.api.v1.TagStreamRequest;
+import io.millrace.proto.api.v1.UntagStreamRequest;
+import io.millrace.proto.storage.v1.DefinitionState;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The condition keys for tags. A consumer also has the tags of its stream, and a delivery's own stream those of the
+ * delivery, because both give access to the same records. Any thread.
+ *
+ * @param resource ARN of what the call touches
+ * @param request first message of the call
+ */
+public record TagContext(MetadataImage image, String resource, Message request) implements RequestContext {
+    private static final int ARN_PARTS = 6;
+
+    @Override
+    public List<String> values(String key) {
+        if (key.startsWith(ConditionKeys.RESOURCE_TAG)) {
+            return values(resourceTags(), key.substring(ConditionKeys.RESOURCE_TAG.length()));
+        }
+        if (key.startsWith(ConditionKeys.REQUEST_TAG)) {
+            return values(Stream.of(requestTags()), key.substring(ConditionKeys.REQUEST_TAG.length()));
+        }
+        return key.equals(ConditionKeys.TAG_KEYS)
+                ? Stream.concat(requestTags().keySet().stream(), removedKeys().stream())
+                        .toList()
+                : List.of();
+    }
+
+    private static List<String> values(Stream<Map<String, String>> tags, String name) {
+        return tags.flatMap(some -> some.entrySet().stream())
+                .filter(tag -> tag.getKey().toLowerCase(Locale.ROOT).equals(name))
+                .map(Map.Entry::getValue)
+                .distinct()
+                .toList();
+    }
+
+    private Stream<Map<String, String>> resourceTags() {
+        String[] arn = resource.split(":", ARN_PARTS);
+        String[] path = arn[arn.length - 1].split("/", -1);
+        if (arn.length < ARN_PARTS || path.length < 2) {
+            return Stream.empty();
+        }
+        return switch (path[0]) {
+            case "stream" -> image.stream(path[1]).stream().flatMap(stream -> streamTags(stream, path));
+            case "deliverystream" ->
+                image.definitions().find(Deliveries.KIND, path[1]).stream().map(DefinitionState::getTagsMap);
+            case "channel" ->
+                image.definitions().of(Deliveries.KIND).stream()
+                        .filter(delivery -> delivery.getId().equals(path[1]))
+                        .map(DefinitionState::getTagsMap);
+            default -> Stream.empty();
+        };
+    }
+
+    /** @param path {@code stream/NAME} or {@code stream/NAME/consumer/NAME:SECONDS}, split at the slashes */
+    private Stream<Map<String, String>> streamTags(StreamInfo stream, String[] path) {
+        Optional<Map<String, String>> ofConsumer = path.length < 4
+                ? Optional.empty()
+                : Optional.ofNullable(stream.consumers().get(path[3].replaceFirst(":.*", "")))
+                        .map(consumer -> consumer.tags());
+        Optional<Map<String, String>> ofDelivery =
+                DeliveryResources.ownerOfStream(image, stream.name()).map(DefinitionState::getTagsMap);
+        return Stream.concat(Stream.of(stream.tags()), Stream.concat(ofConsumer.stream(), ofDelivery.stream()));
+    }
+
+    private Map<String, String> requestTags() {
+        if (request instanceof CreateStreamRequest create) {
+            return create.getTagsMap();
+        }
+        if (request instanceof TagStreamRequest tag) {
+            return tag.getTagsMap();
+        }
+        if (request instanceof RegisterConsumerRequest register) {
+            return register.getTagsMap();
+        }
+        if (request instanceof CreateDeliveryRequest create) {
+            return create.getTagsMap();
+        }
+        return request instanceof TagDeliveryRequest tag ? tag.getTagsMap() : Map.of();
+    }
+
+    private List<String> removedKeys() {
+        if (request instanceof UntagStreamRequest untag) {
+            return untag.getKeysList();
+        }
+        return request instanceof TagDeliveryRequest tag ? tag.getRemovedKeysList() : List.of();
+    }
+}

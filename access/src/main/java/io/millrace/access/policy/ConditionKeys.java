@@ -1,0 +1,47 @@
+package io.millrace.access.policy;
+
+import java.util.List;
+import java.util.Locale;
+
+/** The condition keys that servers supply. A condition on any other key could never match. */
+public final class ConditionKeys {
+    /** Prefix of the keys for the tags of what a call touches, in lower case. */
+    public static final String RESOURCE_TAG = "aws:resourcetag/";
+    /** Prefix of the keys for the tags that a call sets, in lower case. */
+    public static final String REQUEST_TAG = "aws:requesttag/";
+    /** Key for the names of the tags that a call sets or removes, in lower case. */
+    public static final String TAG_KEYS = "aws:tagkeys";
+
+    /** As policies spell them. */
+    public static final List<String> SUPPORTED = List.of(
+            "aws:CurrentTime",
+            "aws:EpochTime",
+            "aws:PrincipalAccount",
+            "aws:PrincipalArn",
+            "aws:RequestedRegion",
+            "aws:RequestTag/KEY",
+            "aws:ResourceAccount",
+            "aws:ResourceTag/KEY",
+            "aws:SecureTransport",
+            "aws:SourceIp",
+            "aws:TagKeys",
+            "aws:UserAgent",
+            "aws:userid",
+            "aws:username");
+
+    private ConditionKeys() {}
+
+    /** @param key in lower case */
+    static boolean isSupported(String key) {
+        return isTag(key)
+                || SUPPORTED.stream()
+                        .anyMatch(known -> known.toLowerCase(Locale.ROOT).equals(key));
+    }
+
+    /** Whether the key names a tag. Variables are not replaced in keys, so a name that contains one does not. */
+    static boolean isTag(String key) {
+        return (key.startsWith(RESOURCE_TAG) || key.startsWith(REQUEST_TAG))
+                && key.indexOf('/') < key.length() - 1
+                && !key.contains("${");
+    }
+}

@@ -1,0 +1,56 @@
+package io.millrace.server.accesslog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.StringValue;
+import io.millrace.proto.api.v1.CreateStreamRequest;
+import io.millrace.proto.api.v1.HttpDestination;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RequestJsonTest {
+    @Test
+    void aFieldThatNobodyDeclaredIsPrivate() {
+        assertThat(RequestJson.of(StringValue.of("hunter2"))).hasToString("{\"value\":\"***\"}");
+    }
+
+    @Test
+    void declaredFieldsAndMapsAreShown() {
+        assertThat(RequestJson.of(CreateStreamRequest.newBuilder()
+                        .setStreamName("orders")
+                        .putTags("team", "shop")
+                        .build()))
+                .hasToString("{\"streamName\":\"orders\",\"tags\":[{\"key\":\"team\",\"value\":\"shop\"}]}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "https://hooks.example.com:8443/T0/secret?token=secret, https://hooks.example.com:8443/***",
+        "HTTP://[::1]#secret, HTTP://[::1]/***",
+        "https://ann:secret@example.com/, ***",
+        "https://ann:1234/5678@example.com/, ***",
+        "https://example.com;secret, ***",
+        "secret, ***"
+    })
+    void ofAUrlOnlyTheOriginIsShown(String url, String shown) {
+        assertThat(RequestJson.of(HttpDestination.newBuilder().setUrl(url).build())
+                        .path("url")
+                        .asText())
+                .isEqualTo(shown);
+    }
+
+    @Test
+    void everyDeclaredFieldExistsAndNoneIsNamedLikeASecret() throws ReflectiveOperationException {
+        for (String name : SafeFields.NAMES) {
+            String[] parts = name.split("\\.", -1);
+            Descriptor message = (Descriptor) Class.forName("io.millrace.proto.api.v1." + parts[3])
+                    .getMethod("getDescriptor")
+                    .invoke(null);
+
+            assertThat(message.findFieldByName(parts[4])).as(name).isNotNull();
+            assertThat(parts[4]).doesNotContainPattern("secret|password|credential|token|access_key|url|iterator");
+        }
+    }
+}
