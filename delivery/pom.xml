@@ -52,10 +52,11 @@
       <artifactId>hadoop-common</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- Partition keys. -->
+    <!-- Found the partition keys before feature level 6. A test shows that such deliveries keep their folders. -->
     <dependency>
       <groupId>net.thisptr</groupId>
       <artifactId>jackson-jq</artifactId>
+      <scope>test</scope>
     </dependency>
     <!-- Connects to the addresses that it is given, which the JDK's client does not. -->
     <dependency>

@@ -46,6 +46,8 @@ import io.millrace.proto.api.v1.ObjectDestination;
 import io.millrace.proto.api.v1.PauseDeliveryRequest;
 import io.millrace.proto.api.v1.PutSchemaRequest;
 import io.millrace.proto.api.v1.RecordFormat;
+import io.millrace.proto.api.v1.RecordProcessor;
+import io.millrace.proto.api.v1.RecordStep;
 import io.millrace.proto.api.v1.ReportDeliveryRequest;
 import io.millrace.proto.api.v1.ResumeDeliveryRequest;
 import io.millrace.proto.api.v1.Schema;
@@ -238,6 +240,23 @@ class DeliveryApiTest {
                 "There is no schema",
                 () -> schemas(3).deleteSchema(delete));
         assertThat(put("shop.orders", "id int").getVersion()).isEqualTo(1);
+    }
+
+    @Test
+    void aQueryIsCheckedWhenItIsGiven() {
+        ready();
+        refused(
+                ErrorCode.INVALID_ARGUMENT,
+                "jq 1.6 has no function lower",
+                () -> create("d", withQuery("{k: .k | lower}")));
+        var unused = create("d", withQuery("{k: .k | ascii_downcase}"));
+        refused(ErrorCode.INVALID_ARGUMENT, "but found the end", () -> replace("d", withQuery("{k: ")));
+    }
+
+    private static DeliverySpec.Builder withQuery(String query) {
+        return spec().addProcessors(RecordProcessor.newBuilder()
+                .setStep(RecordStep.EXTRACT_KEYS)
+                .setQuery(query));
     }
 
     @Test

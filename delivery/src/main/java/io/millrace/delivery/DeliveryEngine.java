@@ -8,7 +8,7 @@ import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.Timers.Timer;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
-import io.millrace.delivery.format.KeyQuery;
+import io.millrace.common.query.Query;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.RecordStep;
 import io.millrace.delivery.http.AllowedHost;
@@ -351,7 +351,7 @@ public final class DeliveryEngine implements AutoCloseable {
         if (step.kind() == RecordStep.Kind.CALL_FUNCTION) {
             var unused = functions.url(step.text());
         } else if (step.kind() == RecordStep.Kind.EXTRACT_KEYS) {
-            var unused = KeyQuery.parse(step.text());
+            var unused = Query.parse(step.text());
         }
     }
 

@@ -212,12 +212,12 @@ final class DeliveryTargets {
 
     private static List<RecordStep> steps(DeliverySpec spec) {
         return spec.getProcessorsList().stream()
-                .map(DeliveryTargets::step)
+                .map(processor -> step(processor, spec.getFirehoseLayout()))
                 .sorted(Comparator.comparing(step -> ORDER.indexOf(step.kind())))
                 .toList();
     }
 
-    private static RecordStep step(RecordProcessor processor) {
+    private static RecordStep step(RecordProcessor processor, boolean firehoseLayout) {
         String delimiter = processor.getDelimiter().toString(StandardCharsets.ISO_8859_1);
         return switch (processor.getStep()) {
             case APPEND_DELIMITER -> new RecordStep(Kind.APPEND_DELIMITER, delimiter.isEmpty() ? "\n" : delimiter);
@@ -226,7 +226,8 @@ final class DeliveryTargets {
             case DECOMPRESS_GZIP -> new RecordStep(Kind.DECOMPRESS_GZIP, "");
             case CALL_FUNCTION ->
                 RecordStep.function(processor.getFunction(), processor.getRetries(), processor.getBatchBytes());
-            case EXTRACT_KEYS -> RecordStep.keys(processor.getQuery());
+            case EXTRACT_KEYS ->
+                firehoseLayout ? RecordStep.keys(processor.getQuery()) : RecordStep.legacyKeys(processor.getQuery());
             case RECORD_STEP_UNSPECIFIED, UNRECOGNIZED ->
                 throw new IllegalArgumentException("this server's version knows no such processor; update it");
         };

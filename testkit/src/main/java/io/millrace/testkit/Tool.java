@@ -22,6 +22,7 @@ public enum Tool {
             0,
             List.of("docker", "version"),
             List.of("gcc", "--version")),
+    JQ("jq", "jq", 0, List.of("jq", "--version")),
     /** Debian's is often too old for the fields that deploy/k8s uses. */
     KUBECTL("kubectl 1.27 or newer", "", 27, List.of("kubectl", "version", "--client")),
     LOGROTATE("logrotate", "logrotate", 0, List.of("logrotate", "--version")),

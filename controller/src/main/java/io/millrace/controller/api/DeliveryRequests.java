@@ -10,6 +10,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
+import io.millrace.common.query.Query;
 import io.millrace.proto.api.v1.CreateDeliveryRequest;
 import io.millrace.proto.api.v1.CreateStreamRequest;
 import io.millrace.proto.api.v1.DeliverySpec;
@@ -77,6 +78,7 @@ final class DeliveryRequests {
                 .setFirehoseLayout(cluster.allows(FeatureLevels.FIREHOSE_LAYOUT))
                 .build();
         DeliverySpec spec = keys.sealed(id, checked(request.getName(), given), Optional.empty());
+        checkQueries(spec, DeliverySpec.getDefaultInstance());
         PutDefinitionCommand.Builder command =
                 put(request.getName(), spec).setId(id).putAllTags(AdminCommands.tags(request.getTagsMap()));
         if (spec.getDeliveryStream().getDirectPut()) {
@@ -133,6 +135,7 @@ final class DeliveryRequests {
                 storable(EndpointUrls.restored(request.getSpec(), before), cluster)
                         .setFirehoseLayout(before.getFirehoseLayout())
                         .build());
+        checkQueries(spec, before);
         if (!spec.getStart().equals(before.getStart())) {
             throw new MillraceException(
                     ErrorCode.INVALID_ARGUMENT,
@@ -300,6 +303,20 @@ final class DeliveryRequests {
         }
         if (processor.getStep() == RecordStep.EXTRACT_KEYS) {
             matching(QUERY, "processors.query", processor.getQuery());
+        }
+    }
+
+    /** One that stays as it was passes: an earlier version checked less, and its delivery can still be changed. */
+    private static void checkQueries(DeliverySpec spec, DeliverySpec before) {
+        for (RecordProcessor processor : spec.getProcessorsList()) {
+            if (processor.getStep() == RecordStep.EXTRACT_KEYS
+                    && !before.getProcessorsList().contains(processor)) {
+                try {
+                    var unused = Query.parse(processor.getQuery());
+                } catch (IllegalArgumentException e) {
+                    throw new MillraceException(ErrorCode.INVALID_ARGUMENT, e.getMessage() + ".", e);
+                }
+            }
         }
     }
 

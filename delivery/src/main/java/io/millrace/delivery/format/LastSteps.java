@@ -46,7 +46,7 @@ public final class LastSteps {
         this.query = steps.stream()
                 .filter(step -> step.kind() == RecordStep.Kind.EXTRACT_KEYS)
                 .findFirst()
-                .map(step -> KeyQuery.parse(step.text()));
+                .map(KeyQuery::new);
     }
 
     /**
@@ -69,7 +69,7 @@ public final class LastSteps {
             Map<String, String> queryKeys = Map.of();
             for (RecordStep step : steps) {
                 if (step.kind() == RecordStep.Kind.EXTRACT_KEYS) {
-                    queryKeys = query.orElseThrow().keys(last);
+                    queryKeys = query.orElseThrow().keys(last, waiting.record().arrivalMillis());
                 } else {
                     last = step.apply(last).get(0);
                 }

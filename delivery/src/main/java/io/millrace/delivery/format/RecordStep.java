@@ -22,13 +22,15 @@ import java.util.zip.GZIPInputStream;
  * @param text name of the function that is called, or the query for partition keys; empty where there is neither
  * @param retries how often a call of the function is made again
  * @param batch bytes of records in a call of the function
+ * @param jqNumbers whether a query prints numbers as jq does; false before feature level 6, whose folders have names such as {@code 12.0}
  */
 public record RecordStep(
         Kind kind,
         String delimiter,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) String text,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int retries,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int batch) {
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int batch,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean jqNumbers) {
 
     /** Bytes of records that are read at once. */
     public static final long USUAL_BATCH = 1 << 20;
@@ -58,22 +60,27 @@ public record RecordStep(
 
     /** One that needs no more than a delimiter. */
     public RecordStep(Kind kind, String delimiter) {
-        this(kind, delimiter, "", 0, 0);
+        this(kind, delimiter, "", 0, 0, false);
     }
 
     /** Has a function transform records. */
     public static RecordStep function(String name, int retries, int batch) {
-        return new RecordStep(Kind.CALL_FUNCTION, "", name, retries, batch);
+        return new RecordStep(Kind.CALL_FUNCTION, "", name, retries, batch, false);
     }
 
     /** Finds partition keys. */
     public static RecordStep keys(String query) {
-        return new RecordStep(Kind.EXTRACT_KEYS, "", query, 0, 0);
+        return new RecordStep(Kind.EXTRACT_KEYS, "", query, 0, 0, true);
+    }
+
+    /** Finds partition keys for a delivery from before feature level 6. */
+    public static RecordStep legacyKeys(String query) {
+        return new RecordStep(Kind.EXTRACT_KEYS, "", query, 0, 0, false);
     }
 
     /** The same, but a function that fails is not asked again. */
     public RecordStep once() {
-        return new RecordStep(kind, delimiter, text, 0, batch);
+        return new RecordStep(kind, delimiter, text, 0, batch, jqNumbers);
     }
 
     /** Steps that are done when the range of the records has ended: from the first one that needs that. */
