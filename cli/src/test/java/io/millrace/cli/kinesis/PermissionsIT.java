@@ -7,6 +7,7 @@ import io.grpc.Channel;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewAccessKey;
@@ -65,8 +66,6 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.SdkBytes;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.firehose.FirehoseClient;
 import software.amazon.awssdk.services.kinesis.KinesisAsyncClient;
 import software.amazon.awssdk.services.kinesis.KinesisClient;
@@ -409,12 +408,7 @@ class PermissionsIT {
     }
 
     private FirehoseClient firehose(NewAccessKey key) {
-        return FirehoseClient.builder()
-                .endpointOverride(cluster.endpoint(0))
-                .region(Region.US_EAST_1)
-                .credentialsProvider(credentials(key))
-                .httpClientBuilder(UrlConnectionHttpClient.builder())
-                .build();
+        return cluster.firehose(key).build();
     }
 
     private static StaticCredentialsProvider credentials(NewAccessKey key) {
@@ -472,7 +466,7 @@ class PermissionsIT {
                                     .build())
                             .getWorkersCount()
                     > 0;
-        } catch (io.grpc.StatusRuntimeException notYet) {
+        } catch (StatusRuntimeException notYet) {
             return false;
         }
     }
