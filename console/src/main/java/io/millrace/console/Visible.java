@@ -2,6 +2,7 @@ package io.millrace.console;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.millrace.common.delivery.EndpointUrls;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.ClusterStatusRequest;
 import io.millrace.proto.api.v1.ClusterStatusResponse;
@@ -131,9 +132,14 @@ final class Visible {
                                 GroupLagRequest.newBuilder().setGroupName(name).build())));
     }
 
+    /** Without the tokens in their URLs and attributes: the snapshot was taken as a server, which sees them. */
     List<Delivery> deliveries() {
         return viewer.may(DeliveryServiceGrpc.getListDeliveriesMethod(), ListDeliveriesRequest.getDefaultInstance())
-                ? snapshot().deliveries()
+                ? snapshot().deliveries().stream()
+                        .map(it -> it.toBuilder()
+                                .setSpec(EndpointUrls.hidden(it.getSpec()))
+                                .build())
+                        .toList()
                 : List.of();
     }
 }

@@ -6,9 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Message;
+import io.millrace.common.delivery.EndpointUrls;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** A request as JSON, shortened where it is long. Only {@link SafeFields} have their values in it. */
 final class RequestJson {
@@ -17,8 +16,6 @@ final class RequestJson {
     private static final int MOST_ELEMENTS = 20;
 
     private static final String PRIVATE = "***";
-    private static final Pattern ORIGIN =
-            Pattern.compile("(?i)(https?://(?:[a-z0-9.-]+|\\[[0-9a-f:.]+])(?::[0-9]{1,5})?)(?:[/?#][^@]*)?");
 
     private RequestJson() {}
 
@@ -32,7 +29,7 @@ final class RequestJson {
             if (isLeaf && !isShown(field)) {
                 json.put(
                         field.getJsonName(),
-                        SafeFields.isDestinationUrl(field) ? withoutSecrets((String) value) : PRIVATE);
+                        SafeFields.isDestinationUrl(field) ? cut(EndpointUrls.hidden((String) value)) : PRIVATE);
             } else if (field.isRepeated()) {
                 ArrayNode array = json.putArray(field.getJsonName());
                 ((List<?>) value).stream().limit(MOST_ELEMENTS).forEach(element -> array.add(value(field, element)));
@@ -47,12 +44,6 @@ final class RequestJson {
     private static boolean isShown(FieldDescriptor field) {
         return SafeFields.contains(field)
                 || field.getContainingType().getOptions().getMapEntry();
-    }
-
-    /** Tokens may be in the user information, the path or the query. With an {@code @} anywhere, the host is uncertain. */
-    private static String withoutSecrets(String url) {
-        Matcher origin = ORIGIN.matcher(url);
-        return origin.matches() ? cut(origin.group(1)) + "/" + PRIVATE : PRIVATE;
     }
 
     private static com.fasterxml.jackson.databind.JsonNode value(FieldDescriptor field, Object value) {

@@ -29,7 +29,7 @@ class RequestJsonTest {
     @CsvSource({
         "https://hooks.example.com:8443/T0/secret?token=secret, https://hooks.example.com:8443/***",
         "HTTP://[::1]#secret, HTTP://[::1]/***",
-        "https://ann:secret@example.com/, ***",
+        "https://ann:secret@example.com/, https://***@example.com/",
         "https://ann:1234/5678@example.com/, ***",
         "https://example.com;secret, ***",
         "secret, ***"
