@@ -8,6 +8,7 @@ import io.millrace.agent.disk.DiskFiles;
 import io.millrace.agent.disk.DiskJournal;
 import io.millrace.agent.flow.Flow;
 import io.millrace.agent.flow.FlowStats;
+import io.millrace.agent.path.FileNames;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.MillraceClientBuilder;
 import io.millrace.common.env.DaemonThreads;
@@ -43,18 +44,21 @@ public final class Agent implements AutoCloseable {
     private final MillraceClient client;
     private final List<FlowRunner> flows = new ArrayList<>();
     private final long startedNanos = environment.time().monotonicNanos();
+    private final List<FlowMonitor> monitors = new ArrayList<>();
     private final Timers.Timer progress;
+    private final Timers.Timer monitoring;
     private final @Nullable MetricsPage metrics;
 
     private Agent(AgentConfig config) throws IOException {
         this.config = config;
         client = client(config.store(), environment);
         try {
+            Handover.run(config, environment.time());
             for (FlowConfig flow : config.flows()) {
                 flows.add(runner(flow));
             }
             metrics = config.metrics().isPresent()
-                    ? MetricsPage.start(config.metrics().get(), flows)
+                    ? MetricsPage.start(config.metrics().get(), flows, environment.time())
                     : null;
         } catch (IOException | RuntimeException e) {
             client.close();
@@ -65,6 +69,8 @@ public final class Agent implements AutoCloseable {
             flows.get(i).start(i + 1);
         }
         progress = environment.timers().every(Duration.ofSeconds(config.statusSeconds()), this::logProgress);
+        checkFlows();
+        monitoring = environment.timers().every(Duration.ofSeconds(1), this::checkFlows);
     }
 
     /**
@@ -80,11 +86,12 @@ public final class Agent implements AutoCloseable {
         FlowStats stats = new FlowStats();
         Flow.Parts parts = new Flow.Parts(
                 new DiskFiles(flow.filePattern(), environment.time()),
-                new LateProducer(client, flow.stream(), connecting),
+                new LateProducer(client, flow.stream(), connecting, stats::connectionFailure),
                 new DiskJournal(journal(config, flow)),
                 environment,
                 config.checkpointDays(),
                 stats);
+        monitors.add(new FlowMonitor(flow, stats, journal(config, flow)));
         return new FlowRunner(flow, new Flow(flow, parts), stats, environment.time(), config.shutdownMillis());
     }
 
@@ -93,7 +100,7 @@ public final class Agent implements AutoCloseable {
         Path directory = config.checkpoints();
         if (Files.isRegularFile(directory)) {
             // The known agent has a database there, which is left as it is.
-            directory = directory.resolveSibling(directory.getFileName() + ".millrace");
+            directory = FileNames.path(FileNames.text(directory) + ".millrace");
         }
         CRC32C crc = new CRC32C();
         crc.update(flow.id().getBytes(StandardCharsets.UTF_8));
@@ -133,6 +140,10 @@ public final class Agent implements AutoCloseable {
         return CompletableFuture.anyOf(CompletableFuture.allOf(all), failed);
     }
 
+    private void checkFlows() {
+        monitors.forEach(monitor -> monitor.check(environment.time().wallMillis()));
+    }
+
     private void logProgress() {
         LOG.info("{}", progressLine(flows.stream().map(FlowRunner::stats).toList(), uptimeMillis()));
         if (flows.size() > 1) {
@@ -169,6 +180,8 @@ public final class Agent implements AutoCloseable {
     @Override
     public void close() {
         progress.cancel();
+        monitoring.cancel();
+        monitors.forEach(FlowMonitor::close);
         flows.forEach(FlowRunner::stop);
         for (FlowRunner flow : flows) {
             try {

@@ -16,11 +16,11 @@ import picocli.CommandLine.Spec;
 /** {@code millrace agent}, and the program {@code millrace-agent}. */
 @Command(
         name = "agent",
-        description = "Send the lines of log files to streams, each once.",
+        description = "Send the lines of log files to streams, each line exactly once.",
         subcommands = {CheckCommand.class, StatusCommand.class},
         footer = {
             "",
-            "Takes the agent.json of Amazon Kinesis Agent. It runs until it is stopped.",
+            "The agent accepts the agent.json of Amazon Kinesis Agent and runs until it is stopped.",
             "",
             "Examples:",
             "  ${COMMAND-FULL-NAME} --config agent.json",

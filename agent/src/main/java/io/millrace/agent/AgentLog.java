@@ -13,6 +13,7 @@ import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.FileSize;
 import io.millrace.agent.config.AgentConfigException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -70,6 +71,7 @@ final class AgentLog {
         PatternLayoutEncoder line = new PatternLayoutEncoder();
         line.setContext(context);
         line.setPattern(LINE);
+        line.setCharset(StandardCharsets.UTF_8); // without LANG, the default would be ASCII
         line.start();
         OutputStreamAppender<ILoggingEvent> output =
                 file.isPresent() ? rolling(context, file.get().toString()) : console(target);
@@ -79,7 +81,7 @@ final class AgentLog {
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.WARN);
         root.addAppender(output);
-        // Nothing to mend where a machine has no such address: a number is drawn instead.
+        // A machine without a MAC address is no problem: Netty uses a random one.
         context.getLogger("io.grpc.netty.shaded.io.netty.util.internal.MacAddressUtil")
                 .setLevel(Level.ERROR);
         context.getLogger("io.millrace").setLevel(level);

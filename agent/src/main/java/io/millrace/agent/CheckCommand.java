@@ -7,20 +7,26 @@ import io.millrace.agent.config.FlowConfig;
 import io.millrace.agent.disk.DiskFiles;
 import io.millrace.agent.follow.FoundFile;
 import io.millrace.agent.follow.OpenLog;
+import io.millrace.agent.record.BoundedPattern;
 import io.millrace.agent.record.Cut;
 import io.millrace.agent.record.CutState;
 import io.millrace.agent.record.RecordCutter;
 import io.millrace.agent.record.RecordMaker;
+import io.millrace.agent.record.RecordSyntax;
+import io.millrace.agent.record.TextLayout;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.record.UserRecord;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -30,7 +36,7 @@ import picocli.CommandLine.Spec;
 /** {@code millrace agent check}. */
 @Command(
         name = "check",
-        description = "Show what a configuration would do: its files, some records, and what has no effect.")
+        description = "Validate a configuration, and show its files, sample records and ignored settings.")
 final class CheckCommand implements Callable<Integer> {
 
     private static final int FILES = 10;
@@ -77,7 +83,7 @@ final class CheckCommand implements Callable<Integer> {
                 .limit(FILES)
                 .forEach(found -> out.println("    " + found.path() + ", " + found.size() + " bytes"));
         if (plain.isEmpty()) {
-            out.println("    Files that come later are read from their beginning.");
+            out.println("    Files that appear later are read from the beginning.");
         }
         if (plain.size() > FILES) {
             out.println("    and " + (plain.size() - FILES) + " more");
@@ -88,8 +94,13 @@ final class CheckCommand implements Callable<Integer> {
         Optional<FoundFile> sample =
                 plain.stream().filter(found -> found.size() > 0).findFirst();
         if (sample.isPresent()) {
-            show(flow, disk, sample.get(), time, out);
+            // Patterns get the same stack as in a flow, so that they have the same outcome.
+            CompletableFuture.runAsync(
+                            () -> show(flow, disk, sample.get(), time, out),
+                            task -> new Thread(null, task, "millrace-agent-check", BoundedPattern.STACK_BYTES).start())
+                    .join();
         }
+        disk.problem().ifPresent(problem -> out.println("  " + problem));
         out.println();
     }
 
@@ -98,7 +109,7 @@ final class CheckCommand implements Callable<Integer> {
             Optional<OpenLog> log = disk.open(sample);
             if (log.isPresent()) {
                 try (OpenLog open = log.get()) {
-                    show(flow, open, time, out);
+                    show(flow, open, sample.path(), time, out);
                 }
             }
         } catch (IOException e) {
@@ -106,26 +117,28 @@ final class CheckCommand implements Callable<Integer> {
         }
     }
 
-    private static void show(FlowConfig flow, OpenLog log, TimeSource time, PrintWriter out) throws IOException {
+    private static void show(FlowConfig flow, OpenLog log, String path, TimeSource time, PrintWriter out)
+            throws IOException {
         byte[] bytes = new byte[SAMPLE_BYTES];
         int length = log.read(0, bytes, bytes.length);
-        RecordCutter cutter = new RecordCutter(
-                flow.cutting().start(), flow.cutting().footer(), flow.encoding(), RecordMaker.MOST_BYTES);
-        Cut cut = cutter.cut(bytes, 0, length, CutState.begin(flow.cutting().headerLines()), RecordCutter.Ending.ALL);
-        RecordMaker maker = new RecordMaker(
-                flow.conversions(), flow.encoding(), flow.cutting().terminator(), Optional.of(() -> 0L));
+        RecordSyntax syntax = flow.syntax();
+        TextLayout layout = syntax.layout(bytes, length);
+        Cut cut = new RecordCutter(syntax, RecordMaker.MAX_BYTES)
+                .cut(bytes, 0, length, layout, CutState.begin(syntax.headerLines()), RecordCutter.Ending.ALL);
+        RecordMaker maker = new RecordMaker(syntax, flow.conversions(), flow.terminator(), Optional.of(() -> 0L));
         out.println("  its first records:");
         for (Cut.Slice slice :
                 cut.records().subList(0, Math.min(RECORDS, cut.records().size()))) {
-            long unreadable = maker.unreadable();
-            byte[] data = maker.make(bytes, slice, time.wallMillis()).data();
-            String text =
-                    new String(data, flow.conversions().isEmpty() ? flow.encoding() : StandardCharsets.UTF_8).strip();
-            String shown = text.length() > SHOWN_CHARACTERS ? text.substring(0, SHOWN_CHARACTERS) + "…" : text;
-            String remark = maker.unreadable() > unreadable
-                    ? "  (dataProcessingOptions do not fit it: it is sent as it is)"
-                    : "";
-            out.println("    " + shown + remark);
+            long before = maker.unconverted();
+            List<UserRecord> records = maker.make(bytes, slice, path, layout.encoding(), time.wallMillis());
+            boolean hasFailed = maker.unconverted() > before;
+            Charset encoding = flow.conversions().isEmpty() || hasFailed ? layout.encoding() : StandardCharsets.UTF_8;
+            for (UserRecord record : records) {
+                String text = new String(record.data(), encoding).strip();
+                String shown = text.length() > SHOWN_CHARACTERS ? text.substring(0, SHOWN_CHARACTERS) + "…" : text;
+                out.println("    " + shown + (hasFailed ? "  (sent unconverted: " + maker.lastFailure() + ")" : ""));
+            }
         }
+        cut.warning().ifPresent(reason -> out.println("  A line counts as not matching: " + reason));
     }
 }

@@ -15,10 +15,10 @@ import picocli.CommandLine.Option;
 final class ConfigOption {
 
     static final String WHERE =
-            "The agent's configuration; else /etc/millrace-agent/agent.json, where install.sh puts it, or"
-                    + " /etc/aws-kinesis/agent.json of the agent that people know.";
+            "The configuration file. The default is /etc/millrace-agent/agent.json or, if that does not exist,"
+                    + " /etc/aws-kinesis/agent.json. Flows in the directory agent.d beside it are added.";
 
-    private static final List<Path> USUAL =
+    private static final List<Path> DEFAULT_FILES =
             List.of(Path.of("/etc/millrace-agent/agent.json"), Path.of("/etc/aws-kinesis/agent.json"));
 
     @Option(
@@ -31,7 +31,7 @@ final class ConfigOption {
             names = "--endpoint",
             paramLabel = "HOST:PORT",
             description =
-                    "Servers to send to, where the configuration names none; else MILLRACE_ENDPOINT, else 127.0.0.1:7400.")
+                    "The servers to use if the configuration names none. The default is MILLRACE_ENDPOINT, or 127.0.0.1:7400.")
     private @Nullable String endpoint;
 
     AgentConfig read() throws IOException {
@@ -42,10 +42,10 @@ final class ConfigOption {
         return AgentConfigReader.read(chosen(file), environment);
     }
 
-    /** The file that somebody has named, or the first usual one that is there. */
+    /** Returns the named file, or the first default file that exists. */
     static Path chosen(@Nullable Path named) {
         return named != null
                 ? named
-                : USUAL.stream().filter(Files::exists).findFirst().orElse(USUAL.get(0));
+                : DEFAULT_FILES.stream().filter(Files::exists).findFirst().orElse(DEFAULT_FILES.get(0));
     }
 }

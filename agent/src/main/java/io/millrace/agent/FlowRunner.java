@@ -3,6 +3,7 @@ package io.millrace.agent;
 import io.millrace.agent.config.FlowConfig;
 import io.millrace.agent.flow.Flow;
 import io.millrace.agent.flow.FlowStats;
+import io.millrace.agent.record.BoundedPattern;
 import io.millrace.common.env.TimeSource;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +44,7 @@ final class FlowRunner {
     }
 
     void start(int number) {
-        Thread thread = new Thread(this::run, "millrace-agent-" + number);
+        Thread thread = new Thread(null, this::run, "millrace-agent-" + number, BoundedPattern.STACK_BYTES);
         thread.setDaemon(true);
         thread.start();
     }
@@ -64,7 +65,7 @@ final class FlowRunner {
             CompletableFuture<?> heard = CompletableFuture.completedFuture(null);
             while (!stopping) {
                 long wait = flow.step();
-                CompletableFuture<?> answer = flow.onItsWay();
+                CompletableFuture<?> answer = flow.inFlight();
                 if (!answer.equals(heard)) {
                     heard = answer;
                     var unused = answer.whenComplete((result, failure) -> news.release());
@@ -76,8 +77,9 @@ final class FlowRunner {
             awaitAnswer();
             flow.end();
             ended.complete(null);
-        } catch (IOException | RuntimeException e) {
-            LOG.error("The flow from {} to {} has ended: {}", config.filePattern(), config.stream(), e.getMessage(), e);
+        } catch (IOException | RuntimeException | Error e) {
+            // An Error ends the agent too: a flow must never die while the process looks healthy.
+            LOG.error("The flow from {} to {} has ended: {}", config.filePattern(), config.stream(), e.toString(), e);
             ended.completeExceptionally(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -87,7 +89,7 @@ final class FlowRunner {
 
     private void awaitAnswer() throws InterruptedException {
         long start = time.monotonicNanos();
-        while (!flow.onItsWay().isDone()) {
+        while (!flow.inFlight().isDone()) {
             long left = shutdownNanos - (time.monotonicNanos() - start);
             if (left <= 0) {
                 return; // the next process sends it again

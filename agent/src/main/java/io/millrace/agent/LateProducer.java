@@ -11,8 +11,10 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.record.UserRecord;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,18 +23,24 @@ final class LateProducer implements BatchProducer {
 
     private static final Logger LOG = LoggerFactory.getLogger(LateProducer.class);
     private static final Duration PAUSE = Duration.ofSeconds(1);
-    private static final long COMPLAINT_TRIES = 60;
 
     private final MillraceClient client;
     private final String stream;
     private final Executor connecting;
+    private final Consumer<Optional<String>> failures;
     private final Timers timers;
     private final CompletableFuture<BatchProducer> connected = new CompletableFuture<>();
     private volatile boolean closed;
-    private long tries;
+    private boolean hasWarned;
 
-    /** @param connecting may be kept waiting until a server answers */
-    LateProducer(MillraceClient client, String stream, Executor connecting) {
+    /**
+     * Starts to connect.
+     *
+     * @param connecting may be blocked until a server responds
+     * @param failures receives the reason for each failed attempt, and an empty value on success
+     */
+    LateProducer(MillraceClient client, String stream, Executor connecting, Consumer<Optional<String>> failures) {
+        this.failures = failures;
         this.client = client;
         this.stream = stream;
         this.connecting = connecting;
@@ -46,6 +54,7 @@ final class LateProducer implements BatchProducer {
         }
         try {
             BatchProducer producer = client.batchProducer(stream);
+            failures.accept(Optional.empty());
             if (!connected.complete(producer)) {
                 producer.close();
             }
@@ -53,8 +62,10 @@ final class LateProducer implements BatchProducer {
             if (closed) {
                 return;
             }
-            if (tries++ % COMPLAINT_TRIES == 0) {
-                String hint = e.code() == ErrorCode.RESOURCE_NOT_FOUND ? " ('" + maker() + "' makes it)" : "";
+            String hint = e.code() == ErrorCode.RESOURCE_NOT_FOUND ? " ('" + maker() + "' creates it)" : "";
+            failures.accept(Optional.of(e.getMessage() + hint));
+            if (!hasWarned) {
+                hasWarned = true; // the flow's monitor repeats the warning
                 LOG.warn("Records to {} wait: {}{}", stream, e.getMessage(), hint);
             }
             timers.after(PAUSE, () -> connecting.execute(this::connect));

@@ -12,17 +12,19 @@ import io.millrace.agent.follow.FoundFile;
 import io.millrace.common.env.SystemEnvironment;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code millrace agent status}: from what the agent has on disk, whether it runs or not. */
-@Command(name = "status", description = "Show how far each file is sent.")
+/** {@code millrace agent status}. It reads the agent's files, so it works whether or not the agent is running. */
+@Command(name = "status", description = "Show how much of each file has been sent, and why a flow is stalled.")
 final class StatusCommand implements Callable<Integer> {
 
     @Spec
@@ -47,11 +49,17 @@ final class StatusCommand implements Callable<Integer> {
                 if (kept.isEmpty()) {
                     out.println("  has not run yet");
                 } else {
-                    Map<FileId, FoundFile> found = new HashMap<>();
+                    Map<FileId, FoundFile> found = new LinkedHashMap<>();
                     new DiskFiles(flow.filePattern(), environment.time())
                             .matching()
                             .forEach(file -> found.put(file.id(), file));
                     show(kept.get(), found, out);
+                    FlowMonitor.read(
+                                    Agent.journal(wanted, flow),
+                                    environment.time().wallMillis())
+                            .ifPresentOrElse(
+                                    stalls -> stalls.forEach(stall -> out.println("  " + stall.describe())),
+                                    () -> out.println("  the agent is not running"));
                 }
             }
         }
@@ -73,6 +81,13 @@ final class StatusCommand implements Callable<Integer> {
                     "  %,15d %,15d %,15d  %s%s%n",
                     position, size, left, file.path(), file.goneMillis() == 0 ? "" : " (gone)");
         }
-        out.printf("  %,d bytes behind%s%n", behind, kept.batch().length == 0 ? "" : ", and a batch on its way");
+        Set<FileId> known = kept.files().stream().map(FileState::id).collect(Collectors.toSet());
+        for (FoundFile file : found.values()) {
+            if (!known.contains(file.id()) && !file.isCompressed()) {
+                behind += file.size();
+                out.printf("  %,15d %,15d %,15d  %s (not opened yet)%n", 0, file.size(), file.size(), file.path());
+            }
+        }
+        out.printf("  %,d bytes behind%s%n", behind, kept.batch().length == 0 ? "" : ", and a batch in flight");
     }
 }

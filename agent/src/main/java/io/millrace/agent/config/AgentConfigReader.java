@@ -1,22 +1,21 @@
 package io.millrace.agent.config;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.agent.config.AgentConfig.AccessKey;
 import io.millrace.agent.config.AgentConfig.Metrics;
 import io.millrace.agent.config.AgentConfig.Store;
 import io.millrace.agent.config.AgentConfig.Tls;
+import io.millrace.agent.path.FileNames;
 import io.millrace.common.file.TextFile;
-import io.millrace.common.file.UserPath;
+import io.millrace.common.file.UnreadableTextException;
 import io.millrace.common.net.Endpoint;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -24,14 +23,7 @@ import java.util.stream.Stream;
 /** Reads {@code agent.json}, as Amazon Kinesis Agent has it, with some members of our own. */
 public final class AgentConfigReader {
 
-    private static final JsonMapper JSON = JsonMapper.builder()
-            .enable(
-                    JsonReadFeature.ALLOW_JAVA_COMMENTS,
-                    JsonReadFeature.ALLOW_YAML_COMMENTS,
-                    JsonReadFeature.ALLOW_TRAILING_COMMA)
-            .build();
-
-    /** Kept apart from those of the known agent, whose place is emptied at each boot. */
+    /** Amazon's agent uses /var/run, which is emptied at each boot. */
     private static final String CHECKPOINTS = "/var/lib/millrace-agent/checkpoints";
 
     private static final List<String> AWS_ENDPOINTS = List.of(
@@ -76,36 +68,54 @@ public final class AgentConfigReader {
     private AgentConfigReader() {}
 
     /**
-     * Reads a file.
+     * Reads a file, and the flows in the directory {@code agent.d} beside it.
      *
-     * @param environment the process' variables: MILLRACE_ENDPOINT names the servers where the file does not
-     * @throws AgentConfigException when it cannot be used
+     * @param environment the environment variables; MILLRACE_ENDPOINT names the servers if the file does not
+     * @throws AgentConfigException if the configuration is invalid
      */
     public static AgentConfig read(Path file, Map<String, String> environment) throws IOException {
         if (!Files.isRegularFile(file)) {
             throw new AgentConfigException("there is no file " + file + "; name the one that the agent is to use");
         }
-        return parse(file.toString(), TextFile.read(file), environment);
-    }
-
-    /** As {@link #read}, for what is in the file. */
-    public static AgentConfig parse(String name, String text, Map<String, String> environment) {
-        JsonNode root;
-        try {
-            root = JSON.readTree(text);
-        } catch (JsonProcessingException e) {
-            throw new AgentConfigException(name + " is no JSON: " + e.getOriginalMessage() + " in line "
-                    + e.getLocation().getLineNr() + ", column "
-                    + e.getLocation().getColumnNr());
-        }
-        if (!root.isObject()) {
-            throw new AgentConfigException(name + " has to be an object, { \"flows\": [ … ] }");
-        }
-        return new AgentConfigReader().config(new Members("", root), environment);
-    }
-
-    private AgentConfig config(Members members, Map<String, String> environment) {
         List<String> remarks = new ArrayList<>();
+        Members main = new Members("", new ConfigJson(file.toString(), remarks).parse(TextFile.read(file)));
+        return config(main, includes(file.resolveSibling("agent.d"), remarks), environment, remarks);
+    }
+
+    /** Like {@link #read}, for the text of a single file. */
+    public static AgentConfig parse(String name, String text, Map<String, String> environment) {
+        List<String> remarks = new ArrayList<>();
+        return config(new Members("", new ConfigJson(name, remarks).parse(text)), List.of(), environment, remarks);
+    }
+
+    private static List<Members> includes(Path directory, List<String> remarks) throws IOException {
+        List<Members> includes = new ArrayList<>();
+        if (!Files.isDirectory(directory)) {
+            return includes;
+        }
+        try (Stream<Path> entries = Files.list(directory)) {
+            for (Path file : entries.sorted().toList()) {
+                String name = "agent.d/" + FileNames.name(file);
+                if (name.startsWith("agent.d/.")) {
+                    continue;
+                }
+                if (name.toLowerCase(Locale.ROOT).endsWith(".json") && Files.isRegularFile(file)) {
+                    includes.add(new Members(name + ": ", new ConfigJson(name, remarks).parse(TextFile.read(file))));
+                } else {
+                    remarks.add(name + ": no effect: only files whose names end in .json are read");
+                }
+            }
+        } catch (AccessDeniedException e) {
+            throw new AgentConfigException(
+                    e.getFile() + " cannot be read by the user " + System.getProperty("user.name"));
+        } catch (UnreadableTextException e) {
+            throw new AgentConfigException("a file in " + directory + " is not text: " + e.getMessage());
+        }
+        return includes;
+    }
+
+    private static AgentConfig config(
+            Members members, List<Members> includes, Map<String, String> environment, List<String> remarks) {
         for (String member : REFUSED) {
             if (members.has(member)) {
                 throw members.wrong(
@@ -126,7 +136,13 @@ public final class AgentConfigReader {
                 CLOUDWATCH,
                 "no effect: there is no CloudWatch here; \"metrics.port\" shows numbers to Prometheus");
         remark(remarks, members, THREADS, "no effect: the client has its own threads and connections");
-        List<Members> flows = members.objects("flows");
+        List<Members> flows = new ArrayList<>(members.objects("flows"));
+        for (Members include : includes) {
+            flows.addAll(include.objects("flows"));
+            if (!include.unknown().isEmpty()) {
+                remarks.add(String.join(", ", include.unknown()) + ": no effect: files in agent.d can only add flows");
+            }
+        }
         if (flows.isEmpty()) {
             throw members.wrong(
                     "flows",
@@ -143,13 +159,13 @@ public final class AgentConfigReader {
         AgentConfig config = new AgentConfig(
                 List.copyOf(byId.values()),
                 store,
-                UserPath.of(members.text("checkpointFile").orElse(CHECKPOINTS)),
+                FileNames.path(members.text("checkpointFile").orElse(CHECKPOINTS)),
                 (int) members.number("checkpointTimeToLiveDays", 7, 1, 36_500),
                 (int) members.number("log.statusReportingPeriodSeconds", 30, 1, 86_400),
                 members.number("shutdownTimeoutMillis", 10_000, 0, 600_000),
                 metrics(members),
                 members.choice("log.level", Level.class, Level.INFO).name(),
-                members.text("log.file").map(UserPath::of),
+                members.text("log.file").map(FileNames::path),
                 remarks);
         List<String> unknown = Stream.concat(
                         members.unknown().stream(), flows.stream().flatMap(flow -> flow.unknown().stream()))
@@ -213,16 +229,16 @@ public final class AgentConfigReader {
                     id.isPresent() ? "awsSecretAccessKey" : "awsAccessKeyId",
                     "is missing; an access key has both parts");
         }
-        Optional<Path> authorities = members.text("tls.ca").map(UserPath::of);
-        Optional<Path> certificate = members.text("tls.certificate").map(UserPath::of);
-        Optional<Path> key = members.text("tls.key").map(UserPath::of);
+        Optional<Path> authorities = members.text("tls.ca").map(FileNames::path);
+        Optional<Path> certificate = members.text("tls.certificate").map(FileNames::path);
+        Optional<Path> key = members.text("tls.key").map(FileNames::path);
         if (certificate.isPresent() != key.isPresent() || (certificate.isPresent() && authorities.isEmpty())) {
             throw members.wrong("tls.certificate", "needs tls.key and tls.ca, too");
         }
         return new Store(
                 endpoint,
                 id.flatMap(name -> secret.map(text -> new AccessKey(name, text))),
-                members.text("tokenFile").map(UserPath::of),
+                members.text("tokenFile").map(FileNames::path),
                 new Tls(members.flag("tls", authorities.isPresent()), authorities, certificate, key));
     }
 }

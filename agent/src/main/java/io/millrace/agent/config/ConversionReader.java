@@ -2,19 +2,26 @@ package io.millrace.agent.config;
 
 import io.millrace.agent.record.AddBrackets;
 import io.millrace.agent.record.AddMetadata;
+import io.millrace.agent.record.BoundedPattern;
 import io.millrace.agent.record.Conversion;
+import io.millrace.agent.record.CsvDialect;
+import io.millrace.agent.record.CsvDialect.Quotes;
 import io.millrace.agent.record.CsvToJson;
 import io.millrace.agent.record.JsonFormat;
 import io.millrace.agent.record.LogFormat;
 import io.millrace.agent.record.LogToJson;
 import io.millrace.agent.record.SingleLine;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads one of a flow's {@code dataProcessingOptions}. */
 final class ConversionReader {
+
+    private static final String NAMES = "SINGLELINE, CSVTOJSON, LOGTOJSON, CRITOJSON, ADDMETADATA or ADDBRACKETS";
 
     private final Members members;
 
@@ -23,13 +30,12 @@ final class ConversionReader {
     }
 
     Conversion read() {
-        String name = members.text("optionName")
-                .orElseThrow(() -> members.wrong(
-                        "optionName",
-                        "is missing; it is SINGLELINE, CSVTOJSON, LOGTOJSON, ADDMETADATA or ADDBRACKETS"));
+        String name =
+                members.text("optionName").orElseThrow(() -> members.wrong("optionName", "is missing; it is " + NAMES));
         return switch (name.strip().toUpperCase(Locale.ROOT)) {
-            case "SINGLELINE" ->
-                new SingleLine(members.choice("parseOptions", SingleLine.Joint.class, SingleLine.Joint.TRIM));
+            case "SINGLELINE" -> singleLine();
+            case "CRITOJSON" ->
+                throw members.wrong("optionName", "CRITOJSON must be the first of the dataProcessingOptions");
             case "CSVTOJSON" -> csv();
             case "LOGTOJSON" -> log();
             case "ADDMETADATA" -> metadata();
@@ -43,14 +49,22 @@ final class ConversionReader {
                         "optionName",
                         "USINGPLUGGIN loads classes that were written against another program; use LOGTOJSON with a"
                                 + " matchPattern, or convert records where they are read");
-            default ->
-                throw members.wrong(
-                        "optionName",
-                        "is SINGLELINE, CSVTOJSON, LOGTOJSON, ADDMETADATA or ADDBRACKETS, not '" + name + "'");
+            default -> throw members.wrong("optionName", "is " + NAMES + ", not '" + name + "'");
         };
     }
 
-    private JsonFormat format() {
+    boolean isCri() {
+        return members.text("optionName").orElse("").strip().equalsIgnoreCase("CRITOJSON");
+    }
+
+    private Conversion singleLine() {
+        // Each constant includes the effect of the one before it.
+        return new SingleLine(members.choices("parseOptions", SingleLine.Joint.class).stream()
+                .max(Comparator.naturalOrder())
+                .orElse(SingleLine.Joint.TRIM));
+    }
+
+    JsonFormat format() {
         return members.choice("jsonFormat", JsonFormat.class, JsonFormat.COMPACT);
     }
 
@@ -59,13 +73,29 @@ final class ConversionReader {
         if (names.isEmpty()) {
             throw members.wrong("customFieldNames", "is missing; it names the columns, such as [\"id\", \"total\"]");
         }
-        Pattern delimiter = FlowReader.pattern(members, "delimiter").orElseGet(() -> Pattern.compile(","));
-        CsvToJson.Quotes quotes = members.flag("quotes", false) ? CsvToJson.Quotes.RFC_4180 : CsvToJson.Quotes.NONE;
-        return new CsvToJson(names, delimiter, quotes, format());
+        BoundedPattern delimiter = delimiter();
+        Quotes quotes = members.flag("quotes", false) ? Quotes.RFC_4180 : Quotes.NONE;
+        // Logs that are split at spaces often rely on splitting a quoted request.
+        if (members.text("quotes").isEmpty() && !delimiter.match(" ", Matcher::matches)) {
+            quotes = Quotes.WHERE_NEEDED;
+        }
+        return new CsvToJson(names, new CsvDialect(delimiter, quotes), format());
+    }
+
+    /** A single character is literal, and so is a text such as {@code ||} that would match the empty string. */
+    private BoundedPattern delimiter() {
+        String text = members.text("delimiter").orElse(",");
+        BoundedPattern literal = new BoundedPattern("delimiter", Pattern.compile(text, Pattern.LITERAL));
+        if (text.length() == 1) {
+            return literal;
+        }
+        BoundedPattern expression = members.pattern("delimiter").orElseThrow();
+        boolean isLiteral = text.matches("[^\\\\*?{]*") && expression.match("", Matcher::matches);
+        return isLiteral ? literal : expression;
     }
 
     private Conversion log() {
-        Optional<Pattern> pattern = FlowReader.pattern(members, "matchPattern");
+        Optional<BoundedPattern> pattern = members.pattern("matchPattern");
         List<String> names = members.texts("customFieldNames");
         if (!members.has("logFormat")) {
             if (pattern.isEmpty() || names.isEmpty()) {
@@ -76,9 +106,9 @@ final class ConversionReader {
             }
         }
         LogFormat format = members.choice("logFormat", LogFormat.class, LogFormat.COMMONAPACHELOG);
-        Pattern used = pattern.orElse(format.pattern());
+        BoundedPattern used = pattern.orElse(new BoundedPattern("logFormat " + format, format.pattern()));
         List<String> fields = names.isEmpty() ? format.fields() : names;
-        int groups = used.matcher("").groupCount();
+        int groups = used.groupCount();
         if (groups != fields.size()) {
             throw members.wrong(
                     names.isEmpty() ? "matchPattern" : "customFieldNames",

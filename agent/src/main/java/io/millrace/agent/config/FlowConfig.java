@@ -1,10 +1,8 @@
 package io.millrace.agent.config;
 
 import io.millrace.agent.record.Conversion;
-import java.nio.charset.Charset;
+import io.millrace.agent.record.RecordSyntax;
 import java.util.List;
-import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * One flow: which files go to which stream, and how.
@@ -14,9 +12,10 @@ import java.util.regex.Pattern;
  * @param stream where records go
  * @param keys how partition keys are made
  * @param start where to begin in files that are there when the flow starts for the first time
- * @param maxBufferAgeMillis how long an unfinished line or record waits for its rest
- * @param cutting how files are cut into records
- * @param encoding of the files' text; conversions need it, and so do line ends of UTF-16
+ * @param maxBufferAgeMillis how long a record of several lines waits for another line
+ * @param partialLineTimeoutMillis how long a line without a line ending waits for its rest
+ * @param syntax how files are divided into records
+ * @param terminator ends a record that was too long
  * @param conversions what is done to each record, in order
  * @param pollMillis shortest time between two looks at a file
  * @param refreshMillis longest time between two looks for new files
@@ -31,8 +30,9 @@ public record FlowConfig(
         Keys keys,
         Start start,
         long maxBufferAgeMillis,
-        Cutting cutting,
-        Charset encoding,
+        long partialLineTimeoutMillis,
+        RecordSyntax syntax,
+        String terminator,
         List<Conversion> conversions,
         long pollMillis,
         long refreshMillis,
@@ -57,14 +57,4 @@ public record FlowConfig(
         END_OF_FILE,
         START_OF_FILE
     }
-
-    /**
-     * How a file is cut into records.
-     *
-     * @param start a line that begins a record; empty = each does
-     * @param headerLines lines to leave out at the beginning of each file
-     * @param footer a line that ends the file
-     * @param terminator what a record that was too long ends with
-     */
-    public record Cutting(Optional<Pattern> start, int headerLines, Optional<Pattern> footer, String terminator) {}
 }

@@ -1,24 +1,32 @@
 package io.millrace.agent.config;
 
-import io.millrace.agent.config.FlowConfig.Cutting;
 import io.millrace.agent.config.FlowConfig.Keys;
 import io.millrace.agent.config.FlowConfig.Start;
+import io.millrace.agent.path.FileNames;
+import io.millrace.agent.path.Glob;
 import io.millrace.agent.record.Conversion;
+import io.millrace.agent.record.CsvDialect;
+import io.millrace.agent.record.CsvToJson;
+import io.millrace.agent.record.JsonFormat;
+import io.millrace.agent.record.RecordSyntax;
+import io.millrace.agent.record.SingleLine;
 import io.millrace.common.delivery.Deliveries;
 import java.nio.charset.Charset;
 import java.nio.charset.IllegalCharsetNameException;
-import java.nio.charset.StandardCharsets;
 import java.nio.charset.UnsupportedCharsetException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 
 /** Reads one flow of {@code agent.json}. */
 final class FlowReader {
 
     private static final long MIB = 1024 * 1024;
+    private static final long YEAR_MILLIS = Duration.ofDays(365).toMillis();
+    private static final int MAX_TERMINATOR_CHARACTERS = 10_000;
     private static final Pattern STREAM = Pattern.compile("[a-zA-Z0-9_.-]{1,128}");
 
     private static final Pattern DELIVERY = Pattern.compile("[a-zA-Z0-9_.-]{1,64}");
@@ -43,22 +51,28 @@ final class FlowReader {
             throw members.wrong(
                     "filePattern", "names a directory; add what its files are called, such as " + pattern + "*.log");
         }
+        checkWildcards(pattern);
         String stream = stream();
         ignored();
-        List<Conversion> conversions = conversions();
+        List<Conversion> conversions = new ArrayList<>();
+        Optional<JsonFormat> cri = readOptions(conversions);
+        long maxBufferAgeMillis = members.number("maxBufferAgeMillis", 60_000, 1_000, 900_000);
         return new FlowConfig(
                 stream + " " + pattern,
                 pattern,
                 stream,
                 members.choice("partitionKeyOption", Keys.class, Keys.RANDOM),
                 members.choice("initialPosition", Start.class, Start.END_OF_FILE),
-                members.number("maxBufferAgeMillis", 60_000, 1_000, 900_000),
-                new Cutting(
-                        regex(members, "multiLineStartPattern"),
+                maxBufferAgeMillis,
+                members.number("partialLineTimeoutMillis", Math.max(60_000, maxBufferAgeMillis), 1_000, YEAR_MILLIS),
+                new RecordSyntax(
+                        members.pattern("multiLineStartPattern"),
                         (int) members.number("skipHeaderLines", 0, 0, Integer.MAX_VALUE),
-                        regex(members, "fileFooterPattern"),
-                        members.text("truncatedRecordTerminator").orElse("\n")),
-                encoding(),
+                        members.pattern("fileFooterPattern"),
+                        encoding(),
+                        csv(conversions),
+                        cri),
+                terminator(),
                 conversions,
                 members.number("minTimeBetweenFilePollsMillis", 100, 1, 60_000),
                 members.number("maxTimeBetweenFileTrackerRefreshMillis", 10_000, 1, 600_000),
@@ -85,7 +99,7 @@ final class FlowReader {
 
     /** What is put into a delivery stream is kept in a stream of its own until it is delivered. */
     private String ownStream(String delivery) {
-        if (members.has("kinesisStream")) {
+        if (members.text("kinesisStream").isPresent()) {
             throw members.wrong("deliveryStream", "stands beside kinesisStream; a flow goes to one of them");
         }
         if (!DELIVERY.matcher(delivery).matches()) {
@@ -121,43 +135,67 @@ final class FlowReader {
         }
     }
 
-    private Charset encoding() {
-        Optional<String> name = members.text("encoding");
+    private void checkWildcards(String pattern) {
         try {
-            return name.map(Charset::forName).orElse(StandardCharsets.UTF_8);
-        } catch (IllegalCharsetNameException | UnsupportedCharsetException e) {
-            throw members.wrong(
-                    "encoding", "is one such as UTF-8, windows-1252 or UTF-16LE, not '" + name.orElse("") + "'");
+            var unused = FileNames.path(pattern.replaceAll("[*?]", "x"));
+            Arrays.stream(pattern.split("/")).filter(Glob::hasWildcard).forEach(Glob::new);
+        } catch (IllegalArgumentException e) {
+            throw members.wrong("filePattern", "is invalid: " + e.getMessage());
         }
     }
 
-    private static Optional<Pattern> regex(Members members, String member) {
-        return members.text(member).map(text -> {
+    private String terminator() {
+        String terminator = members.text("truncatedRecordTerminator").orElse("\n");
+        if (terminator.length() > MAX_TERMINATOR_CHARACTERS) {
+            throw members.wrong(
+                    "truncatedRecordTerminator",
+                    "has " + terminator.length() + " characters; the maximum is " + MAX_TERMINATOR_CHARACTERS);
+        }
+        return terminator;
+    }
+
+    private Optional<Charset> encoding() {
+        return members.text("encoding").map(name -> {
             try {
-                return Pattern.compile(text);
-            } catch (PatternSyntaxException e) {
-                throw members.wrong(
-                        member,
-                        "is no regular expression: " + e.getDescription() + " at " + e.getIndex() + " of '" + text
-                                + "'");
+                Charset encoding = Charset.forName(name);
+                if (encoding.name().startsWith("UTF-16") || hasAsciiLineFeed(encoding)) {
+                    return encoding;
+                }
+            } catch (IllegalCharsetNameException | UnsupportedCharsetException e) {
+                // reported below
             }
+            throw members.wrong("encoding", "is one such as UTF-8, windows-1252 or UTF-16LE, not '" + name + "'");
         });
     }
 
-    private List<Conversion> conversions() {
-        List<Conversion> conversions = new ArrayList<>();
+    /** The line endings of UTF-32 and EBCDIC would not be found. */
+    private static boolean hasAsciiLineFeed(Charset encoding) {
+        return encoding.canEncode() && Arrays.equals("\n".getBytes(encoding), new byte[] {'\n'});
+    }
+
+    /** Adds the conversions to the list; the result is present if the first option is CRITOJSON. */
+    private Optional<JsonFormat> readOptions(List<Conversion> conversions) {
+        Optional<JsonFormat> cri = Optional.empty();
         for (Members option : members.objects("dataProcessingOptions")) {
-            conversions.add(new ConversionReader(option).read());
+            ConversionReader reader = new ConversionReader(option);
+            if (reader.isCri() && cri.isEmpty() && conversions.isEmpty()) {
+                cri = Optional.of(reader.format());
+            } else {
+                conversions.add(reader.read());
+            }
             List<String> unknown = option.unknown();
             if (!unknown.isEmpty()) {
                 remarks.add(String.join(", ", unknown) + ": not known, no effect");
             }
         }
-        return conversions;
+        return cri;
     }
 
-    /** An expression that a conversion needs. */
-    static Optional<Pattern> pattern(Members members, String member) {
-        return regex(members, member);
+    /** Files are read as CSV if their text reaches CSVTOJSON before any other conversion has replaced it. */
+    private static Optional<CsvDialect> csv(List<Conversion> conversions) {
+        return conversions.stream()
+                .filter(conversion -> !(conversion instanceof SingleLine))
+                .findFirst()
+                .flatMap(first -> first instanceof CsvToJson csv ? Optional.of(csv.dialect()) : Optional.empty());
     }
 }

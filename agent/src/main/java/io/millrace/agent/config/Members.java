@@ -1,12 +1,15 @@
 package io.millrace.agent.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.agent.record.BoundedPattern;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +37,8 @@ final class Members {
         return new AgentConfigException(name(member) + " " + problem);
     }
 
-    @Nullable JsonNode node(String member) {
+    @Nullable
+    JsonNode node(String member) {
         asked.add(member);
         JsonNode value = object.get(member);
         return value == null || value.isNull() ? null : value;
@@ -55,17 +59,17 @@ final class Members {
         return Optional.of(value.asText()).filter(text -> !text.isEmpty());
     }
 
-    long number(String member, long usual, long least, long most) {
+    long number(String member, long defaultValue, long min, long max) {
         Optional<String> text = text(member);
         if (text.isEmpty()) {
-            return usual;
+            return defaultValue;
         }
-        String range = most == Long.MAX_VALUE
-                ? "a whole number from " + least + " on"
-                : "a whole number from " + least + " to " + most;
+        String range = max == Long.MAX_VALUE
+                ? "a whole number from " + min + " on"
+                : "a whole number from " + min + " to " + max;
         try {
             long value = Long.parseLong(text.get().strip());
-            if (value >= least && value <= most) {
+            if (value >= min && value <= max) {
                 return value;
             }
         } catch (NumberFormatException notANumber) {
@@ -74,10 +78,10 @@ final class Members {
         throw wrong(member, "is " + range + ", not '" + text.get() + "'");
     }
 
-    boolean flag(String member, boolean usual) {
+    boolean flag(String member, boolean defaultValue) {
         Optional<String> text = text(member);
         return text.isEmpty()
-                ? usual
+                ? defaultValue
                 : switch (text.get().strip().toLowerCase(Locale.ROOT)) {
                     case "true" -> true;
                     case "false" -> false;
@@ -86,19 +90,42 @@ final class Members {
     }
 
     /** One of the names, in any case. */
-    <T extends Enum<T>> T choice(String member, Class<T> type, T usual) {
-        Optional<String> text = text(member);
-        if (text.isEmpty()) {
-            return usual;
-        }
+    <T extends Enum<T>> T choice(String member, Class<T> type, T defaultValue) {
+        return text(member).map(text -> constant(member, type, text)).orElse(defaultValue);
+    }
+
+    /** One of the names, or a list of them. */
+    <T extends Enum<T>> List<T> choices(String member, Class<T> type) {
+        JsonNode value = node(member);
+        List<String> texts = value != null && value.isArray()
+                ? texts(member)
+                : text(member).stream().toList();
+        return texts.stream().map(text -> constant(member, type, text)).toList();
+    }
+
+    private <T extends Enum<T>> T constant(String member, Class<T> type, String text) {
         List<String> names = new ArrayList<>();
         for (T constant : type.getEnumConstants()) {
-            if (constant.name().equalsIgnoreCase(text.get().strip())) {
+            if (constant.name().equalsIgnoreCase(text.strip())) {
                 return constant;
             }
             names.add(constant.name());
         }
-        throw wrong(member, "is " + String.join(" or ", names) + ", not '" + text.get() + "'");
+        throw wrong(member, "is " + String.join(" or ", names) + ", not '" + text + "'");
+    }
+
+    /** A regular expression. */
+    Optional<BoundedPattern> pattern(String member) {
+        return text(member).map(text -> {
+            try {
+                return new BoundedPattern(member, Pattern.compile(text));
+            } catch (PatternSyntaxException e) {
+                throw wrong(
+                        member,
+                        "is no regular expression: " + e.getDescription() + " at " + e.getIndex() + " of '" + text
+                                + "'");
+            }
+        });
     }
 
     List<String> texts(String member) {

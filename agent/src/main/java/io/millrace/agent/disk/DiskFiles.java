@@ -4,6 +4,7 @@ import io.millrace.agent.follow.FileId;
 import io.millrace.agent.follow.FoundFile;
 import io.millrace.agent.follow.LogFiles;
 import io.millrace.agent.follow.OpenLog;
+import io.millrace.agent.path.FileNames;
 import io.millrace.common.env.TimeSource;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -13,6 +14,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
@@ -57,10 +59,10 @@ public final class DiskFiles implements LogFiles {
     }
 
     /** When a name in a directory came or went; the beginning of time for one that is not there. */
-    private static FileTime changed(Path directory) throws IOException {
+    private static FileTime changed(Path directory) {
         try {
             return Files.getLastModifiedTime(directory);
-        } catch (NoSuchFileException notThere) {
+        } catch (IOException notThere) {
             return FileTime.fromMillis(0);
         }
     }
@@ -78,10 +80,15 @@ public final class DiskFiles implements LogFiles {
     }
 
     @Override
+    public Optional<String> problem() {
+        return pattern.problem();
+    }
+
+    @Override
     public List<FoundFile> beside(String path) throws IOException {
         // A link names a file elsewhere: what it was renamed to is there, or here.
         Set<Path> near = new HashSet<>();
-        Path file = Path.of(path);
+        Path file = FileNames.path(path);
         listBeside(file, near);
         if (Files.isSymbolicLink(file)) {
             Path target = file.resolveSibling(Files.readSymbolicLink(file));
@@ -97,7 +104,7 @@ public final class DiskFiles implements LogFiles {
         }
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
             entries.forEach(into::add);
-        } catch (NoSuchFileException | AccessDeniedException notThere) {
+        } catch (NoSuchFileException | NotDirectoryException | AccessDeniedException notThere) {
             // so nothing is found in it
         } catch (DirectoryIteratorException e) {
             throw e.getCause();
@@ -126,7 +133,7 @@ public final class DiskFiles implements LogFiles {
                 ? new FileId(number(attributes, "dev"), number(attributes, "ino"))
                 : new FileId(path.toString().hashCode(), 0);
         return isFile
-                ? Optional.of(new FoundFile(path.toString(), id, number(attributes, "size"), modified))
+                ? Optional.of(new FoundFile(FileNames.text(path), id, number(attributes, "size"), modified))
                 : Optional.empty();
     }
 
@@ -136,7 +143,7 @@ public final class DiskFiles implements LogFiles {
 
     @Override
     public Optional<OpenLog> open(FoundFile file) throws IOException {
-        Path path = Path.of(file.path());
+        Path path = FileNames.path(file.path());
         FileChannel channel;
         try {
             channel = FileChannel.open(path, StandardOpenOption.READ);

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -34,9 +35,9 @@ public final class DiskJournal implements Journal {
     private static final byte[] NOTHING = {};
 
     /** The file is written anew beyond this, and beyond the second when all is stored. */
-    private static final long LONGEST_BYTES = 64L * 1024 * 1024;
+    private static final long MAX_BYTES = 64L * 1024 * 1024;
 
-    private static final long LONGEST_IDLE_BYTES = 1024 * 1024;
+    private static final long MAX_IDLE_BYTES = 1024 * 1024;
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -134,8 +135,8 @@ public final class DiskJournal implements Journal {
             change.files().forEach(state -> files.put(state.number(), state));
             lookedMillis = change.lookedMillis();
             if (batchLength != STAYS) {
-                batch = java.util.Arrays.copyOfRange(parts, jsonLength, jsonLength + batchLength);
-                rest = java.util.Arrays.copyOfRange(parts, jsonLength + batchLength, parts.length);
+                batch = Arrays.copyOfRange(parts, jsonLength, jsonLength + batchLength);
+                rest = Arrays.copyOfRange(parts, jsonLength + batchLength, parts.length);
             }
         }
         return Optional.of(new Kept(List.copyOf(files.values()), lookedMillis, batch, rest));
@@ -154,7 +155,7 @@ public final class DiskJournal implements Journal {
         }
         FileChannel open = channel;
         boolean isIdle = batch.length == 0 && rest.length == 0;
-        if (open == null || open.position() > (isIdle ? LONGEST_IDLE_BYTES : LONGEST_BYTES)) {
+        if (open == null || open.position() > (isIdle ? MAX_IDLE_BYTES : MAX_BYTES)) {
             begin();
             return;
         }
@@ -210,6 +211,14 @@ public final class DiskJournal implements Journal {
             crc.update(part);
         }
         return (int) crc.getValue();
+    }
+
+    /** Deletes the journal, which must not be used afterwards. */
+    public void delete() throws IOException {
+        closeFile();
+        Files.deleteIfExists(file);
+        Files.deleteIfExists(file.resolveSibling(file.getFileName() + ".status"));
+        Files.deleteIfExists(file.resolveSibling(file.getFileName() + ".lock"));
     }
 
     private void closeFile() throws IOException {

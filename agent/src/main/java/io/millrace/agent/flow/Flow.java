@@ -8,7 +8,6 @@ import io.millrace.agent.flow.Journal.Shipment;
 import io.millrace.agent.follow.Chunk;
 import io.millrace.agent.follow.Follower;
 import io.millrace.agent.follow.LogFiles;
-import io.millrace.agent.follow.Losses;
 import io.millrace.agent.record.Cut;
 import io.millrace.agent.record.RecordMaker;
 import io.millrace.client.BatchProducer;
@@ -27,6 +26,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -37,22 +37,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts records from files into a stream, each once. It has no thread: {@link #step} does what can be done now.
+ * Sends the records of a set of files to a stream, each exactly once. A flow has no thread of its own: {@link #step} does
+ * whatever can be done without waiting.
  *
- * <p>One batch is on its way at a time (ADR 0049). Before the flow sends it, the journal has the batch on disk, with
- * the file positions behind its records. After a crash the next process sends the same batch again, and the servers
- * recognise the blocks that they have by their numbers. The journal keeps the batch until the servers have decided all
- * of it and the next entry replaces it.
+ * <p>One batch is in flight at a time (ADR 0049). Before it is sent, the batch is written to the journal together with the
+ * file positions after its records. After a crash the next process sends the same batch again, and the servers recognize
+ * the blocks that they already have by their sequence numbers. The batch stays in the journal until all of its records
+ * have an outcome and the next entry replaces it.
+ *
+ * <p>No record can stop a flow: one that cannot be converted is sent unchanged. Whatever does delay the flow is published
+ * as a {@link Stall} in its {@link FlowStats}.
  */
 public final class Flow implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Flow.class);
 
-    /** Read ahead of the batch that is on its way. */
-    private static final long AHEAD_BYTES = 4L * 1024 * 1024;
+    /** The memory for records that are read while a batch is in flight. */
+    private static final long MAX_AHEAD_BYTES = 12L * 1024 * 1024;
 
-    private static final int BATCH_RECORDS = 20_000;
-    private static final long SHORTEST_WAIT_NANOS = Duration.ofMillis(1).toNanos();
+    /** The approximate memory of a record in addition to its data. */
+    private static final int RECORD_OVERHEAD_BYTES = 100;
+
+    private static final int MAX_BATCH_RECORDS = 20_000;
+    private static final long MIN_WAIT_NANOS = Duration.ofMillis(1).toNanos();
+    private static final long WARNING_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
     private static final CompletableFuture<Void> NOTHING = CompletableFuture.completedFuture(null);
     private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
 
@@ -67,40 +75,47 @@ public final class Flow implements AutoCloseable {
 
     private final Deque<Ready> ahead = new ArrayDeque<>();
     private long aheadBytes;
-    /** Records that come before those read ahead: their shard was closed, or an earlier process has left them. */
+    /** Records in the journal that precede those in {@link #ahead}, for example because their shard was closed. */
     private List<UserRecord> rest = List.of();
 
     private boolean isStarted;
-    /** Kept in the journal; perhaps sent, not decided. */
+    /** The batch in the journal. It may have been sent, but has no outcome yet. */
     private byte @Nullable [] batch;
-    /** An earlier process has made the batch: its records were not counted here. */
+    /** An earlier process made the batch, so its records have not been counted as parsed. */
     private boolean isFromBefore;
 
     private @Nullable CompletableFuture<BatchResult> sent;
     private long pausedUntil;
     private long pauseMillis;
-    private String lastComplaint = "";
-    private long complainedNanos;
+    /** Why the servers last rejected a batch; empty after a success. */
+    private Optional<String> rejection = Optional.empty();
+
+    private long nextRecordWarningNanos;
     private long measuredNanos;
     private boolean isMeasured;
 
-    /** Records of one file, made and not in a batch yet. */
+    /** The records of one chunk that are not in a batch yet. */
     private static final class Ready {
         private final Chunk chunk;
-        private final List<UserRecord> records;
+        private final List<UserRecord> records = new ArrayList<>();
+        /** For each slice of the chunk, the number of records up to and including it. */
+        private final int[] sliceEnds;
+
+        private long bytes;
         private int taken;
 
-        Ready(Chunk chunk, List<UserRecord> records) {
+        Ready(Chunk chunk) {
             this.chunk = chunk;
-            this.records = records;
+            sliceEnds = new int[chunk.cut().records().size()];
+            bytes = chunk.bytes().length;
         }
     }
 
     /**
-     * What a flow works with.
+     * The collaborators of a flow.
      *
-     * @param producer of the flow's stream
-     * @param checkpointDays how long the position of a file that is gone is kept
+     * @param producer writes to the flow's stream
+     * @param checkpointDays how long the position of a missing file is kept
      */
     public record Parts(
             LogFiles files,
@@ -117,22 +132,27 @@ public final class Flow implements AutoCloseable {
         time = parts.environment.time();
         checkpointDays = parts.checkpointDays;
         stats = parts.stats;
-        follower = new Follower(parts.files, config, RecordMaker.MOST_BYTES, time, new Reports());
+        follower = new Follower(parts.files, config, RecordMaker.MAX_BYTES, time, this::lost);
         Optional<LongSupplier> keys = config.keys() == Keys.DETERMINISTIC
                 ? Optional.empty()
                 : Optional.of(
                         new SpreadNumbers(parts.environment.random("agent").nextLong()));
-        maker = new RecordMaker(
-                config.conversions(), config.encoding(), config.cutting().terminator(), keys);
+        maker = new RecordMaker(config.syntax(), config.conversions(), config.terminator(), keys);
+        nextRecordWarningNanos = time.monotonicNanos();
+        pausedUntil = time.monotonicNanos();
     }
 
     /**
-     * Does what can be done now.
+     * Does whatever can be done without waiting.
      *
-     * @return nanoseconds for which nothing will change by itself; an answer to a batch ends them early
-     * @throws IOException when the journal cannot be written: nothing may be sent then
+     * @return the nanoseconds until the next step is due; the response to a batch makes it due earlier
+     * @throws IOException if the journal cannot be written, in which case nothing may be sent
      */
     public long step() throws IOException {
+        stats.delayed(
+                Stall.Cause.BLOCKED,
+                "reading or converting a file, or writing the journal, has not finished",
+                time.wallMillis());
         if (!isStarted) {
             begin();
         }
@@ -145,10 +165,11 @@ public final class Flow implements AutoCloseable {
             keep(null);
         }
         measure();
+        stats.resumed(Stall.Cause.BLOCKED);
         if (sent == null && (!ahead.isEmpty() || !rest.isEmpty() || batch != null)) {
-            return Math.max(SHORTEST_WAIT_NANOS, Math.min(pausedUntil - time.monotonicNanos(), poll()));
+            return Math.max(MIN_WAIT_NANOS, Math.min(pausedUntil - time.monotonicNanos(), poll()));
         }
-        return isAtEnd || aheadBytes >= AHEAD_BYTES ? poll() : 0;
+        return isAtEnd || aheadBytes >= MAX_AHEAD_BYTES ? poll() : 0;
     }
 
     private long poll() {
@@ -165,14 +186,14 @@ public final class Flow implements AutoCloseable {
             stats.parsedRecords.addAndGet(rest.size());
         } else {
             follower.refresh(config.start());
-            keep(null); // also when there is no file yet: those that come later are read from their beginning
+            keep(null); // even without files, so that those that appear later are read from the beginning
         }
         isStarted = true;
     }
 
-    /** Reads ahead; returns whether there is nothing more to read now. */
+    /** Reads ahead, and returns whether there is nothing more to read now. */
     private boolean fill() throws IOException {
-        while (aheadBytes < AHEAD_BYTES) {
+        while (aheadBytes < MAX_AHEAD_BYTES) {
             CompletableFuture<BatchResult> waiting = sent;
             if (waiting != null && waiting.isDone() && !ahead.isEmpty()) {
                 return false; // the next batch is more urgent
@@ -191,21 +212,50 @@ public final class Flow implements AutoCloseable {
 
     private void add(Chunk chunk) {
         long now = time.wallMillis();
-        List<UserRecord> records = new ArrayList<>(chunk.cut().records().size());
-        long bytes = 0;
-        for (Cut.Slice slice : chunk.cut().records()) {
-            records.add(maker.make(chunk.bytes(), slice, now));
-            bytes += slice.next() - slice.start();
+        Ready ready = new Ready(chunk);
+        long parsedBytes = 0;
+        for (int i = 0; i < ready.sliceEnds.length; i++) {
+            Cut.Slice slice = chunk.cut().records().get(i);
+            for (UserRecord record : maker.make(chunk.bytes(), slice, chunk.path(), chunk.encoding(), now)) {
+                ready.records.add(record);
+                ready.bytes += record.data().length + RECORD_OVERHEAD_BYTES;
+            }
+            ready.sliceEnds[i] = ready.records.size();
+            parsedBytes += slice.next() - slice.start();
         }
-        stats.parsedRecords.addAndGet(records.size());
-        stats.parsedBytes.addAndGet(bytes);
-        stats.unreadableRecords.set(maker.unreadable());
-        stats.cutOffRecords.set(maker.cutOff());
-        aheadBytes += chunk.bytes().length;
-        ahead.add(new Ready(chunk, records));
+        warnAboutRecords(chunk);
+        stats.parsedRecords.addAndGet(ready.records.size());
+        stats.parsedBytes.addAndGet(parsedBytes);
+        stats.unreadableRecords.set(maker.unconverted());
+        stats.cutOffRecords.set(maker.truncated());
+        aheadBytes += ready.bytes;
+        ahead.add(ready);
     }
 
-    /** Sends what is next, unless something is on its way. */
+    /** Logs at most once a minute, because every record of a file may have the same problem. */
+    private void warnAboutRecords(Chunk chunk) {
+        boolean hasUnconverted = maker.unconverted() > stats.unreadableRecords.get();
+        boolean hasTruncated = maker.truncated() > stats.cutOffRecords.get();
+        Optional<String> patternFailure = chunk.cut().warning();
+        long now = time.monotonicNanos();
+        if (now - nextRecordWarningNanos < 0 || !(hasUnconverted || hasTruncated || patternFailure.isPresent())) {
+            return;
+        }
+        nextRecordWarningNanos = now + WARNING_INTERVAL_NANOS;
+        if (hasUnconverted) {
+            LOG.warn(
+                    "A record of {} is sent unconverted ({} so far): {}",
+                    chunk.path(),
+                    maker.unconverted(),
+                    maker.lastFailure());
+        }
+        if (hasTruncated) {
+            LOG.warn("A line of {} is truncated to 1 MiB ({} so far)", chunk.path(), maker.truncated());
+        }
+        patternFailure.ifPresent(reason -> LOG.warn("A line of {} counts as not matching: {}", chunk.path(), reason));
+    }
+
+    /** Sends the next batch, unless one is in flight. */
     private void ship() throws IOException {
         if (sent != null || time.monotonicNanos() - pausedUntil < 0) {
             return;
@@ -219,7 +269,7 @@ public final class Flow implements AutoCloseable {
         }
     }
 
-    /** Makes a batch and keeps it, if there is something to make one of, and somebody to take it. */
+    /** Makes a batch and writes it to the journal, if there are records and the stream can take them. */
     private void prepare() throws IOException {
         List<UserRecord> records = rest.isEmpty() ? recordsAhead() : rest;
         if (records.isEmpty()) {
@@ -229,21 +279,15 @@ public final class Flow implements AutoCloseable {
         try {
             made = producer.prepare(records);
         } catch (MillraceException e) {
-            complain(e);
+            backOff(e);
             return;
         }
         if (made.records() == 0) {
             pause(Duration.ofMillis(Math.min(50, config.retryMillis())));
             return;
         }
-        if (rest.isEmpty()) {
-            take(made.records());
-            keep(new Shipment(made.bytes(), Shipment.NONE.rest()));
-        } else {
-            List<UserRecord> left = List.copyOf(rest.subList(made.records(), rest.size()));
-            keep(new Shipment(made.bytes(), block(left)));
-            rest = left;
-        }
+        rest = rest.isEmpty() ? take(made.records()) : List.copyOf(rest.subList(made.records(), rest.size()));
+        keep(new Shipment(made.bytes(), block(rest)));
         batch = made.bytes();
     }
 
@@ -251,34 +295,42 @@ public final class Flow implements AutoCloseable {
         List<UserRecord> records = new ArrayList<>();
         for (Ready ready : ahead) {
             records.addAll(ready.records.subList(ready.taken, ready.records.size()));
-            if (records.size() >= BATCH_RECORDS) {
+            if (records.size() >= MAX_BATCH_RECORDS) {
                 break;
             }
         }
         return records;
     }
 
-    /** The first records read ahead are in a batch: the positions move behind them. */
-    private void take(int count) {
+    /**
+     * Advances the file positions past the records that have gone into a batch. A position cannot lie inside a slice, so
+     * the other records of a partly taken slice are returned and must go into the journal too.
+     */
+    private List<UserRecord> take(int count) {
+        List<UserRecord> surplus = List.of();
         int left = count;
         while (left > 0) {
             Ready first = ahead.element();
-            int taken = Math.min(left, first.records.size() - first.taken);
-            first.taken += taken;
-            left -= taken;
-            follower.kept(first.chunk.file(), first.chunk.after(first.taken));
+            int end = Math.min(first.taken + left, first.records.size());
+            left -= end - first.taken;
+            int found = Arrays.binarySearch(first.sliceEnds, end);
+            int slice = found >= 0 ? found : -found - 1;
+            first.taken = first.sliceEnds[slice];
+            surplus = List.copyOf(first.records.subList(end, first.taken));
+            follower.kept(first.chunk, slice + 1);
             if (first.taken == first.records.size()) {
                 ahead.remove();
-                aheadBytes -= first.chunk.bytes().length;
+                aheadBytes -= first.bytes;
             }
         }
+        return surplus;
     }
 
     private void keep(@Nullable Shipment shipment) throws IOException {
         journal.append(new Entry(follower.changes(), shipment));
     }
 
-    /** Looks what became of the batch that is on its way. */
+    /** Handles the response to the batch in flight, if it has arrived. */
     private void settle() throws IOException {
         CompletableFuture<BatchResult> answer = sent;
         if (answer == null || !answer.isDone()) {
@@ -289,10 +341,14 @@ public final class Flow implements AutoCloseable {
         try {
             result = answer.join();
         } catch (RuntimeException e) {
-            complain(GrpcErrors.fromStatus(e));
-            return; // the same batch again
+            backOff(GrpcErrors.fromStatus(e));
+            return; // the same batch is retried
         }
         pauseMillis = 0;
+        rejection = Optional.empty();
+        if (result.stored() > 0) {
+            stats.resumed(Stall.Cause.DESTINATION);
+        }
         batch = null;
         stats.sentRecords.addAndGet(result.stored());
         if (isFromBefore) {
@@ -304,7 +360,7 @@ public final class Flow implements AutoCloseable {
         if (!result.outcomeUnknown().isEmpty()) {
             stats.doubtfulRecords.addAndGet(result.outcomeUnknown().size());
             LOG.warn(
-                    "{} records to {} may be stored twice: the shard has forgotten since their first attempt whether it has them",
+                    "{} records to {} may be stored twice: the shard no longer knows whether their first attempt succeeded",
                     result.outcomeUnknown().size(),
                     config.stream());
         }
@@ -318,18 +374,10 @@ public final class Flow implements AutoCloseable {
         }
     }
 
-    /** Waits a moment; says why when that does not help. */
-    private void complain(MillraceException refusal) {
-        long now = time.monotonicNanos();
-        String complaint = refusal.code() + ": " + refusal.getMessage();
-        boolean isNews = !complaint.equals(lastComplaint)
-                || now - complainedNanos >= Duration.ofMinutes(1).toNanos();
-        if (isNews && pauseMillis > config.retryMillis()) {
-            String hint = refusal.code() == ErrorCode.RESOURCE_NOT_FOUND ? " ('millrace stream create' makes it)" : "";
-            LOG.warn("Records to {} wait: {}{}", config.stream(), refusal.getMessage(), hint);
-            lastComplaint = complaint;
-            complainedNanos = now;
-        }
+    /** Pauses with exponential backoff after a rejection. */
+    private void backOff(MillraceException e) {
+        String hint = e.code() == ErrorCode.RESOURCE_NOT_FOUND ? " ('millrace stream create' creates it)" : "";
+        rejection = Optional.of(e.getMessage() + hint);
         pauseMillis = Math.min(config.maxRetryMillis(), Math.max(config.retryMillis(), 2 * pauseMillis));
         pause(Duration.ofMillis(pauseMillis));
     }
@@ -339,27 +387,40 @@ public final class Flow implements AutoCloseable {
     }
 
     private void measure() {
+        if (isIdle()) {
+            stats.resumed(Stall.Cause.DESTINATION);
+        } else {
+            String reason = rejection
+                    .or(stats::connectionFailure)
+                    .orElse(
+                            "no batch has been acknowledged; the servers are unavailable, or the stream is at its limits");
+            stats.delayed(Stall.Cause.DESTINATION, reason, time.wallMillis());
+        }
         long now = time.monotonicNanos();
         if (now - measuredNanos >= Duration.ofSeconds(1).toNanos() || !isMeasured) {
             isMeasured = true;
             measuredNanos = now;
             stats.lag(follower.lag());
+            follower.problem()
+                    .ifPresentOrElse(
+                            reason -> stats.delayed(Stall.Cause.FILE, reason, time.wallMillis()),
+                            () -> stats.resumed(Stall.Cause.FILE));
             follower.forget(time.wallMillis() - checkpointDays * DAY_MILLIS);
         }
     }
 
-    /** True when all that was read is stored. */
+    /** Whether everything that has been read is stored. */
     public boolean isIdle() {
         return isStarted && batch == null && rest.isEmpty() && ahead.isEmpty();
     }
 
-    /** Ends when the batch that is on its way has an answer; the same one that has ended each time there is none. */
-    public CompletableFuture<?> onItsWay() {
+    /** Completes when the batch in flight has a response. Without such a batch, it is always the same completed future. */
+    public CompletableFuture<?> inFlight() {
         CompletableFuture<BatchResult> answer = sent;
         return answer == null ? NOTHING : answer;
     }
 
-    /** Notes what became of the last batch, and ends. */
+    /** Records the outcome of the last batch before the flow is closed. */
     public void end() throws IOException {
         settle();
         if (batch == null && rest.isEmpty()) {
@@ -393,22 +454,9 @@ public final class Flow implements AutoCloseable {
         return records;
     }
 
-    /** Counts and logs what happens to files. */
-    private final class Reports implements Losses {
-
-        @Override
-        public void lost(String path, long bytes) {
-            stats.lostFiles.incrementAndGet();
-            stats.lostBytes.addAndGet(bytes);
-            LOG.warn(
-                    "{} was deleted or truncated before it was read to its end; at least {} bytes are lost",
-                    path,
-                    bytes);
-        }
-
-        @Override
-        public void unreadable(String path, String why) {
-            LOG.warn("{} cannot be read: {}", path, why);
-        }
+    private void lost(String path, long bytes) {
+        stats.lostFiles.incrementAndGet();
+        stats.lostBytes.addAndGet(bytes);
+        LOG.warn("{} was deleted or truncated before it was read to its end; at least {} bytes are lost", path, bytes);
     }
 }

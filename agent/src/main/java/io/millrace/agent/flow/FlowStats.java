@@ -1,6 +1,11 @@
 package io.millrace.agent.flow;
 
 import io.millrace.agent.follow.Follower;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Numbers of a flow. Written by its thread, read by any. */
@@ -23,7 +28,39 @@ public final class FlowStats {
     /** Bytes in them that are known to be lost. */
     public final AtomicLong lostBytes = new AtomicLong();
 
+    private final Map<Stall.Cause, Stall> delays = new ConcurrentHashMap<>();
+    private volatile Optional<String> connectionFailure = Optional.empty();
     private volatile Follower.Lag lag = new Follower.Lag(0, 0, 0);
+
+    /** Returns what has been keeping the flow from making progress for longer than is normal. */
+    public List<Stall> stalls(long nowMillis) {
+        return delays.values().stream()
+                .filter(delay -> nowMillis - delay.sinceMillis()
+                        >= delay.cause().threshold.toMillis())
+                .sorted(Comparator.comparing(Stall::cause))
+                .toList();
+    }
+
+    /** Starts a delay, or updates the reason of one that has started. */
+    void delayed(Stall.Cause cause, String reason, long nowMillis) {
+        delays.merge(
+                cause,
+                new Stall(cause, reason, nowMillis),
+                (old, fresh) -> new Stall(cause, reason, old.sinceMillis()));
+    }
+
+    void resumed(Stall.Cause cause) {
+        delays.remove(cause);
+    }
+
+    /** Says why the producer could not be created; empty once it exists. Called by the thread that connects. */
+    public void connectionFailure(Optional<String> reason) {
+        connectionFailure = reason;
+    }
+
+    Optional<String> connectionFailure() {
+        return connectionFailure;
+    }
 
     void lag(Follower.Lag now) {
         lag = now;

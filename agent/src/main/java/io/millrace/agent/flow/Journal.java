@@ -8,43 +8,46 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The file in which a flow keeps its positions and the batch that is on its way, so that both survive a crash (ADR
- * 0049).
- */
+/** Stores a flow's file positions and the batch in flight, so that both survive a crash (ADR 0049). */
 public interface Journal extends Closeable {
 
-    /** What was kept last; empty when the flow has never run. */
+    /** Returns the latest state, or nothing if the flow has never run. */
     Optional<Kept> load() throws IOException;
 
-    /** Keeps a change; it is on disk when this returns. */
+    /** Appends a change, which is on disk when this method returns. */
     void append(Entry entry) throws IOException;
 
     /**
-     * What is kept.
+     * The stored state.
      *
-     * @param lookedMillis when the flow last looked for files, since the epoch; 0 = not known
-     * @param batch that may be stored or not; empty = none
-     * @param rest records that were read and are in no batch, as a block; empty = none
+     * @param lookedMillis the time of the flow's last scan for files, since the epoch, or 0 if it is unknown
+     * @param batch the batch that the servers may or may not have stored; empty if there is none
+     * @param rest a block of records that have been read but are not in a batch yet; empty if there are none
      */
     @SuppressWarnings("ArrayRecordComponent") // handed on once, never compared
-    record Kept(List<FileState> files, long lookedMillis, byte[] batch, byte[] rest) {}
+    record Kept(List<FileState> files, long lookedMillis, byte[] batch, byte[] rest) {
+
+        /** Whether the journal has records that still need to be sent. */
+        public boolean hasUnsent() {
+            return batch.length > 0 || rest.length > 0;
+        }
+    }
 
     /**
-     * One change.
+     * One change of the state.
      *
-     * @param changes of the files
-     * @param shipment replaces batch and rest; null = they stay
+     * @param changes the files that have changed
+     * @param shipment replaces the batch and the remaining records, or is null to leave them unchanged
      */
     record Entry(Changes changes, @Nullable Shipment shipment) {}
 
-    /** What is to be stored next, as in {@link Kept}. */
+    /** The records to send next, with the same meaning as in {@link Kept}. */
     @SuppressWarnings("ArrayRecordComponent") // handed on once, never compared
     record Shipment(byte[] batch, byte[] rest) {
 
         private static final byte[] NOTHING = {};
 
-        /** All is stored. */
+        /** Nothing is left to send. */
         public static final Shipment NONE = new Shipment(NOTHING, NOTHING);
     }
 }

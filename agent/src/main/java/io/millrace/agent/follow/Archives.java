@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class Archives {
 
     /** Some file systems keep whole seconds, and a file may change its name while a directory is read. */
-    private static final long STEP_MILLIS = 2_000;
+    static final long STEP_MILLIS = 2_000;
 
     private final LogFiles files;
     private final Copies copies;

@@ -34,13 +34,16 @@ final class Copies {
     /** The file that goes on where this one was read up to: itself, a copy, or a compressed one. */
     Optional<Copy> of(FollowedFile file, Where where) throws IOException {
         List<FoundFile> near = new ArrayList<>(files.beside(file.path));
-        near.sort(Comparator.comparing(FoundFile::isCompressed)
+        // A new file under the old name comes last: after a rotation it may repeat the old content by chance.
+        near.sort(Comparator.comparing((FoundFile found) ->
+                        found.path().equals(file.path) && found.id().inode() != file.id.inode())
+                .thenComparing(FoundFile::isCompressed)
                 .thenComparing(found -> !file.mayBe(found))
                 .thenComparing(
                         Comparator.comparingLong(FoundFile::modifiedMillis).reversed()));
         for (FoundFile found : near) {
             boolean isItself = file.mayBe(found);
-            if (isItself ? where == Where.ANYWHERE : file.read.position() > 0 && isFree(found)) {
+            if (isItself ? where == Where.ANYWHERE : mayContinue(file, found) && isFree(found)) {
                 Optional<Copy> copy = opened(found, file.read);
                 if (copy.isPresent()) {
                     return copy;
@@ -48,6 +51,33 @@ final class Copies {
             }
         }
         return Optional.empty();
+    }
+
+    /** A few equal bytes prove little, so the copy of a short file must also have a similar name. */
+    private static boolean mayContinue(FollowedFile file, FoundFile found) {
+        String name = file.series.substring(file.series.lastIndexOf('/') + 1);
+        String stem = name.indexOf('.') < 0 ? name : name.substring(0, name.indexOf('.'));
+        return file.read.position() >= Mark.CHECKED_BYTES
+                || (file.read.position() > 0
+                        && found.series().startsWith(stem, found.series().lastIndexOf('/') + 1));
+    }
+
+    /** Whether a file that no longer matches the pattern was renamed or compressed, rather than deleted. */
+    boolean wasRotated(FollowedFile file) throws IOException {
+        Mark end = endOf(file.log().orElseThrow());
+        for (FoundFile found : files.beside(file.path)) {
+            if (file.mayBe(found)) {
+                return true;
+            }
+            boolean mayBeArchive =
+                    found.isCompressed() && found.modifiedMillis() >= file.modifiedMillis - Archives.STEP_MILLIS;
+            Optional<Copy> archive = mayBeArchive ? opened(found, end) : Optional.empty();
+            if (archive.isPresent()) {
+                archive.get().log().close();
+                return true;
+            }
+        }
+        return false;
     }
 
     /** True unless the flow reads it already, as a file of its own. */
@@ -78,11 +108,11 @@ final class Copies {
      * The file that has all that an archive has, or that is gone and was read up to a place in it. A file that was truncated is none: it
      * goes on in its copy as soon as that is to be read.
      *
-     * @param byHead takes the first {@link Mark#PROOF} bytes for proof, if there are so many: the archive is not read to its end
+     * @param byHead takes the first {@link Mark#CHECKED_BYTES} bytes for proof, if there are so many: the archive is not read to its end
      */
     Optional<FollowedFile> originOf(OpenLog archive, boolean byHead) throws IOException {
-        Mark head = Mark.at(archive, Mark.PROOF, CutState.PLAIN);
-        boolean isEnough = byHead && head.position() > 0;
+        Mark head = Mark.at(archive, Mark.CHECKED_BYTES, CutState.PLAIN);
+        boolean isEnough = byHead && !head.hasEmptyHead();
         for (FollowedFile file : followed) {
             Optional<OpenLog> log = file.log();
             boolean isOrigin = log.isPresent()

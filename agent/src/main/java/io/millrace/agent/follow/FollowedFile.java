@@ -1,5 +1,6 @@
 package io.millrace.agent.follow;
 
+import io.millrace.agent.record.TextLayout;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -18,14 +19,30 @@ final class FollowedFile {
 
     private @Nullable OpenLog log;
     long size;
-    /** Most bytes that it had. */
+    /** Its size at the last scan, if it has not been polled since. */
+    long listedSize;
+    /** Its greatest size while it had the content that was read. */
     long largest;
     /** Nothing in it up to this size makes another record yet. */
     long incompleteAt = -1;
     /** Whole lines up to this size were taken for its last records. */
     long endedAt = -1;
-    /** The next record is longer than what is read at a time. */
-    boolean hasLongRecord;
+    /** The position after the last chunk that had records. */
+    long lastRecordEnd = -1;
+    /** Null until it is first read. */
+    @Nullable
+    TextLayout layout;
+    /** Why the last poll failed, or null. */
+    @Nullable
+    String failure;
+
+    /** The CRC32C of its first {@link #digestLength} bytes. */
+    int digest;
+
+    long digestLength;
+    long modifiedMillis;
+    /** Its modification time has changed since the digest was computed. */
+    boolean isTouched;
 
     /** Found under the pattern at the last look. */
     boolean isListed;
@@ -34,10 +51,17 @@ final class FollowedFile {
     /** It will not change any more. */
     boolean isFinal;
     /** The file that this one is a copy of, so far: it is not read. */
-    @Nullable FollowedFile origin;
+    @Nullable
+    FollowedFile origin;
 
     /** Has what this file has: a later process reads on there when this one is gone. */
-    @Nullable FoundFile archive;
+    @Nullable
+    FoundFile archive;
+
+    /** The time of the scan that found it. */
+    long addedNanos;
+    /** The time of the first scan that no longer found it. */
+    long unlistedNanos;
 
     long changedNanos;
     long lookNanos;
@@ -54,6 +78,7 @@ final class FollowedFile {
         path = found.path();
         size = found.size();
         largest = size;
+        modifiedMillis = found.modifiedMillis();
         read = mark;
         kept = mark;
     }
@@ -82,7 +107,6 @@ final class FollowedFile {
         close();
         log = opened;
         size = opened.size();
-        largest = Math.max(size, largest);
         incompleteAt = -1;
         endedAt = -1;
         changedNanos = now;
@@ -104,9 +128,9 @@ final class FollowedFile {
             return;
         }
         long present = log.size();
+        listedSize = 0;
         if (present != size) {
             size = present;
-            largest = Math.max(size, largest);
             changedNanos = now;
         }
         if (kept.position() >= size) {
@@ -138,8 +162,9 @@ final class FollowedFile {
         isRetired = true;
         isFinal = copy.isCompressed();
         isRestored = false;
-        largest = 0;
+        listedSize = 0;
         open(opened, now);
+        largest = size;
     }
 
     /** True when there are bytes that were not looked at yet, or fewer than there were. */
@@ -147,8 +172,20 @@ final class FollowedFile {
         return size != read.position() && size != incompleteAt && !read.state().ended();
     }
 
+    /** Whether it is time to poll it. A file with unread data is due at once, unless it is held back. */
+    boolean isDue(long now) {
+        return isOpen() && (now - lookNanos >= 0 || (hasNews() && origin == null && failure == null));
+    }
+
+    /** The bytes that it is known to have had after the position. */
+    long unread() {
+        return read.state().ended() ? 0 : Math.max(0, largest - read.position());
+    }
+
     /** Bytes that are not stored yet. */
     long lag() {
-        return isOpen() && origin == null && !kept.state().ended() ? Math.max(0, size - kept.position()) : 0;
+        return isOpen() && origin == null && !kept.state().ended()
+                ? Math.max(0, Math.max(size, listedSize) - kept.position())
+                : 0;
     }
 }

@@ -33,6 +33,25 @@ public record FoundFile(String path, FileId id, long size, long modifiedMillis) 
         return plain.substring(0, name) + NUMBERS.matcher(plain.substring(name)).replaceAll("");
     }
 
+    /** Whether this is an archive, or a name such as app.log.1 or 0.log.20260101-120000 beside the live file. */
+    boolean isRotated(Set<String> paths) {
+        for (int end = path.length() - 1; end > 0 && "0123456789-_.".indexOf(path.charAt(end)) >= 0; end--) {
+            boolean startsSuffix = !Character.isDigit(path.charAt(end)) || !Character.isDigit(path.charAt(end - 1));
+            if (startsSuffix && paths.contains(path.substring(0, end))) {
+                return true;
+            }
+        }
+        return isCompressed();
+    }
+
+    /** Whether a path is another one plus a suffix, as app.log.1 and app.log.bak are for app.log. */
+    static boolean extendsName(String path, String original) {
+        return path.length() > original.length()
+                && path.startsWith(original)
+                && ".-_~".indexOf(path.charAt(original.length())) >= 0
+                && path.indexOf('/', original.length()) < 0;
+    }
+
     /** Of the file that was compressed to this one. */
     String plainPath() {
         return isCompressed() ? path.substring(0, Math.max(path.lastIndexOf('/') + 1, path.lastIndexOf('.'))) : path;

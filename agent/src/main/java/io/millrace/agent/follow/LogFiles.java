@@ -13,6 +13,9 @@ public interface LogFiles {
     /** Files that match the flow's pattern; each once, although it may have several names. */
     List<FoundFile> matching() throws IOException;
 
+    /** Names a directory that the last call of {@link #matching} could not search, with the reason. */
+    Optional<String> problem();
+
     /** All files in the directory of this one: where a rotated file is. */
     List<FoundFile> beside(String path) throws IOException;
 

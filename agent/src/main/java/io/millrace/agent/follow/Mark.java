@@ -9,7 +9,7 @@ import java.util.zip.CRC32C;
  * the position.
  *
  * @param position bytes before it
- * @param headLength bytes of the head, at most {@link #PROOF}
+ * @param headLength bytes of the head, at most {@link #CHECKED_BYTES}
  * @param headCrc CRC32C of them
  * @param tailCrc CRC32C of the {@link #tailLength} bytes before the position
  * @param state of the records there
@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
 public record Mark(long position, int headLength, int headCrc, int tailCrc, CutState state) {
 
     /** Bytes that a checksum covers. */
-    public static final int PROOF = 1024;
+    public static final int CHECKED_BYTES = 1024;
 
     /** The beginning of a file. */
     public static Mark begin(int headerLines) {
@@ -26,20 +26,33 @@ public record Mark(long position, int headLength, int headCrc, int tailCrc, CutS
 
     /** The end of a file that is not read, or another place in it. */
     public static Mark at(OpenLog log, long position, CutState state) throws IOException {
-        int proof = (int) Math.min(PROOF, position);
-        byte[] head = new byte[proof];
-        byte[] tail = new byte[proof];
-        int headRead = log.read(0, head, proof);
-        int tailRead = log.read(position - proof, tail, proof);
-        if (headRead < proof || tailRead < proof) {
+        int checked = (int) Math.min(CHECKED_BYTES, position);
+        byte[] head = new byte[checked];
+        byte[] tail = new byte[checked];
+        int headRead = log.read(0, head, checked);
+        int tailRead = log.read(position - checked, tail, checked);
+        if (headRead < checked || tailRead < checked) {
             return new Mark(0, 0, 0, 0, state); // shorter than a moment ago
         }
-        return new Mark(position, proof, crc(head, 0, proof), crc(tail, 0, proof), state);
+        return new Mark(position, checked, crc(head, 0, checked), crc(tail, 0, checked), state);
+    }
+
+    /** The end of a file whose present content is not to be sent. The rest of an unfinished line is skipped too. */
+    static Mark atEnd(OpenLog log, long size) throws IOException {
+        byte[] last = new byte[1];
+        boolean isInLine =
+                size > 0 && log.read(size - 1, last, 1) == 1 && last[0] != '\n' && last[0] != '\r' && last[0] != 0;
+        return at(log, size, new CutState(0, isInLine, false, false));
+    }
+
+    /** Whether the file starts with a hole, which says nothing about its identity. */
+    boolean hasEmptyHead() {
+        return headCrc == crc(new byte[headLength], 0, headLength);
     }
 
     /** Bytes before the position that have a checksum. */
     public int tailLength() {
-        return (int) Math.min(PROOF, position);
+        return (int) Math.min(CHECKED_BYTES, position);
     }
 
     /**
@@ -50,10 +63,11 @@ public record Mark(long position, int headLength, int headCrc, int tailCrc, CutS
      */
     public Mark after(byte[] bytes, int end, CutState next) {
         long moved = position - tailLength() + end;
-        int proof = (int) Math.min(PROOF, moved);
-        boolean grows = headLength < PROOF; // then the bytes begin at the file's head
-        int length = grows ? proof : headLength;
-        return new Mark(moved, length, grows ? crc(bytes, 0, length) : headCrc, crc(bytes, end - proof, proof), next);
+        int checked = (int) Math.min(CHECKED_BYTES, moved);
+        boolean grows = headLength < CHECKED_BYTES; // then the bytes begin at the file's head
+        int length = grows ? checked : headLength;
+        return new Mark(
+                moved, length, grows ? crc(bytes, 0, length) : headCrc, crc(bytes, end - checked, checked), next);
     }
 
     /** True when the bytes, {@link #tailLength} of them, are those before the position. */
@@ -73,7 +87,7 @@ public record Mark(long position, int headLength, int headCrc, int tailCrc, CutS
         return hasHead(log) && hasTail(tail, log.read(position - tail.length, tail, tail.length));
     }
 
-    private static int crc(byte[] bytes, int from, int length) {
+    static int crc(byte[] bytes, int from, int length) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, from, length);
         return (int) crc.getValue();

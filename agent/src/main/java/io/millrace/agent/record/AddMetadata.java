@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
-import java.util.Optional;
 
 /**
  * Puts a record into an object beside what the configuration says.
@@ -21,13 +20,13 @@ public record AddMetadata(JsonNode metadata, Time time, JsonFormat format) imple
     }
 
     @Override
-    public Optional<String> convert(String record, long nowMillis) {
+    public String convert(String record, long nowMillis) {
         ObjectNode object = JsonNodeFactory.instance.objectNode();
         if (time == Time.ADDED) {
             object.put("ts", Instant.ofEpochMilli(nowMillis).toString());
         }
         object.set("metadata", metadata);
         object.put("data", record);
-        return Optional.of(format.write(object));
+        return format.write(object);
     }
 }

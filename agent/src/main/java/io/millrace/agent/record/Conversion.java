@@ -1,16 +1,14 @@
 package io.millrace.agent.record;
 
-import java.util.Optional;
-
-/** Makes another text of a record. Pure; used by one thread at a time. */
+/** Converts the text of a record. Implementations are pure. */
 public interface Conversion {
 
     /**
      * Converts a record.
      *
-     * @param record without its last line end
-     * @param nowMillis since the epoch
-     * @return the new text; empty when the record is not of the form that this needs
+     * @param record the text without its final line ending
+     * @param nowMillis the current time since the epoch
+     * @throws ConversionException if the record does not have the expected form
      */
-    Optional<String> convert(String record, long nowMillis);
+    String convert(String record, long nowMillis);
 }

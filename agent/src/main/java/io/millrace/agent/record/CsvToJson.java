@@ -2,77 +2,66 @@ package io.millrace.agent.record;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.ArrayList;
+import io.millrace.agent.record.CsvDialect.Balance;
+import io.millrace.agent.record.CsvDialect.Quotes;
+import io.millrace.agent.record.CsvDialect.Row;
 import java.util.List;
-import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
- * Makes an object of a table's row. Columns that are missing are null, those without a name are left out.
+ * Converts a CSV row to a JSON object. Missing columns are null, and columns without a name are omitted.
  *
- * @param names of the columns
- * @param delimiter between them
+ * @param names the names of the columns
  */
-public record CsvToJson(List<String> names, Pattern delimiter, Quotes quotes, JsonFormat format) implements Conversion {
+public record CsvToJson(List<String> names, CsvDialect dialect, JsonFormat format) implements Conversion {
+
+    private static final String COMMON_DELIMITERS = ",;\t|";
 
     public CsvToJson {
         names = List.copyOf(names);
     }
 
-    /** Whether a column may be in quotes. */
-    public enum Quotes {
-        /** They are characters like others. */
-        NONE,
-        /** A quoted column may hold delimiters, and a quote as two. */
-        RFC_4180
-    }
-
     @Override
-    public Optional<String> convert(String record, long nowMillis) {
+    public String convert(String record, long nowMillis) {
         List<String> columns = columns(record);
+        if (columns.size() < names.size()) {
+            rejectOtherDelimiter(record, columns.size());
+        }
         ObjectNode object = JsonNodeFactory.instance.objectNode();
         for (int i = 0; i < names.size(); i++) {
             object.put(names.get(i), i < columns.size() ? columns.get(i) : null);
         }
-        return Optional.of(format.write(object));
+        return format.write(object);
     }
 
     private List<String> columns(String record) {
-        List<String> columns = new ArrayList<>(names.size());
-        Matcher next = delimiter.matcher(record);
-        int from = 0;
-        while (true) {
-            boolean quoted = quotes == Quotes.RFC_4180 && from < record.length() && record.charAt(from) == '"';
-            int search = quoted ? endOfQuotes(record, from) : from;
-            boolean more = next.find(search) && next.end() > next.start();
-            int end = more ? next.start() : record.length();
-            String column = record.substring(from, end);
-            columns.add(quoted ? unquoted(column) : column);
-            if (!more) {
-                return columns;
-            }
-            from = next.end();
+        if (dialect.quotes() == Quotes.NONE || record.indexOf('"') < 0) {
+            return dialect.splitPlain(record);
         }
+        Row row = dialect.splitQuoted(record);
+        if (dialect.quotes() == Quotes.RFC_4180) {
+            if (row.balance() == Balance.OPEN) {
+                throw new ConversionException("a quoted CSV column has no closing quote");
+            }
+            return row.columns();
+        }
+        List<String> plain = dialect.splitPlain(record);
+        boolean hasLineBreak = record.indexOf('\n') >= 0 || record.indexOf('\r') >= 0;
+        boolean hasQuotedDelimiter = plain.size() != row.columns().size() && plain.size() != names.size();
+        return row.balance() == Balance.CLOSED && (hasLineBreak || hasQuotedDelimiter) ? row.columns() : plain;
     }
 
-    /** After the closing quote; the record's end when there is none. */
-    private static int endOfQuotes(String record, int from) {
-        int at = from + 1;
-        while (at < record.length()) {
-            if (record.charAt(at) != '"') {
-                at++;
-            } else if (at + 1 < record.length() && record.charAt(at + 1) == '"') {
-                at += 2;
-            } else {
-                return at + 1;
+    /** A row that another delimiter would split into all of its columns is not a row with missing columns. */
+    private void rejectOtherDelimiter(String record, int found) {
+        for (int i = 0; i < COMMON_DELIMITERS.length(); i++) {
+            String other = COMMON_DELIMITERS.substring(i, i + 1);
+            long columns = record.chars().filter(c -> c == other.charAt(0)).count() + 1;
+            boolean fits = found == 1 ? columns >= names.size() : columns == names.size();
+            if (fits && !dialect.delimiter().match(other, matcher -> matcher.find()) && found < columns / 2 + 1) {
+                String shown = other.replace("\t", "\\t");
+                throw new ConversionException(
+                        "the row has " + found + " of " + names.size() + " columns and seems to be separated by '"
+                                + shown + "'; set \"delimiter\": \"" + shown + "\"");
             }
         }
-        return record.length();
-    }
-
-    private static String unquoted(String column) {
-        int end = column.lastIndexOf('"');
-        return end > 0 ? column.substring(1, end).replace("\"\"", "\"") + column.substring(end + 1) : column;
     }
 }

@@ -1,26 +1,36 @@
 package io.millrace.agent.record;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
- * Records found in a piece of a file.
+ * The records in a piece of a file.
  *
- * @param records in order
- * @param consumed index after what is done with: records, and lines that are left out
- * @param state there
+ * @param records in file order
+ * @param consumed the index after the records and any skipped lines
+ * @param state the state at that index
+ * @param warning why a pattern could not be applied to a line, which then counted as not matching
  */
-public record Cut(List<Slice> records, int consumed, CutState state) {
+public record Cut(List<Slice> records, int consumed, CutState state, Optional<String> warning) {
+
+    /** The maximum number of records in a cut. It bounds memory when conversions make short lines much longer. */
+    public static final int MAX_RECORDS = 4096;
+
+    /** Whether the piece may contain more records than these. */
+    public boolean isFull() {
+        return records.size() >= MAX_RECORDS;
+    }
 
     /**
      * One record.
      *
-     * @param start index of its first byte
-     * @param end index after its last byte
-     * @param next index of what follows it in the file; after {@code end} when the record was too long
+     * @param start the index of its first byte
+     * @param end the index after its last byte
+     * @param next the index of what follows it in the file; greater than {@code end} if the record was too long
      */
     public record Slice(int start, int end, int next) {
 
-        /** Something of it was left out. */
+        /** Whether the record was truncated. */
         public boolean isCutOff() {
             return next > end;
         }

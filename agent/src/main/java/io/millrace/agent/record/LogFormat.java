@@ -6,10 +6,10 @@ import java.util.regex.Pattern;
 /** Lines of logs that many programs write. */
 public enum LogFormat {
     /** {@code LogFormat "%h %l %u %t \"%r\" %>s %b"}, https://httpd.apache.org/docs/2.4/logs.html#common. */
-    COMMONAPACHELOG(Texts.COMMON, "host", "ident", "authuser", "datetime", "request", "response", "bytes"),
+    COMMONAPACHELOG(Texts.COMMON + ".*", "host", "ident", "authuser", "datetime", "request", "response", "bytes"),
     /** The same with two more, https://httpd.apache.org/docs/2.4/logs.html#combined. */
     COMBINEDAPACHELOG(
-            Texts.COMMON + " " + Texts.QUOTED + " " + Texts.QUOTED,
+            Texts.COMMON + " " + Texts.QUOTED + " " + Texts.QUOTED + ".*",
             "host",
             "ident",
             "authuser",
@@ -17,7 +17,7 @@ public enum LogFormat {
             "request",
             "response",
             "bytes",
-            "referrer",
+            "referer",
             "agent"),
     /** {@code [time] [module:level] [pid 1:tid 2] [client address] message}; older servers leave out some. */
     APACHEERRORLOG(
@@ -42,7 +42,7 @@ public enum LogFormat {
         this.fields = List.of(fields);
     }
 
-    /** One group per field. */
+    /** Matches a whole record, with one group for each field. */
     public Pattern pattern() {
         return pattern;
     }
@@ -56,7 +56,12 @@ public enum LogFormat {
         /** The server writes a quote inside as \". */
         static final String QUOTED = "\"([^\"\\\\]*+(?:\\\\.[^\"\\\\]*+)*+)\"";
 
-        static final String COMMON = "^(\\S+) (\\S+) (.+?) \\[([^\\]]+)\\] " + QUOTED + " (\\d+|-) (\\d+|-)";
+        static final String ADDRESS = "\\d+\\.\\d+\\.\\d+\\.\\d+(?::\\d+)?|[\\da-fA-F]*:[\\da-fA-F:.]+|\\([^()]*\\)";
+        /** Behind proxies, a line starts with several addresses, separated by commas or spaces. */
+        static final String HOSTS = "(\\S++(?:(?<=,) \\S++| (?:" + ADDRESS + "),?(?= )| -(?= - ))*)";
+
+        static final String COMMON =
+                "^" + HOSTS + " (\\S+) ((?:(?! \\[).)++) \\[([^\\]]+)\\] " + QUOTED + " (\\d+|-) (\\d+|-)";
         static final String AFTER_TIME = " (\\S+) ([^\\s\\[:]+)(?:\\[([^\\]]*)\\])?: ?(.*)";
         static final String[] SYSLOG_FIELDS = {"timestamp", "hostname", "program", "processid", "message"};
     }

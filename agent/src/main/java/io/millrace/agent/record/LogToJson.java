@@ -3,33 +3,31 @@ package io.millrace.agent.record;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
-import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
- * Makes an object of a log's line.
+ * Converts a log entry to a JSON object.
  *
- * @param pattern finds the fields, one group for each
- * @param fields their names
+ * @param pattern must match the whole record, and has one group for each field
+ * @param fields the names of the fields
  */
-public record LogToJson(Pattern pattern, List<String> fields, JsonFormat format) implements Conversion {
+public record LogToJson(BoundedPattern pattern, List<String> fields, JsonFormat format) implements Conversion {
 
     public LogToJson {
         fields = List.copyOf(fields);
     }
 
     @Override
-    public Optional<String> convert(String record, long nowMillis) {
-        Matcher found = pattern.matcher(record);
-        if (!found.find()) {
-            return Optional.empty();
-        }
-        ObjectNode object = JsonNodeFactory.instance.objectNode();
-        for (int i = 0; i < fields.size(); i++) {
-            String value = found.group(i + 1);
-            object.put(fields.get(i), value == null || value.equals("-") ? null : value);
-        }
-        return Optional.of(format.write(object));
+    public String convert(String record, long nowMillis) {
+        return pattern.match(record, matcher -> {
+            if (!matcher.matches()) {
+                throw new ConversionException(pattern.name() + " does not match the whole record");
+            }
+            ObjectNode object = JsonNodeFactory.instance.objectNode();
+            for (int i = 0; i < fields.size(); i++) {
+                String value = matcher.group(i + 1);
+                object.put(fields.get(i), value == null || value.equals("-") ? null : value);
+            }
+            return format.write(object);
+        });
     }
 }

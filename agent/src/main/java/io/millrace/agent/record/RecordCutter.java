@@ -1,187 +1,287 @@
 package io.millrace.agent.record;
 
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.agent.record.CsvDialect.Balance;
+import io.millrace.agent.record.CsvDialect.Quotes;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
 
-/** Cuts pieces of a file into records: lines, or what begins with a line that matches. Pure. */
+/**
+ * Cuts a piece of a file into records. A record is a line, the lines from one start line to the next, a CSV row, or the
+ * parts of a container's line. A record of several lines that is too long is split between two lines; only a single
+ * line that is too long loses its end. Pure.
+ */
 public final class RecordCutter {
 
-    private final Optional<Pattern> start;
-    private final Optional<Pattern> footer;
-    private final Charset encoding;
-    private final int mostBytes;
-    private final int lineFeedAt;
-    private final int unit;
+    /** A CSV quote that stays open for more lines than this is taken for a stray character. */
+    private static final int MAX_ROW_LINES = 1000;
 
-    /** What may be taken for the end of a record that nothing follows. */
+    private final RecordSyntax syntax;
+    private final int maxBytes;
+
+    /** How much of the data at the end of the file may be taken as a record. */
     public enum Ending {
-        /** More may come: the last record is whole only when the next one begins. */
+        /** More may follow, so a record of several lines is complete only when the next one begins. */
         OPEN,
-        /** Only whole lines are: the writer has another file now. */
+        /** The file has been quiet for a while, so the last record is complete unless it is visibly unfinished. */
+        QUIET,
+        /** The writer has moved to another file, so all complete lines are taken. */
         LINES,
-        /** Everything is. */
+        /** Everything is taken, including a line without a line ending. */
         ALL
     }
 
-    /**
-     * Makes a cutter.
-     *
-     * @param start a line that begins a record; empty = each does
-     * @param footer a line that ends the file
-     * @param encoding tells what a line end is
-     * @param mostBytes of a record; the rest of a longer one is left out
-     */
-    public RecordCutter(Optional<Pattern> start, Optional<Pattern> footer, Charset encoding, int mostBytes) {
-        this.start = start;
-        this.footer = footer;
-        this.encoding = encoding;
-        this.mostBytes = mostBytes;
-        boolean little = encoding.equals(StandardCharsets.UTF_16LE);
-        unit = little || encoding.equals(StandardCharsets.UTF_16BE) ? 2 : 1;
-        lineFeedAt = unit == 1 || little ? 0 : 1;
+    /** @param maxBytes the maximum size of a record */
+    public RecordCutter(RecordSyntax syntax, int maxBytes) {
+        this.syntax = syntax;
+        this.maxBytes = maxBytes;
     }
 
     /**
-     * Cuts the bytes from one index to another, which begin where the state says.
+     * Cuts the bytes between two indexes.
      *
-     * @param ending what may be done with the last record
+     * @param state the state at {@code from}
      */
-    public Cut cut(byte[] bytes, int from, int to, CutState state, Ending ending) {
-        return new Run(bytes, to, state).cut(from, ending);
+    public Cut cut(byte[] bytes, int from, int to, TextLayout layout, CutState state, Ending ending) {
+        return new Run(bytes, from, to, layout, state).cut(ending);
     }
 
-    /** One piece. */
+    /** The state of one call. */
     private final class Run {
 
         private final byte[] bytes;
         private final int to;
+        private final TextLayout layout;
         private final List<Cut.Slice> records = new ArrayList<>();
+        /** The streams of a container whose last line was partial. */
+        private final Set<String> partialStreams = new HashSet<>();
+
+        /** Where the unfinished record begins. */
+        private int record;
+        /** Where the next line begins. */
+        private int line;
+        /** The number of lines of a CSV row that end inside quotes. */
+        private int quotedLines;
+
         private int headerLeft;
         private boolean skipping;
         private boolean open;
         private boolean ended;
+        private Optional<String> warning = Optional.empty();
 
-        Run(byte[] bytes, int to, CutState state) {
+        Run(byte[] bytes, int from, int to, TextLayout layout, CutState state) {
             this.bytes = bytes;
-            this.to = to;
+            this.to = to - (to - from) % layout.unit();
+            this.layout = layout;
+            record = from;
+            line = from;
             headerLeft = state.headerLeft();
             skipping = state.skipping();
             open = state.open();
             ended = state.ended();
         }
 
-        Cut cut(int from, Ending ending) {
-            int record = from;
-            int line = from;
-            while (!ended) {
-                int next = afterLine(line);
-                if (next < 0) {
+        Cut cut(Ending ending) {
+            while (!ended && records.size() < Cut.MAX_RECORDS) {
+                int next = layout.afterLine(bytes, line, to);
+                boolean isTooLong = (next < 0 ? to : next) - record > maxBytes;
+                if (isTooLong && line > record) {
+                    endEarly();
+                } else if (next >= 0) {
+                    take(next);
+                } else if (isTooLong && !skipping) {
+                    emit(to);
+                    skipping = true;
+                } else if (ending == Ending.ALL && line < to && !skipping && headerLeft == 0) {
+                    take(to);
+                    open = line == to;
+                } else if (line > record && takesLastRecord(ending)) {
+                    endEarly();
+                } else {
+                    if (skipping) {
+                        record = to;
+                        skipping = ending != Ending.ALL;
+                    }
                     break;
                 }
-                if (isLeftOut(line, next)) {
-                    // What is pending before a footer is a record; before anything else that is left out nothing is.
-                    emit(record, line);
-                    record = next;
-                } else if (start.isEmpty()) {
-                    emit(line, next);
-                    record = next;
-                } else if (line > record && begins(line, next)) {
-                    emit(record, line);
-                    record = line;
-                }
-                line = next;
             }
-            return end(record, line, ending);
+            return new Cut(records, ended ? to : record, new CutState(headerLeft, skipping, open, ended), warning);
         }
 
-        private boolean isLeftOut(int line, int next) {
-            if (skipping) {
-                skipping = start.isPresent() && !begins(line, next);
-                return skipping || start.isEmpty();
-            }
-            if (open) {
-                open = false;
-                if (text(line, next).isEmpty()) {
-                    return true;
+        private boolean takesLastRecord(Ending ending) {
+            return switch (ending) {
+                case OPEN -> false;
+                case QUIET -> line == to && quotedLines == 0 && partialStreams.isEmpty();
+                // The remaining parts of a container's line are in the next file.
+                case LINES -> partialStreams.isEmpty();
+                case ALL -> true;
+            };
+        }
+
+        /** Ends the unfinished record. If it began with a stray quote, only its first line is taken. */
+        private void endEarly() {
+            int afterFirst = quotedLines > 0 ? layout.afterLine(bytes, record, line) : -1;
+            emit(afterFirst < 0 ? line : afterFirst);
+        }
+
+        /** Handles the line that ends before {@code next}. */
+        private void take(int next) {
+            if (quotedLines > 0) {
+                continueRow(next);
+            } else if (isSkipped(next)) {
+                emit(line); // only a footer can follow an unfinished record
+                record = next;
+                line = next;
+            } else if (syntax.cri().isPresent()) {
+                takeContainerLine(next);
+            } else if (syntax.start().isPresent()) {
+                if (line > record && begins(text(next))) {
+                    emit(line);
                 }
+                line = next;
+            } else if (opensQuote(next)) {
+                quotedLines = 1;
+                line = next;
+            } else {
+                emit(next);
+            }
+        }
+
+        private boolean isSkipped(int next) {
+            if (skipping) {
+                skipping = false;
+                return true;
+            }
+            boolean followsOpenLine = open;
+            open = false;
+            boolean isRow = syntax.csv().isPresent() && line == record;
+            if (followsOpenLine && withoutLineEnd(text(next)).isEmpty()) {
+                return true;
             }
             if (headerLeft > 0) {
                 headerLeft--;
                 return true;
             }
-            ended = footer.isPresent() && footer.get().matcher(text(line, next)).find();
+            if (isRow && text(next).chars().allMatch(c -> c == ' ' || c == '\r' || c == '\n')) {
+                return true;
+            }
+            ended = syntax.footer().isPresent() && matches(syntax.footer().get(), text(next), Matcher::find);
             return ended;
         }
 
-        /** What is left is a record when nothing more comes, or when it is too long already. */
-        private Cut end(int record, int line, Ending ending) {
-            int all = to - (to - record) % unit;
-            int end = ending == Ending.ALL ? all : ending == Ending.LINES ? line : record;
-            if (ended) {
-                return done(to);
+        private void takeContainerLine(int next) {
+            Optional<CriLog.Line> parsed = CriLog.line(bytes, line, next);
+            if (line > record && partialStreams.isEmpty()) {
+                boolean continues = parsed.filter(
+                                part -> !begins(new String(bytes, part.start(), next - part.start(), UTF_8)))
+                        .isPresent();
+                if (!continues) {
+                    emit(line);
+                }
             }
-            if (skipping) {
-                skipping = ending != Ending.ALL;
-                return done(all);
-            }
-            if (all - record > mostBytes) {
-                emit(record, all);
-                skipping = true;
-                return done(all);
-            }
-            if (headerLeft == 0 && end > record) {
-                open = end > line;
-                emit(record, end);
-                return done(end);
-            }
-            return done(record);
-        }
-
-        private Cut done(int consumed) {
-            return new Cut(records, consumed, new CutState(headerLeft, skipping, open, ended));
-        }
-
-        private void emit(int from, int end) {
-            if (end > from) {
-                records.add(new Cut.Slice(from, Math.min(end, from + mostBytes), end));
+            parsed.ifPresent(part -> {
+                if (part.isPartial()) {
+                    partialStreams.add(part.stream());
+                } else {
+                    partialStreams.remove(part.stream());
+                }
+            });
+            line = next;
+            if (partialStreams.isEmpty() && syntax.start().isEmpty()) {
+                emit(next);
             }
         }
 
-        private boolean begins(int line, int next) {
-            return start.isPresent() && start.get().matcher(text(line, next)).lookingAt();
+        private boolean opensQuote(int next) {
+            return syntax.csv().isPresent()
+                    && syntax.csv().get().quotes() != Quotes.NONE
+                    && balance(text(next)) == Balance.OPEN;
         }
 
-        private String text(int line, int next) {
-            int end = next;
-            while (end > line
-                    && (bytes[end - 1] == '\n' || bytes[end - 1] == '\r' || (unit == 2 && bytes[end - 1] == 0))) {
-                end--;
+        private void continueRow(int next) {
+            Balance balance = balance("\"" + text(next));
+            if (balance == Balance.CLOSED) {
+                emit(next);
+            } else if (balance == Balance.MALFORMED || ++quotedLines > MAX_ROW_LINES) {
+                endEarly();
+            } else {
+                line = next;
             }
-            int whole = end + (end - line) % unit;
-            String text = new String(bytes, line, whole - line, encoding);
+        }
+
+        private Balance balance(String text) {
+            try {
+                return text.indexOf('"') < 0
+                        ? Balance.CLOSED
+                        : syntax.csv()
+                                .orElseThrow()
+                                .splitQuoted(withoutLineEnd(text))
+                                .balance();
+            } catch (ConversionException e) {
+                return Balance.MALFORMED; // the conversion fails in the same way, and reports it
+            }
+        }
+
+        private void emit(int end) {
+            if (end > record) {
+                records.add(new Cut.Slice(record, Math.min(end, record + maxBytes), end));
+            }
+            record = end;
+            line = end;
+            quotedLines = 0;
+            partialStreams.clear();
+        }
+
+        private boolean begins(String text) {
+            return syntax.start().isEmpty() || matches(syntax.start().get(), text, Matcher::lookingAt);
+        }
+
+        /** A pattern may include the line ending or not, and {@code \n} stands for any line ending. */
+        private boolean matches(BoundedPattern pattern, String text, Predicate<Matcher> test) {
+            String bare = withoutLineEnd(text);
+            String source = pattern.source();
+            // A class such as [^ ] would match the ending of an empty line, which is not what its author means.
+            boolean mayWantEnd = !bare.isEmpty() || source.contains("\\n") || source.contains("\n");
+            try {
+                Outcome outcome = pattern.match(
+                        bare,
+                        matcher -> test.test(matcher) ? Outcome.YES : matcher.hitEnd() ? Outcome.MAYBE : Outcome.NO);
+                return outcome == Outcome.YES
+                        || (outcome == Outcome.MAYBE
+                                && mayWantEnd
+                                && (pattern.match(bare + "\n", test::test)
+                                        || (text.endsWith("\r\n") && pattern.match(text, test::test))));
+            } catch (ConversionException e) {
+                warning = Optional.ofNullable(e.getMessage());
+                return false;
+            }
+        }
+
+        /** The current line with its ending, without a byte-order mark. */
+        private String text(int next) {
+            String text = new String(bytes, line, next - line, layout.encoding());
             return text.startsWith("\uFEFF") ? text.substring(1) : text;
         }
+    }
 
-        /** Index after the line's end; -1 when it has none yet. */
-        private int afterLine(int line) {
-            if (unit == 1) {
-                for (int i = line; i < to; i++) {
-                    if (bytes[i] == '\n') {
-                        return i + 1;
-                    }
-                }
-                return -1;
-            }
-            for (int i = line; i + 1 < to; i += 2) {
-                if (bytes[i + lineFeedAt] == '\n' && bytes[i + 1 - lineFeedAt] == 0) {
-                    return i + 2;
-                }
-            }
-            return -1;
+    private enum Outcome {
+        YES,
+        NO,
+        /** The pattern may match if the text were longer. */
+        MAYBE
+    }
+
+    private static String withoutLineEnd(String text) {
+        int end = text.length();
+        while (end > 0 && (text.charAt(end - 1) == '\n' || text.charAt(end - 1) == '\r')) {
+            end--;
         }
+        return text.substring(0, end);
     }
 }

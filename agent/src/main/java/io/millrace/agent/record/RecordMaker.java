@@ -1,13 +1,17 @@
 package io.millrace.agent.record;
 
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.common.hash.HashKey;
 import io.millrace.common.record.UserRecord;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -15,96 +19,176 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Makes records to send of what was cut out of a file. Without a conversion the bytes pass as they are; what a conversion cannot read
- * passes as it was, and is counted. Confined to one thread.
+ * Turns slices of a file into records to send. Without conversions the bytes pass unchanged. A record that cannot be
+ * converted, for whatever reason, also passes unchanged and is counted. Confined to one thread.
  */
 public final class RecordMaker {
 
-    /** A record with its key. */
-    public static final int MOST_BYTES = 1024 * 1024;
+    /** The maximum size of a record's data: 1 MiB, less the longest partition key that the agent uses. */
+    public static final int MAX_BYTES = 1024 * 1024 - 32;
 
-    private static final int KEY_BYTES = 32;
     private static final HexFormat HEX = HexFormat.of();
 
+    private final RecordSyntax syntax;
     private final List<Conversion> conversions;
-    private final Charset encoding;
-    private final byte[] terminator;
+    private final String terminator;
     private final Optional<LongSupplier> randomKeys;
-    private final CharsetDecoder decoder;
-    private long unreadable;
-    private long cutOff;
+    private long unconverted;
+    private String lastFailure = "";
+    private long truncated;
+
+    private String containerPath = "";
+    private Optional<Container> container = Optional.empty();
 
     /**
-     * Makes a maker.
+     * Creates a maker.
      *
-     * @param encoding of what conversions read; they write UTF-8
-     * @param terminator what a record that was too long ends with
-     * @param randomKeys numbers for partition keys; empty: the key is the MD5 of the record
+     * @param terminator ends a record that was too long
+     * @param randomKeys supplies partition keys; if empty, the key is the MD5 hash of the record
      */
     public RecordMaker(
-            List<Conversion> conversions, Charset encoding, String terminator, Optional<LongSupplier> randomKeys) {
+            RecordSyntax syntax, List<Conversion> conversions, String terminator, Optional<LongSupplier> randomKeys) {
+        this.syntax = syntax;
         this.conversions = List.copyOf(conversions);
-        this.encoding = encoding;
-        this.terminator = terminator.getBytes(conversions.isEmpty() ? encoding : StandardCharsets.UTF_8);
+        this.terminator = terminator;
         this.randomKeys = randomKeys;
-        decoder = encoding.newDecoder();
     }
 
-    /** Makes a record of a slice of a file. */
-    public UserRecord make(byte[] bytes, Cut.Slice slice, long nowMillis) {
+    /**
+     * Makes the records of a slice. That is one record, or several if the slice has lines of a container's stdout and stderr.
+     *
+     * @param path the file that the bytes come from
+     * @param encoding the encoding of that file; conversions write UTF-8
+     */
+    public List<UserRecord> make(byte[] bytes, Cut.Slice slice, String path, Charset encoding, long nowMillis) {
         byte[] raw = Arrays.copyOfRange(bytes, slice.start(), slice.end());
-        byte[] data = conversions.isEmpty() ? raw : converted(raw, nowMillis);
-        boolean tooLong = slice.isCutOff() || data.length > MOST_BYTES - KEY_BYTES;
-        byte[] fitting = tooLong ? cutOff(data) : data;
-        return new UserRecord(key(fitting), null, fitting);
+        if (syntax.cri().isPresent() && !slice.isCutOff()) {
+            return containerRecords(raw, path, nowMillis);
+        }
+        Optional<byte[]> converted = conversions.isEmpty() ? Optional.empty() : convert(raw, encoding, nowMillis);
+        byte[] data = converted.orElse(raw);
+        return List.of(record(slice.isCutOff() ? truncate(data, converted.isPresent() ? UTF_8 : encoding) : data));
     }
 
-    private byte[] converted(byte[] raw, long nowMillis) {
-        String text;
-        try {
-            CharBuffer decoded = decoder.decode(ByteBuffer.wrap(raw));
-            text = withoutEnds(decoded.toString());
-        } catch (CharacterCodingException notInThatEncoding) {
-            unreadable++;
-            return raw;
-        }
-        boolean changed = false;
-        boolean whole = true;
+    private Optional<byte[]> convert(byte[] raw, Charset encoding, long nowMillis) {
+        Optional<String> text = decode(raw, encoding);
+        return text.isEmpty() ? Optional.empty() : convert(withoutEnds(text.get()), nowMillis);
+    }
+
+    /** Applies each conversion that accepts the text. The result is empty if none did, or if it is too large to send. */
+    private Optional<byte[]> convert(String record, long nowMillis) {
+        String text = record;
+        boolean isChanged = false;
+        Optional<String> failure = Optional.empty();
         for (Conversion conversion : conversions) {
-            Optional<String> next = conversion.convert(text, nowMillis);
-            changed |= next.isPresent();
-            whole &= next.isPresent();
-            text = next.orElse(text);
+            try {
+                text = conversion.convert(text, nowMillis);
+                isChanged = true;
+            } catch (ConversionException e) {
+                failure = Optional.ofNullable(e.getMessage());
+            } catch (RuntimeException | StackOverflowError e) {
+                failure = Optional.of(conversion.getClass().getSimpleName() + " failed with "
+                        + e.getClass().getName());
+            }
+            if (text.length() > MAX_BYTES) {
+                break;
+            }
         }
-        unreadable += whole ? 0 : 1;
-        return changed ? (text + "\n").getBytes(StandardCharsets.UTF_8) : raw;
+        byte[] data = (text + "\n").getBytes(UTF_8);
+        if (isChanged && data.length > MAX_BYTES) {
+            failure = Optional.of("the converted record would be larger than 1 MiB");
+            isChanged = false;
+        }
+        failure.ifPresent(this::failed);
+        return isChanged ? Optional.of(data) : Optional.empty();
     }
 
-    /** Without the line end and the mark at a file's beginning. */
+    private Optional<String> decode(byte[] raw, Charset encoding) {
+        try {
+            return Optional.of(
+                    encoding.newDecoder().decode(ByteBuffer.wrap(raw)).toString());
+        } catch (CharacterCodingException e) {
+            failed("the record is not valid " + encoding
+                    + "; set the flow's \"encoding\", for example to windows-1252");
+            return Optional.empty();
+        }
+    }
+
+    private List<UserRecord> containerRecords(byte[] raw, String path, long nowMillis) {
+        if (!path.equals(containerPath)) {
+            containerPath = path;
+            container = Container.of(path);
+        }
+        List<UserRecord> records = new ArrayList<>(1);
+        for (CriLog.Message message : CriLog.messages(raw, syntax.start().isPresent())) {
+            Optional<String> text = Optional.empty();
+            if (message.first().isPresent()) {
+                text = decode(message.text(), syntax.encoding().orElse(UTF_8));
+            } else {
+                failed("the line is not in the CRI format (TIME stdout|stderr P|F TEXT)");
+            }
+            if (text.isPresent()) {
+                addContainerRecords(message.first().orElseThrow(), text.get(), message.isPartial(), nowMillis, records);
+            } else {
+                records.add(record(message.source()));
+            }
+        }
+        return records;
+    }
+
+    /** A message whose JSON is too large becomes several records; all but the last are marked as partial. */
+    private void addContainerRecords(
+            CriLog.Line first, String text, boolean isPartial, long nowMillis, List<UserRecord> records) {
+        ObjectNode object = JsonNodeFactory.instance.objectNode();
+        object.put("time", first.time()).put("stream", first.stream()).put("log", text);
+        object.put("namespace", container.map(Container::namespace).orElse(null));
+        object.put("pod", container.map(Container::pod).orElse(null));
+        object.put("container", container.map(Container::name).orElse(null));
+        if (isPartial) {
+            object.put("partial", true);
+        }
+        String json = syntax.cri().orElseThrow().write(object);
+        byte[] data = (json + "\n").getBytes(UTF_8);
+        if (data.length > MAX_BYTES) {
+            int half = text.offsetByCodePoints(text.length() / 2, 1);
+            addContainerRecords(first, text.substring(0, half), true, nowMillis, records);
+            addContainerRecords(first, text.substring(half), isPartial, nowMillis, records);
+        } else {
+            records.add(record(
+                    conversions.isEmpty() ? data : convert(json, nowMillis).orElse(data)));
+        }
+    }
+
+    private void failed(String reason) {
+        unconverted++;
+        lastFailure = reason;
+    }
+
+    /** Removes the line ending and a byte-order mark. */
     private static String withoutEnds(String text) {
         int start = text.startsWith("\uFEFF") ? 1 : 0;
         int end = text.length();
         if (end > start && text.charAt(end - 1) == '\n') {
             end--;
         }
-        if (end > start && text.charAt(end - 1) == '\r') {
+        while (end > start && text.charAt(end - 1) == '\r') {
             end--;
         }
         return text.substring(start, end);
     }
 
-    /** As much as fits with the terminator, and no half character. */
-    private byte[] cutOff(byte[] data) {
-        cutOff++;
-        int end = Math.min(data.length, MOST_BYTES - KEY_BYTES - terminator.length);
-        boolean wide = encoding.equals(StandardCharsets.UTF_16LE) || encoding.equals(StandardCharsets.UTF_16BE);
-        if (conversions.isEmpty() && wide) {
+    /** Keeps as much as fits together with the terminator, and does not split a character. */
+    private byte[] truncate(byte[] data, Charset encoding) {
+        truncated++;
+        byte[] ending = terminator.getBytes(encoding);
+        int end = Math.min(data.length, MAX_BYTES - ending.length);
+        if (encoding.equals(UTF_16LE) || encoding.equals(UTF_16BE)) {
             end -= end % 2;
-        } else if (!conversions.isEmpty() || encoding.equals(StandardCharsets.UTF_8)) {
+        } else if (encoding.equals(UTF_8)) {
             end = beforeHalfCharacter(data, end);
         }
-        byte[] fitting = Arrays.copyOf(data, end + terminator.length);
-        System.arraycopy(terminator, 0, fitting, end, terminator.length);
+        byte[] fitting = Arrays.copyOf(data, end + ending.length);
+        System.arraycopy(ending, 0, fitting, end, ending.length);
         return fitting;
     }
 
@@ -129,13 +213,22 @@ public final class RecordMaker {
         return HEX.formatHex(HashKey.ofPartitionKey(data).toBytes());
     }
 
-    /** Records that a conversion could not read. */
-    public long unreadable() {
-        return unreadable;
+    private UserRecord record(byte[] data) {
+        return new UserRecord(key(data), null, data);
     }
 
-    /** Records that were too long. */
-    public long cutOff() {
-        return cutOff;
+    /** The number of records that a conversion could not process. */
+    public long unconverted() {
+        return unconverted;
+    }
+
+    /** The reason for the most recent of them. */
+    public String lastFailure() {
+        return lastFailure;
+    }
+
+    /** The number of records that were too long. */
+    public long truncated() {
+        return truncated;
     }
 }

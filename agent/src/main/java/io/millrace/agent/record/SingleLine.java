@@ -1,6 +1,5 @@
 package io.millrace.agent.record;
 
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -24,10 +23,10 @@ public record SingleLine(Joint joint) implements Conversion {
     }
 
     @Override
-    public Optional<String> convert(String record, long nowMillis) {
+    public String convert(String record, long nowMillis) {
         String between = joint == Joint.ESCAPE_NEW_LINE ? "\\n" : "";
-        return Optional.of(LINE_END.splitAsStream(record)
+        return LINE_END.splitAsStream(record)
                 .map(line -> joint == Joint.TRIM ? line.strip() : line)
-                .collect(Collectors.joining(between)));
+                .collect(Collectors.joining(between));
     }
 }

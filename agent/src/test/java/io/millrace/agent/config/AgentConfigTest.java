@@ -3,10 +3,13 @@ package io.millrace.agent.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -100,6 +103,8 @@ class AgentConfigTest {
                 "\"kinesisStream\": \"b\"; flows[0].filePattern is missing",
                 "\"filePattern\": \"/a\"; flows[0].kinesisStream is missing",
                 "\"filePattern\": \"a.log\", \"kinesisStream\": \"b\"; flows[0].filePattern is a whole path",
+                "\"filePattern\": \"/a/[b\", \"kinesisStream\": \"b\"; flows[0].filePattern is invalid: '[b' has an unclosed",
+                "\"filePattern\": \"/a\", \"kinesisStream\": \"b\", \"encoding\": \"UTF-32\"; flows[0].encoding is one such as UTF-8",
                 "\"filePattern\": \"/var/log/\", \"kinesisStream\": \"b\"; flows[0].filePattern names a directory",
                 "\"filePattern\": \"/a\", \"kinesisStream\": \"b c\"; flows[0].kinesisStream is 1 to 128 of",
                 "\"filePattern\": \"/a\", \"deliveryStream\": \"b c\"; flows[0].deliveryStream is 1 to 64 of",
@@ -133,6 +138,46 @@ class AgentConfigTest {
                 .isInstanceOf(AgentConfigException.class)
                 .message()
                 .startsWith(member + " ");
+    }
+
+    @Test
+    void anEmptyKinesisStreamMayStandBesideADeliveryStream() {
+        assertThat(flow("\"filePattern\": \"/a\", \"kinesisStream\": \"\", \"deliveryStream\": \"logs\"")
+                        .flows())
+                .extracting(FlowConfig::stream)
+                .containsExactly("firehose.logs");
+    }
+
+    @Test
+    void repeatedFlowsAreAddedAndOtherRepetitionsAreReported() {
+        AgentConfig config = parse("""
+                {"flows": [{"filePattern": "/a", "kinesisStream": "a"}],
+                 "flows": [{"filePattern": "/b", "filePattern": "/c", "kinesisStream": "b"}]}
+                {"flows": []}
+                """);
+        assertThat(config.flows()).extracting(FlowConfig::filePattern).containsExactly("/a", "/c");
+        assertThat(config.remarks())
+                .containsExactly(
+                        "agent.json: filePattern is repeated in line 2; the earlier value has no effect",
+                        "agent.json: the text after the closing brace in line 2 has no effect");
+    }
+
+    @Test
+    void flowsInAgentDAreAdded(@TempDir Path directory) throws IOException {
+        Path main = Files.writeString(directory.resolve("agent.json"), "{\"flows\": []}");
+        Path includes = Files.createDirectory(directory.resolve("agent.d"));
+        String text = "{\"endpoint\": \"x\", \"flows\": [{\"filePattern\": \"/a\", \"kinesisStream\": \"%s\"}]}";
+        Files.writeString(includes.resolve("web.json"), text.formatted("web"));
+        Files.writeString(includes.resolve("web.json.bak"), text.formatted("old"));
+        AgentConfig config = AgentConfigReader.read(main, Map.of());
+        assertThat(config.flows()).extracting(FlowConfig::stream).containsExactly("web");
+        assertThat(config.remarks())
+                .containsExactly(
+                        "agent.d/web.json.bak: no effect: only files whose names end in .json are read",
+                        "agent.d/web.json: endpoint: no effect: files in agent.d can only add flows");
+        Files.writeString(includes.resolve("db.json"), text.formatted("d b"));
+        assertThatThrownBy(() -> AgentConfigReader.read(main, Map.of()))
+                .hasMessageStartingWith("agent.d/db.json: flows[0].kinesisStream is 1 to 128 of");
     }
 
     @Test

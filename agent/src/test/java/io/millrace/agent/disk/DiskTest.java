@@ -18,6 +18,7 @@ import io.millrace.common.env.SystemEnvironment;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.URI;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,8 @@ import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DiskTest {
 
@@ -127,6 +130,50 @@ class DiskTest {
                     .extracting(
                             file -> directory.relativize(Path.of(file.path())).toString())
                     .containsExactly("a/logs/app.log", "a/logs/app.log.1", "a/logs/app.log.link", "b/logs/app.log");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {
+                "**/*.log; a.log x/b.log x/y/z/c.log",
+                "x/**; x/b.log x/y/z/c.log x/y/z/c.txt",
+                "**/z/c.{log,txt}; x/y/z/c.log x/y/z/c.txt",
+                "*/[!a].l?g; x/b.log",
+                ".*/[a-d].log; .hidden/d.log"
+            })
+    void wildcards(String pattern, String expected) throws IOException {
+        for (String name : List.of("a.log", "x/b.log", "x/y/z/c.log", "x/y/z/c.txt", ".hidden/d.log")) {
+            Files.createDirectories(directory.resolve(name).getParent());
+            Files.createFile(directory.resolve(name));
+        }
+        Files.createSymbolicLink(directory.resolve("x/y/loop"), directory);
+        try (SystemEnvironment environment = new SystemEnvironment()) {
+            DiskFiles files = new DiskFiles(directory + "/" + pattern, environment.time());
+            assertThat(files.matching())
+                    .extracting(
+                            file -> file.path().substring(directory.toString().length() + 1))
+                    .containsExactly(expected.split(" "));
+        }
+    }
+
+    @Test
+    void aNameThatTheLocaleCannotDecodeIsFoundAndOpened() throws IOException {
+        Path city = Files.createDirectory(Path.of(URI.create(directory.toUri() + "k%C3%B6ln")));
+        Files.writeString(Path.of(URI.create(city.toUri() + "m%C3%BCnchen.log")), "UTF-8");
+        Files.writeString(Path.of(URI.create(city.toUri() + "m%FCnchen.log")), "ISO-8859-1");
+        try (SystemEnvironment environment = new SystemEnvironment()) {
+            DiskFiles files = new DiskFiles(directory + "/köln/m?nchen.log", environment.time());
+            assertThat(files.matching()).extracting(FoundFile::size).containsExactlyInAnyOrder(5L, 10L);
+            for (FoundFile found : files.matching()) {
+                try (OpenLog log = files.open(found).orElseThrow()) {
+                    assertThat(log.size()).isEqualTo(found.size());
+                }
+            }
+            assertThat(new DiskFiles(directory + "/*/münchen.log", environment.time()).matching())
+                    .extracting(FoundFile::path)
+                    .containsExactly(directory + "/köln/münchen.log");
         }
     }
 

@@ -8,6 +8,7 @@ import io.millrace.agent.follow.LogFiles;
 import io.millrace.agent.follow.OpenLog;
 import io.millrace.common.env.TimeSource;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -30,6 +31,7 @@ final class FakeDisk implements LogFiles {
         private final long inode;
         private ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         private long modifiedMillis;
+        private boolean fails;
 
         Node(long inode) {
             this.inode = inode;
@@ -60,8 +62,12 @@ final class FakeDisk implements LogFiles {
     }
 
     void write(String path, String text) {
+        write(path, text.getBytes(UTF_8));
+    }
+
+    void write(String path, byte[] bytes) {
         Node node = names.computeIfAbsent(path, unused -> make());
-        node.bytes.writeBytes(text.getBytes(UTF_8));
+        node.bytes.writeBytes(bytes);
         node.modifiedMillis = time.wallMillis();
     }
 
@@ -88,6 +94,11 @@ final class FakeDisk implements LogFiles {
         names.get(path).bytes = new ByteArrayOutputStream();
     }
 
+    /** Makes every read of a file fail, or succeed again. */
+    void fail(String path, boolean fails) {
+        names.get(path).fails = fails;
+    }
+
     void delete(String path) {
         names.remove(path);
     }
@@ -111,6 +122,11 @@ final class FakeDisk implements LogFiles {
         return beside("").stream()
                 .filter(file -> file.path().startsWith(prefix))
                 .toList();
+    }
+
+    @Override
+    public Optional<String> problem() {
+        return Optional.empty();
     }
 
     @Override
@@ -153,8 +169,11 @@ final class FakeDisk implements LogFiles {
         }
 
         @Override
-        public int read(long position, byte[] into, int length) {
+        public int read(long position, byte[] into, int length) throws IOException {
             calls.call();
+            if (node.fails) {
+                throw new IOException("Input/output error");
+            }
             byte[] all = node.bytes.toByteArray();
             int count = (int) Math.max(0, Math.min(length, all.length - position));
             if (count > 0) {

@@ -167,7 +167,7 @@ class FlowCrashTest {
 
     @Test
     void aLineWithoutItsEndWaitsAndIsSentWhenNothingFollows() throws IOException {
-        FlowWorld world = new FlowWorld(1, FROM_START + ", \"maxBufferAgeMillis\": 2000");
+        FlowWorld world = new FlowWorld(1, FROM_START + ", \"partialLineTimeoutMillis\": 2000");
         world.disk.write(FlowWorld.LOG, "first\nsec");
         for (int i = 0; i < 5; i++) {
             world.step();

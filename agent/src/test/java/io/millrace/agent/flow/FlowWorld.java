@@ -37,9 +37,14 @@ final class FlowWorld {
     }
 
     FlowWorld(long seed, String members) {
+        this(seed, members, "/log/app");
+    }
+
+    /** @param prefix of the paths that the flow's pattern matches */
+    FlowWorld(long seed, String members, String prefix) {
         random = new Random(seed);
         environment = new SimulatedEnvironment(seed);
-        disk = new FakeDisk("/log/app", calls, environment.time());
+        disk = new FakeDisk(prefix, calls, environment.time());
         journal = new FakeJournal(calls);
         stream = new FakeStream(calls, random);
         config = AgentConfigReader.parse(
@@ -101,6 +106,14 @@ final class FlowWorld {
         } catch (Crash crash) {
             kill();
             return false;
+        }
+    }
+
+    /** Lets the agent work for that much simulated time. */
+    void run(Duration duration) throws IOException {
+        long end = environment.time().monotonicNanos() + duration.toNanos();
+        while (environment.time().monotonicNanos() < end) {
+            step();
         }
     }
 

@@ -16,10 +16,21 @@ import org.junit.jupiter.api.Test;
 
 class RecordCutterTest {
 
+    private static final TextLayout PLAIN_TEXT = new TextLayout(UTF_8, false, true);
+
     private static List<String> cut(
             RecordCutter cutter, Charset encoding, String text, int headerLines, Ending ending) {
         byte[] bytes = text.getBytes(encoding);
-        return texts(cutter.cut(bytes, 0, bytes.length, CutState.begin(headerLines), ending), bytes, encoding);
+        return texts(
+                cutter.cut(
+                        bytes,
+                        0,
+                        bytes.length,
+                        new TextLayout(encoding, false, true),
+                        CutState.begin(headerLines),
+                        ending),
+                bytes,
+                encoding);
     }
 
     private static List<String> texts(Cut cut, byte[] bytes, Charset encoding) {
@@ -28,26 +39,37 @@ class RecordCutterTest {
                 .toList();
     }
 
-    private static RecordCutter lines(Charset encoding) {
-        return new RecordCutter(Optional.empty(), Optional.empty(), encoding, 1000);
+    private static RecordCutter lines() {
+        return cutter(null, null);
+    }
+
+    private static RecordCutter cutter(String start, String footer) {
+        return new RecordCutter(
+                new RecordSyntax(
+                        pattern(start), 0, pattern(footer), Optional.empty(), Optional.empty(), Optional.empty()),
+                1000);
+    }
+
+    private static Optional<BoundedPattern> pattern(String source) {
+        return Optional.ofNullable(source).map(text -> new BoundedPattern("pattern", Pattern.compile(text)));
     }
 
     @Test
     void linesInEachEncoding() {
         for (Charset encoding : List.of(UTF_8, UTF_16LE, UTF_16BE, Charset.forName("windows-1252"))) {
-            assertThat(cut(lines(encoding), encoding, "title\nä\r\n\nö", 1, Ending.OPEN))
+            assertThat(cut(lines(), encoding, "title\nä\r\n\nö", 1, Ending.OPEN))
                     .as("%s", encoding)
                     .containsExactly("ä\r\n", "\n");
-            assertThat(cut(lines(encoding), encoding, "ä\nö", 0, Ending.ALL)).containsExactly("ä\n", "ö");
+            assertThat(cut(lines(), encoding, "ä\nö", 0, Ending.ALL)).containsExactly("ä\n", "ö");
         }
         // A letter whose UTF-16 form has the byte of a line feed.
-        assertThat(cut(lines(UTF_16LE), UTF_16LE, "\u010a\u0a00\nb\n", 0, Ending.OPEN))
+        assertThat(cut(lines(), UTF_16LE, "\u010a\u0a00\nb\n", 0, Ending.OPEN))
                 .containsExactly("\u010a\u0a00\n", "b\n");
     }
 
     @Test
     void recordsOfSeveralLines() {
-        RecordCutter cutter = new RecordCutter(Optional.of(Pattern.compile("\\d")), Optional.empty(), UTF_8, 1000);
+        RecordCutter cutter = cutter("\\d", null);
         String text = "tail\n1 a\n at 2\n3 b\n at\n at";
         assertThat(cut(cutter, UTF_8, text, 0, Ending.OPEN)).containsExactly("tail\n", "1 a\n at 2\n");
         assertThat(cut(cutter, UTF_8, text, 0, Ending.LINES)).containsExactly("tail\n", "1 a\n at 2\n", "3 b\n at\n");
@@ -56,9 +78,9 @@ class RecordCutterTest {
 
     @Test
     void aFooterEndsTheFile() {
-        RecordCutter cutter = new RecordCutter(Optional.empty(), Optional.of(Pattern.compile("^EOF")), UTF_8, 1000);
+        RecordCutter cutter = cutter(null, "^EOF");
         byte[] bytes = "a\nEOF 1\nb\n".getBytes(UTF_8);
-        Cut cut = cutter.cut(bytes, 0, bytes.length, CutState.PLAIN, Ending.OPEN);
+        Cut cut = cutter.cut(bytes, 0, bytes.length, PLAIN_TEXT, CutState.PLAIN, Ending.OPEN);
         assertThat(texts(cut, bytes, UTF_8)).containsExactly("a\n");
         assertThat(cut.state().ended()).isTrue();
         assertThat(cut.consumed()).isEqualTo(bytes.length);
@@ -75,7 +97,7 @@ class RecordCutterTest {
             int from = 0;
             for (int to = 0; to < bytes.length; ) {
                 to = Math.min(bytes.length, to + 1 + random.nextInt(1500));
-                Cut cut = lines(UTF_8).cut(bytes, from, to, state, Ending.OPEN);
+                Cut cut = lines().cut(bytes, from, to, PLAIN_TEXT, state, Ending.OPEN);
                 found.addAll(texts(cut, bytes, UTF_8));
                 from = cut.consumed();
                 state = cut.state();
@@ -88,7 +110,7 @@ class RecordCutterTest {
     @Test
     void aLineEndThatComesLateMakesNoRecordOfItsOwn() {
         byte[] bytes = "\nb\n".getBytes(UTF_8);
-        Cut cut = lines(UTF_8).cut(bytes, 0, bytes.length, new CutState(0, false, true, false), Ending.OPEN);
+        Cut cut = lines().cut(bytes, 0, bytes.length, PLAIN_TEXT, new CutState(0, false, true, false), Ending.OPEN);
         assertThat(texts(cut, bytes, UTF_8)).containsExactly("b\n");
     }
 }

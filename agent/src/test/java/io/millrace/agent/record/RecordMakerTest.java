@@ -28,12 +28,16 @@ class RecordMakerTest {
                         Map.of())
                 .flows()
                 .get(0);
-        return new RecordMaker(
-                flow.conversions(), flow.encoding(), flow.cutting().terminator(), Optional.of(() -> 7L));
+        return new RecordMaker(flow.syntax(), flow.conversions(), flow.terminator(), Optional.of(() -> 7L));
     }
 
     private static byte[] make(RecordMaker maker, byte[] bytes) {
-        return maker.make(bytes, new Cut.Slice(0, bytes.length, bytes.length), NOW)
+        return make(maker, bytes, UTF_8);
+    }
+
+    private static byte[] make(RecordMaker maker, byte[] bytes, Charset encoding) {
+        return maker.make(bytes, new Cut.Slice(0, bytes.length, bytes.length), "/a", encoding, NOW)
+                .get(0)
                 .data();
     }
 
@@ -50,7 +54,7 @@ class RecordMakerTest {
     @Test
     void csvToJson() {
         String columns = "\"optionName\": \"CSVTOJSON\", \"customFieldNames\": [\"id\", \"what\", \"total\"]";
-        assertThat(make(maker("{" + columns + "}"), "7,\"a,b\",\n"))
+        assertThat(make(maker("{" + columns + ", \"quotes\": false}"), "7,\"a,b\",\n"))
                 .isEqualTo("{\"id\":\"7\",\"what\":\"\\\"a\",\"total\":\"b\\\"\"}\n");
         RecordMaker quotes = maker("{" + columns + ", \"quotes\": \"true\"}");
         assertThat(make(quotes, "7,\"a,\"\"b\"\"\"\r\n"))
@@ -69,7 +73,7 @@ class RecordMakerTest {
         assertThat(make(
                         maker("{\"optionName\": \"LOGTOJSON\", \"logFormat\": \"COMBINEDAPACHELOG\"}"),
                         apache + " \"-\" \"curl/8\"\n"))
-                .endsWith("\"referrer\":null,\"agent\":\"curl/8\"}\n");
+                .endsWith("\"referer\":null,\"agent\":\"curl/8\"}\n");
         assertThat(
                         make(
                                 maker("{\"optionName\": \"LOGTOJSON\", \"logFormat\": \"APACHEERRORLOG\"}"),
@@ -91,7 +95,7 @@ class RecordMakerTest {
         assertThat(make(
                         maker("{\"optionName\": \"LOGTOJSON\", \"matchPattern\": \"^(\\\\d+) (\\\\w+)\","
                                 + " \"customFieldNames\": [\"n\", \"word\"]}"),
-                        "12 ab and more\n"))
+                        "12 ab\n"))
                 .isEqualTo("{\"n\":\"12\",\"word\":\"ab\"}\n");
     }
 
@@ -117,11 +121,12 @@ class RecordMakerTest {
         assertThat(make(log, "no such line\n")).isEqualTo("no such line\n");
         byte[] latin = "Dec  1 15:04:05 web-1 sshd: für\n".getBytes(Charset.forName("windows-1252"));
         assertThat(make(log, latin)).isEqualTo(latin);
-        assertThat(log.unreadable()).isEqualTo(2);
+        assertThat(log.unconverted()).isEqualTo(2);
         RecordMaker told =
                 maker(", \"encoding\": \"windows-1252\"", "{\"optionName\": \"LOGTOJSON\", \"logFormat\": \"SYSLOG\"}");
-        assertThat(new String(make(told, latin), UTF_8)).contains("für");
-        assertThat(told.unreadable()).isZero();
+        assertThat(new String(make(told, latin, Charset.forName("windows-1252")), UTF_8))
+                .contains("für");
+        assertThat(told.unconverted()).isZero();
     }
 
     @Test
@@ -129,11 +134,12 @@ class RecordMakerTest {
         for (int shift = 0; shift < 4; shift++) {
             byte[] bytes = ("x".repeat(shift) + "€".repeat(400_000)).getBytes(UTF_8);
             RecordMaker maker = maker("");
-            UserRecord record = maker.make(bytes, new Cut.Slice(0, RecordMaker.MOST_BYTES, bytes.length), NOW);
-            assertThat(record.data().length + record.partitionKey().length())
-                    .isLessThanOrEqualTo(RecordMaker.MOST_BYTES);
+            UserRecord record = maker.make(
+                            bytes, new Cut.Slice(0, RecordMaker.MAX_BYTES, bytes.length), "/a", UTF_8, NOW)
+                    .get(0);
+            assertThat(record.data().length + record.partitionKey().length()).isLessThanOrEqualTo(1024 * 1024);
             assertThat(new String(record.data(), UTF_8)).matches("x*€+\n").doesNotContain("\uFFFD");
-            assertThat(maker.cutOff()).isEqualTo(1);
+            assertThat(maker.truncated()).isEqualTo(1);
         }
     }
 }

@@ -6,16 +6,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.agent.AgentCommand;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.ReadRecord;
 import io.millrace.client.StreamReader;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.TestPorts;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +32,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** A shop's orders: one file, two flows, as JSON into one stream and as they are into another. */
 class AgentIT {
@@ -34,7 +41,7 @@ class AgentIT {
     private static final List<String> COLUMNS =
             List.of("n", "invoice", "stock", "description", "quantity", "date", "price", "customer", "country");
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     @TempDir
     private Path directory;
@@ -48,6 +55,59 @@ class AgentIT {
     @Tag("long")
     void halfAMillionOrdersReachTwoStreams() throws IOException {
         run(500_000);
+    }
+
+    /** The stream does not exist at first, the file name is not ASCII, and the pattern recurses for each character. */
+    @Test
+    void aStalledFlowSaysWhyAndThenSendsAStackTrace() throws IOException {
+        String frames = "\n\tat com.example.shop.Checkout.pay(Checkout.java:42)".repeat(150);
+        Files.writeString(
+                Path.of(URI.create(directory.toUri() + "m%C3%BCnchen.txt")),
+                "05:06 ERROR boom" + frames + "\n05:07 INFO fine\n");
+        int port = TestPorts.next();
+        try (AgentCluster cluster = new AgentCluster(directory.resolve("data"));
+                AgentProcess agent = new AgentProcess(directory, """
+                        {"endpoint": "%s", "checkpointFile": "%2$s/positions", "metrics.port": %3$d,
+                         "flows": [{"filePattern": "%2$s/*.txt", "kinesisStream": "late", "initialPosition": "START_OF_FILE",
+                           "multiLineStartPattern": "[0-9]", "maxBufferAgeMillis": 1000,
+                           "dataProcessingOptions": [{"optionName": "LOGTOJSON", "customFieldNames": ["time", "level", "text"],
+                             "matchPattern": "^(\\\\S+) (\\\\w+) ((?:.|\\\\n)*)"}]}]}
+                        """.formatted(cluster.endpoint(), directory, port))) {
+            agent.start();
+            String stall = "stalled since \\d{4}-\\S+Z: .*late.*'millrace stream create'";
+            Await.until("the stall is shown", () -> status().contains("stalled since"), agent::logTail);
+            assertThat(status()).containsPattern(stall).contains("münchen.txt");
+            assertThat(agent.output()).containsPattern(stall);
+            try (InputStream page =
+                    URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
+                assertThat(new String(page.readAllBytes(), UTF_8))
+                        .containsPattern("millrace_agent_stalled_seconds\\{.*reason=\"destination\"} [1-9]")
+                        .contains("reason=\"file\"} 0\n");
+            }
+
+            cluster.create("late", 1);
+            List<ReadRecord> records = new ArrayList<>();
+            try (StreamReader reader = cluster.client().reader("late")) {
+                Await.until(
+                        "both records",
+                        () -> records.addAll(reader.poll(Duration.ofMillis(100))) && records.size() == 2,
+                        agent::logTail);
+            }
+            assertThat(JSON.readTree(records.get(0).data()).get("text").asText())
+                    .isEqualTo("boom" + frames);
+            Await.until("the stall is over", () -> !status().contains("stalled"), agent::logTail);
+            assertThat(agent.output()).contains("is no longer stalled");
+            agent.stop();
+            assertThat(status()).contains("the agent is not running");
+        }
+    }
+
+    private String status() {
+        StringWriter out = new StringWriter();
+        new CommandLine(new AgentCommand())
+                .setOut(new PrintWriter(out))
+                .execute("status", "--config", directory.resolve("agent.json").toString());
+        return out.toString();
     }
 
     private void run(int lines) throws IOException {
@@ -130,7 +190,7 @@ class AgentIT {
             try (StreamReader reader = client.reader(stream)) {
                 Await.until(
                         lines + " lines in " + stream,
-                        PATIENCE,
+                        TIMEOUT,
                         () -> {
                             reader.poll(Duration.ofMillis(100)).forEach(this::add);
                             return numbers.cardinality() == lines;

@@ -28,6 +28,8 @@ final class AgentProcess implements AutoCloseable {
                 directory.resolve("agent-" + ++starts + ".log"),
                 directory,
                 List.of(
+                        "env",
+                        "LC_ALL=C", // as in a container or a service without LANG
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx256m",
                         "-XX:+UseSerialGC",

@@ -1,0 +1,205 @@
+package io.millrace.agent.flow;
+
+import static io.millrace.agent.flow.FlowWorld.LOG;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.agent.flow.FlowWorld.Rotation;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Files that repeat each other, or are rewritten or replaced: no line is lost, repeated or changed. */
+class ChangedFilesTest {
+
+    private static final String FROM_START = ", \"initialPosition\": \"START_OF_FILE\"";
+    private static final String NIGHT = "backup started\nbackup done\n";
+
+    private final FlowWorld world = new FlowWorld(1, FROM_START);
+
+    private String sent() {
+        return String.join("", world.stream.stored());
+    }
+
+    private void replace(String text) {
+        world.disk.write("/log/.app.log.tmp", text);
+        world.disk.rename("/log/.app.log.tmp", LOG);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aJobThatLogsTheSameLinesEveryNightIsSentEveryNight(Rotation rotation) throws IOException {
+        for (int night = 0; night < 3; night++) {
+            world.disk.write(LOG, NIGHT);
+            world.settle();
+            world.rotate(rotation);
+            world.settle();
+        }
+        assertThat(sent()).isEqualTo(NIGHT.repeat(3));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RENAME, 1", "RENAME, 100", "RENAME_AND_COMPRESS, 1", "RENAME_AND_COMPRESS, 100"})
+    void theSameLinesRightAfterARotationAreNotAReplacement(Rotation rotation, int copies) throws IOException {
+        for (int night = 0; night < 3; night++) {
+            world.rotate(rotation);
+            world.disk.write(LOG, NIGHT.repeat(copies));
+            world.settle();
+        }
+        assertThat(sent()).isEqualTo(NIGHT.repeat(3 * copies));
+    }
+
+    @Test
+    void equalFilesThatAppearWhileTheAgentIsStoppedAreAllSent() throws IOException {
+        world.disk.write(LOG, NIGHT);
+        world.settle();
+        world.kill();
+        for (int night = 0; night < 2; night++) {
+            world.rotate(Rotation.RENAME);
+            world.disk.write(LOG, NIGHT);
+        }
+        world.settle();
+        assertThat(sent()).isEqualTo(NIGHT.repeat(3));
+    }
+
+    @Test
+    void equalFilesWithUnrelatedOrDatedNamesAreAllSent() throws IOException {
+        for (String path : List.of("/log/app-0301.log", "/log/app-0302.log", "/log/app-web.log", "/log/apps/app.log")) {
+            world.disk.write(path, NIGHT);
+            world.settle();
+        }
+        assertThat(sent()).isEqualTo(NIGHT.repeat(4));
+    }
+
+    @Test
+    void aBackupCopyIsNotSentAfterARotationAndARestart() throws IOException {
+        world.write(10);
+        world.settle();
+        world.disk.copy(LOG, LOG + ".bak");
+        world.settle();
+        world.rotate(Rotation.RENAME);
+        world.kill();
+        world.write(10);
+        world.settle();
+        assertThat(world.fault()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 500})
+    void aRewriteOfEqualLengthIsSent(int padding) throws IOException {
+        String around = "unchanged\n".repeat(padding);
+        StringBuilder expected = new StringBuilder();
+        world.disk.write(LOG, "");
+        for (String value : List.of("temp=20\n", "temp=21\n", "temp=20\n", "temp=100\n")) {
+            world.disk.truncate(LOG);
+            world.disk.write(LOG, around + value + around);
+            expected.append(around).append(value).append(around);
+            world.settle();
+        }
+        assertThat(sent()).isEqualTo(expected.toString());
+        assertThat(world.stats.lostFiles.get()).isZero();
+    }
+
+    @Test
+    void touchingAFileSendsNothing() throws IOException {
+        world.write(300);
+        world.settle();
+        world.disk.write(LOG, "");
+        world.settle();
+        assertThat(world.fault()).isEmpty();
+    }
+
+    @Test
+    void aFileThatIsRewrittenAfterItsFooterIsSentAgain() throws IOException {
+        FlowWorld report = new FlowWorld(1, FROM_START + ", \"fileFooterPattern\": \"^END\"");
+        report.disk.write(LOG, "a\nEND\n");
+        report.settle();
+        report.disk.truncate(LOG);
+        report.disk.write(LOG, "b\nc\nEND\n");
+        report.settle();
+        assertThat(report.stream.stored()).containsExactly("a\n", "b\n", "c\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFileReplacedByALongerCopyContinues(boolean isStopped) throws IOException {
+        String text = "";
+        for (int i = 0; i < 4; i++) {
+            text += ("line " + i + "\n").repeat(1 + 100 * i);
+            if (isStopped) {
+                world.kill();
+            }
+            replace(text);
+            world.settle();
+        }
+        replace(text);
+        world.settle();
+        assertThat(sent()).isEqualTo(text);
+    }
+
+    @Test
+    void aCrashDuringAReplacementRepeatsNothing() throws IOException {
+        for (int crashAt = 1; crashAt < 60; crashAt++) {
+            FlowWorld crashing = new FlowWorld(1, FROM_START);
+            crashing.disk.write(LOG, "a\n");
+            crashing.settle();
+            crashing.disk.write("/log/.tmp", "a\nb\n");
+            crashing.disk.rename("/log/.tmp", LOG);
+            crashing.calls.crashIn(crashAt);
+            crashing.run(Duration.ofSeconds(5));
+            crashing.settle();
+            assertThat(crashing.stream.stored()).as("crash at %s", crashAt).containsExactly("a\n", "b\n");
+        }
+    }
+
+    @Test
+    void aMirroredRotationContinuesInTheRotatedCopy() throws IOException {
+        replace("a\n");
+        world.settle();
+        world.disk.write(LOG + ".1", "a\nb\n");
+        replace("c\n");
+        world.settle();
+        assertThat(sent()).isEqualTo("a\nb\nc\n");
+    }
+
+    @Test
+    void theHoleThatCopytruncateLeavesUnderAPlainRedirectIsSkipped() throws IOException {
+        world.write(10);
+        world.settle();
+        for (int hole : new int[] {300, 1_500_000, 1_600_000}) {
+            world.rotate(Rotation.COPY_AND_TRUNCATE);
+            world.disk.write(LOG, new byte[hole]);
+            world.write(10);
+            world.settle();
+        }
+        assertThat(world.stream.stored().size()).isEqualTo(40);
+        assertThat(world.fault().length()).isZero();
+    }
+
+    @Test
+    void aHalfWrittenLineOutlastsMaxBufferAge() throws IOException {
+        FlowWorld slow = new FlowWorld(1, FROM_START + ", \"maxBufferAgeMillis\": 1000");
+        slow.disk.write(LOG, "first\nsec");
+        slow.run(Duration.ofSeconds(30));
+        slow.disk.write(LOG, "ond\nlast");
+        slow.run(Duration.ofSeconds(30));
+        assertThat(slow.stream.stored()).containsExactly("first\n", "second\n");
+        slow.run(Duration.ofSeconds(40));
+        assertThat(slow.stream.stored()).containsExactly("first\n", "second\n", "last");
+    }
+
+    @Test
+    void aRecordOfSeveralLinesWaitsForItsHalfWrittenLine() throws IOException {
+        FlowWorld slow =
+                new FlowWorld(1, FROM_START + ", \"maxBufferAgeMillis\": 1000, \"multiLineStartPattern\": \"E\"");
+        slow.disk.write(LOG, "E 1\n at a\n a");
+        slow.run(Duration.ofSeconds(20));
+        slow.disk.write(LOG, "t b\n");
+        slow.run(Duration.ofSeconds(10));
+        assertThat(slow.stream.stored()).containsExactly("E 1\n at a\n at b\n");
+    }
+}

@@ -1,0 +1,66 @@
+package io.millrace.agent.flow;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A flow that makes no progress says why, and since when. */
+class StallTest {
+
+    private final FlowWorld world = new FlowWorld(1, ", \"initialPosition\": \"START_OF_FILE\"");
+
+    private long now() {
+        return world.environment.time().wallMillis();
+    }
+
+    private List<Stall> stalls() {
+        return world.stats.stalls(now());
+    }
+
+    @Test
+    void recordsThatWaitForTheServersAreAStallUntilTheyAreStored() throws IOException {
+        world.run(Duration.ofMinutes(1));
+        assertThat(stalls()).isEmpty();
+        world.stream.refuse(true);
+        long start = now();
+        world.write(10);
+        world.run(Duration.ofSeconds(5));
+        assertThat(stalls()).isEmpty();
+        world.run(Duration.ofMinutes(1));
+        assertThat(stalls()).singleElement().satisfies(stall -> {
+            assertThat(stall.cause()).isEqualTo(Stall.Cause.DESTINATION);
+            assertThat(stall.reason()).contains("servers are unavailable");
+            assertThat(stall.sinceMillis()).isBetween(start, start + 1000);
+        });
+        world.stream.refuse(false);
+        world.settle();
+        assertThat(stalls()).isEmpty();
+    }
+
+    @Test
+    void aFileThatCannotBeReadIsAStallAndDoesNotDelayTheOthers() throws IOException {
+        world.disk.write("/log/app-bad", "late\n");
+        world.disk.fail("/log/app-bad", true);
+        world.write(10);
+        world.settle();
+        assertThat(world.fault()).isEmpty();
+        assertThat(stalls())
+                .extracting(Stall::reason)
+                .containsExactly("/log/app-bad cannot be read: Input/output error");
+        world.disk.fail("/log/app-bad", false);
+        world.settle();
+        assertThat(world.stream.stored()).endsWith("late\n");
+        assertThat(stalls()).isEmpty();
+    }
+
+    @Test
+    void aStepThatNeverFinishesIsAStall() throws IOException {
+        world.calls.crashIn(2);
+        assertThat(world.step()).isFalse();
+        world.environment.runFor(Duration.ofMinutes(1));
+        assertThat(stalls()).extracting(Stall::cause).containsExactly(Stall.Cause.BLOCKED);
+    }
+}
