@@ -186,7 +186,7 @@ resource "aws_kinesis_firehose_delivery_stream" "hooks" {
   name        = "hooks"
   destination = "http_endpoint"
   http_endpoint_configuration {
-    url                = "${var.receiver}/hooks/path-token?key=query-token"
+    url                = "${replace(var.receiver, "http:", "https:")}/hooks/path-token?key=query-token"
     name               = "hooks"
     access_key         = var.changed ? "second-key" : "first-key"
     role_arn           = local.role

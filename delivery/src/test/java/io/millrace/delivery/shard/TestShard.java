@@ -44,6 +44,12 @@ final class TestShard {
     EndpointCalls calls = endpoint;
 
     final MemoryFunction function = new MemoryFunction();
+    /** Called by deliveries that have a function. */
+    EndpointCalls functions = function;
+
+    /** Of the latest holder. */
+    DeliveryMemory budget = new DeliveryMemory(0, Runnable::run);
+
     final CollectorRegistry registry = new CollectorRegistry();
     final List<ConsumerRecord> records = new ArrayList<>();
     private final DeliveryMetrics.Series series = new DeliveryMetrics(registry).begin("d", "s", () -> 0);
@@ -199,12 +205,13 @@ final class TestShard {
     }
 
     private ShardDelivery.Parts parts(Environment environment, Target target, Steps steps, long memory) {
+        budget = new DeliveryMemory(memory, task -> environment.timers().after(Duration.ZERO, task));
         return new ShardDelivery.Parts(
                 target,
                 bucket -> steps.around(sink),
                 steps.around(calls),
-                new FunctionCalls(List.of(NamedFunction.parse("clean=https://functions.example/")), function),
-                new DeliveryMemory(memory, task -> environment.timers().after(Duration.ZERO, task)),
+                new FunctionCalls(List.of(NamedFunction.parse("clean=https://functions.example/")), functions),
+                budget,
                 environment,
                 Runnable::run,
                 series);
