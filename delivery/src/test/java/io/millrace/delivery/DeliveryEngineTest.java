@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.MillraceClient;
 import io.millrace.common.env.SystemEnvironment;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.delivery.http.AllowedHost;
 import io.millrace.delivery.sink.Place;
 import io.millrace.proto.api.v1.Delivery;
@@ -116,5 +118,24 @@ class DeliveryEngineTest {
         try (Stream<Path> files = Files.walk(directory)) {
             assertThat(files.filter(Files::isRegularFile)).isEmpty();
         }
+    }
+
+    @Test
+    void aWorkerThatCannotStartIsReportedAsAStall() {
+        Map<String, ReportDeliveryRequest> reports = new ConcurrentHashMap<>();
+        List<Delivery> deliveries = List.of(defined("d", DeliveryStatus.DELIVERY_ACTIVE, "archive"));
+        try (SystemEnvironment environment = new SystemEnvironment();
+                DeliveryEngine engine = new DeliveryEngine(
+                        new DeliveryEngine.Settings(List.of(), List.of(), List.of(), 1 << 25, it -> "arn", it -> ""),
+                        new DeliveryEngine.Cluster(() -> deliveries, report -> reports.put(report.getName(), report)),
+                        () -> {
+                            throw new MillraceException(ErrorCode.UNAVAILABLE, "no server answers");
+                        },
+                        environment,
+                        new CollectorRegistry())) {
+            Await.until("a report", () -> !reports.isEmpty());
+            assertThat(engine).isNotNull();
+        }
+        assertThat(reports.get("d").getProgress().getReason()).isEqualTo("the worker cannot start: no server answers");
     }
 }

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,7 @@ public final class DeliveryWorker implements AutoCloseable {
     private final Parts parts;
     private final DeliveryMetrics.Series series;
     private final Set<ShardDelivery> shards = ConcurrentHashMap.newKeySet();
+    private final ReadWatch reads;
     private volatile Optional<String> stopped = Optional.empty();
     private volatile @Nullable ConsumerGroup group;
 
@@ -75,6 +77,7 @@ public final class DeliveryWorker implements AutoCloseable {
 
     private DeliveryWorker(Parts parts, Target target, Source source) {
         this.parts = parts;
+        reads = new ReadWatch(parts.environment().time());
         series = parts.metrics().begin(target.name(), source.stream(), this::ageMillis);
     }
 
@@ -116,9 +119,13 @@ public final class DeliveryWorker implements AutoCloseable {
                         : Optional.of("the worker is no longer in its consumer group"));
     }
 
-    /** What keeps one of its shards from making progress; empty: nothing does. */
-    public Optional<Stall> stall() {
-        return Stall.first(shards.stream().flatMap(shard -> shard.stall().stream()));
+    /** What keeps one of its shards from making progress; empty: nothing does. Called every few seconds. */
+    public synchronized Optional<Stall> stall() {
+        ConsumerGroup joined = group;
+        // The shards share what is read ahead, so one that takes no records can keep the others from reading.
+        boolean wantsRecords = shards.stream().noneMatch(ShardDelivery::isFull);
+        Optional<Stall> unread = reads.stall(joined != null && wantsRecords ? joined.shards() : List.of());
+        return Stall.first(Stream.concat(unread.stream(), shards.stream().flatMap(shard -> shard.stall().stream())));
     }
 
     private long ageMillis() {

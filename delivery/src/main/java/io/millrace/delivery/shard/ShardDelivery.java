@@ -463,6 +463,13 @@ final class ShardDelivery implements DeliveryMemory.Holder {
         }
     }
 
+    /** Whether its last record has found no room. */
+    boolean isFull() {
+        synchronized (lock) {
+            return !over && refusedArrival.isPresent();
+        }
+    }
+
     /** What keeps it from making progress; empty: nothing does. */
     Optional<Stall> stall() {
         synchronized (lock) {

@@ -20,6 +20,8 @@ public record Stall(Cause cause, long sinceMillis, String reason) {
     public enum Cause {
         /** A store, an endpoint or a function fails, or does not answer. */
         DESTINATION,
+        /** A shard cannot be read. */
+        SOURCE,
         /** The consumer group does not store how far the delivery is. */
         CHECKPOINT,
         /** The worker cannot start, or has stopped. */

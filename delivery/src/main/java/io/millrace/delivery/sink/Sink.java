@@ -61,9 +61,9 @@ public interface Sink {
      */
     void discardInterrupted(String key);
 
-    /** The same for all names that may lead to one object here, as {@code a/b} and {@code a//b} do in a directory. */
+    /** The same for all names that may lead to one object here, as {@code a/b} and {@code a//b} do in any store that keeps files. */
     default String identity(String key) {
-        return key;
+        return key.replaceAll("/+", "/");
     }
 
     /** Whether something in the store may be in the way of a valid name, such as a file where its folder would be. */

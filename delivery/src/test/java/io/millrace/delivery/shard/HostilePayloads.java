@@ -17,18 +17,70 @@ final class HostilePayloads {
 
     /** As they stand in a JSON string. */
     static final List<String> TEXTS = List.of(
-            "a", "A", "", " ", "/", "//", "a/b", "a//b", "a/b/", "..", ".", "../x", "a\\\\b", "%2F", "a?b#c", "a+b&c", "M\u00fcller",
-            "Mu\u0308ller", "\ud83d\ude00", "a\\ud83d", "\\ude00", "\\u0000", "\\n", "\\u2028", "$1", "!{timestamp:yyyy}",
-            "x".repeat(180), "x".repeat(255), "\u00e9".repeat(200), "y/".repeat(600), "9999-12-31T23:59:59Z",
-            "0001-01-01T00:00:00Z", "+999999999-12-31T23:59:59Z", "2026-02-30", "20260304", "NaN", "1e999999999", "true");
+            "a",
+            "A",
+            "",
+            " ",
+            "/",
+            "//",
+            "a/b",
+            "a//b",
+            "a/b/",
+            "..",
+            ".",
+            "../x",
+            "a\\\\b",
+            "%2F",
+            "a?b#c",
+            "a+b&c",
+            "M\u00fcller",
+            "Mu\u0308ller",
+            "\ud83d\ude00",
+            "a\\ud83d",
+            "\\ude00",
+            "\\u0000",
+            "\\n",
+            "\\u2028",
+            "$1",
+            "!{timestamp:yyyy}",
+            "x".repeat(180),
+            "x".repeat(255),
+            "\u00e9".repeat(200),
+            "y/".repeat(600),
+            "9999-12-31T23:59:59Z",
+            "0001-01-01T00:00:00Z",
+            "+999999999-12-31T23:59:59Z",
+            "2026-02-30",
+            "20260304",
+            "NaN",
+            "1e999999999",
+            "true");
 
     private static final List<String> VALUES = List.of(
-            "null", "true", "0", "-0.0", "12", "1.5", "1e400", "-1e-400", "1e999999999", "9223372036854775808", "1772582400",
-            "1772582400000000000", "-9223372036854775808", "9".repeat(2000), "[]", "{}", "[1,null,\"x\"]", "{\"a\":{\"b\":[]}}",
-            "[".repeat(900) + "]".repeat(900), "[".repeat(20_000) + "]".repeat(20_000),
+            "null",
+            "true",
+            "0",
+            "-0.0",
+            "12",
+            "1.5",
+            "1e400",
+            "-1e-400",
+            "1e999999999",
+            "9223372036854775808",
+            "1772582400",
+            "1772582400000000000",
+            "-9223372036854775808",
+            "9".repeat(2000),
+            "[]",
+            "{}",
+            "[1,null,\"x\"]",
+            "{\"a\":{\"b\":[]}}",
+            "[".repeat(900) + "]".repeat(900),
+            "[".repeat(20_000) + "]".repeat(20_000),
             "{\"a\":".repeat(5000) + "1" + "}".repeat(5000));
 
-    private static final List<String> MEMBERS = List.of("t", "day", "n", "x", "price", "ok", "items", "customer", "T", "a.b");
+    private static final List<String> MEMBERS =
+            List.of("t", "day", "n", "x", "price", "ok", "items", "customer", "T", "a.b");
 
     /** Beginnings that parsers take for UTF-32, UTF-16, a byte order mark or gzip. */
     private static final List<byte[]> BEGINNINGS = List.of(
@@ -81,7 +133,8 @@ final class HostilePayloads {
     }
 
     private String members() {
-        StringBuilder json = new StringBuilder("\"k\":" + (random.nextInt(5) == 0 ? value() : "\"" + any(TEXTS) + "\""));
+        StringBuilder json =
+                new StringBuilder("\"k\":" + (random.nextInt(5) == 0 ? value() : "\"" + any(TEXTS) + "\""));
         for (int i = random.nextInt(3); i > 0; i--) {
             json.append(",\"").append(any(MEMBERS)).append("\":").append(value());
         }

@@ -131,7 +131,8 @@ class HostileRecordsTest {
             payloads = new HostilePayloads(random);
             destination = Destination.values()[(int) (seed % Destination.values().length)];
             target = target();
-            shard.sink = new Places(List.of(Place.parse("archive=" + place)), environment.random("sinks")).sink("archive");
+            shard.sink =
+                    new Places(List.of(Place.parse("archive=" + place)), environment.random("sinks")).sink("archive");
             shard.functions = this::function;
             shard.calls = destination == Destination.INDEX ? this::index : shard.endpoint;
         }
@@ -144,7 +145,8 @@ class HostileRecordsTest {
                 steps.add(new RecordStep(Kind.DECOMPRESS_GZIP, ""));
             }
             if (random.nextBoolean()) {
-                steps.add(payloads.any(List.of(new RecordStep(Kind.SPLIT_JSON, ""), new RecordStep(Kind.SPLIT_DELIMITED, "\n"))));
+                steps.add(payloads.any(
+                        List.of(new RecordStep(Kind.SPLIT_JSON, ""), new RecordStep(Kind.SPLIT_DELIMITED, "\n"))));
             }
             if (random.nextInt(3) == 0) {
                 steps.add(RecordStep.function("clean", 0, 4096));
@@ -165,7 +167,14 @@ class HostileRecordsTest {
                     "arn:aws:firehose:eu-1:123456789012:deliverystream/d",
                     "archive",
                     new DeliveryStreamNames(
-                            "d", "d-1", 1, FirehosePrefix.ofRecords(prefix), FirehosePrefix.ofErrors("bad/", prefix), ZoneOffset.UTC, "", ""),
+                            "d",
+                            "d-1",
+                            1,
+                            FirehosePrefix.ofRecords(prefix),
+                            FirehosePrefix.ofErrors("bad/", prefix),
+                            ZoneOffset.UTC,
+                            "",
+                            ""),
                     Sink.Traits.NONE,
                     steps,
                     switch (destination) {
@@ -175,14 +184,16 @@ class HostileRecordsTest {
                         case ENDPOINT -> RecordFormat.REQUEST;
                         case INDEX -> RecordFormat.DOCUMENT;
                     },
-                    payloads.any(destination == Destination.PARQUET
-                            ? List.of(Compression.NONE, Compression.GZIP, Compression.ZSTD, Compression.SNAPPY)
-                            : List.of(Compression.values())),
+                    payloads.any(
+                            destination == Destination.PARQUET
+                                    ? List.of(Compression.NONE, Compression.GZIP, Compression.ZSTD, Compression.SNAPPY)
+                                    : List.of(Compression.values())),
                     TestShard.FRESHNESS,
                     payloads.any(List.of(8L << 10, Target.LARGEST_OBJECT)),
                     isBucket
                             ? Optional.empty()
-                            : Optional.of(new Endpoint(URI.create("https://a.example"), Map.of(), Compression.NONE, Duration.ZERO)),
+                            : Optional.of(new Endpoint(
+                                    URI.create("https://a.example"), Map.of(), Compression.NONE, Duration.ZERO)),
                     destination == Destination.INDEX
                             ? Optional.of(new SearchIndex("logs", SearchIndex.Rotation.DAY, "", true))
                             : Optional.empty(),
@@ -210,7 +221,10 @@ class HostileRecordsTest {
                             .put("data", data)
                             .putObject("metadata")
                             .putObject("partitionKeys")
-                            .set("k", JSON.readTree("\"" + (isGood ? "good" : payloads.any(HostilePayloads.TEXTS)) + "\""));
+                            .set(
+                                    "k",
+                                    JSON.readTree(
+                                            "\"" + (isGood ? "good" : payloads.any(HostilePayloads.TEXTS)) + "\""));
                 }
                 return new EndpointAnswer(200, "application/json", "", answer.toString());
             } catch (IOException e) {
@@ -236,7 +250,11 @@ class HostileRecordsTest {
         }
 
         private static List<String> marks(String text) {
-            return HostilePayloads.MARK.matcher(text).results().map(MatchResult::group).toList();
+            return HostilePayloads.MARK
+                    .matcher(text)
+                    .results()
+                    .map(MatchResult::group)
+                    .toList();
         }
 
         void check() throws IOException {
@@ -247,8 +265,12 @@ class HostileRecordsTest {
 
             readDelivered();
             assertThat(delivered).containsAll(marks(new String(good, ISO_8859_1)));
-            assertThat(Stream.of(delivered, dropped, failed()).flatMap(List::stream).sorted().toList())
-                    .isEqualTo(put.values().stream().flatMap(List::stream).sorted().toList());
+            assertThat(Stream.of(delivered, dropped, failed())
+                            .flatMap(List::stream)
+                            .sorted()
+                            .toList())
+                    .isEqualTo(
+                            put.values().stream().flatMap(List::stream).sorted().toList());
             assertThat(Stream.of("records", "failed_records", "dropped_records")
                             .mapToDouble(name -> shard.count("millrace_delivery_" + name + "_total"))
                             .sum())
@@ -260,7 +282,9 @@ class HostileRecordsTest {
             ShardDelivery delivery = shard.hold(environment, target, Steps.NONE, MEMORY);
             for (int i = 1; i <= RECORDS; i++) {
                 byte[] plain = i == RECORDS ? good : payloads.hostile();
-                byte[] data = !isCompressed ? plain : i == RECORDS ? HostilePayloads.compressed(plain) : payloads.badlyCompressed(plain);
+                byte[] data = !isCompressed
+                        ? plain
+                        : i == RECORDS ? HostilePayloads.compressed(plain) : payloads.badlyCompressed(plain);
                 put.put(new String(data, ISO_8859_1), marks(new String(plain, ISO_8859_1)));
                 ConsumerRecord record = TestShard.record(i, 0, "").withData(data);
                 shard.records.add(record);
@@ -289,7 +313,9 @@ class HostileRecordsTest {
         private List<String> failed() throws IOException {
             List<String> failed = new ArrayList<>();
             for (String key : shard.sink.list("bad/", "", 10_000)) {
-                for (String line : new String(plain(key, target.errorCompression()), UTF_8).lines().toList()) {
+                for (String line : new String(plain(key, target.errorCompression()), UTF_8)
+                        .lines()
+                        .toList()) {
                     String raw = new String(JSON.readTree(line).path("rawData").binaryValue(), ISO_8859_1);
                     failed.addAll(put.getOrDefault(raw, marks(raw)));
                 }

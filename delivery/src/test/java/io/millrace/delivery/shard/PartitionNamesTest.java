@@ -12,6 +12,7 @@ import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.delivery.sink.Place;
 import io.millrace.delivery.sink.Places;
 import io.millrace.delivery.sink.Sink;
+import io.millrace.testkit.S3Proxy;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -185,5 +187,22 @@ class PartitionNamesTest {
         assertThat(shard.retry(environment, target, Steps.NONE).next("s", "").orElseThrow())
                 .returns(1L, ErrorRetry.Outcome::left);
         assertThat(lines("bad/")).hasSize(1);
+    }
+
+    /** s3proxy keeps objects as files, so it refuses names that S3 takes. */
+    @Test
+    @Tag("long")
+    void noValueStopsADeliveryToAnS3Store() throws IOException {
+        Files.createDirectories(directory.resolve("archive"));
+        S3Proxy.CREDENTIALS.forEach(System::setProperty);
+        try (S3Proxy store = S3Proxy.start(directory);
+                Places places = new Places(List.of(Place.parse(store.url())), environment.random("sinks"))) {
+            shard.sink = places.sink("archive");
+            deliver(FOLDERS, HostilePayloads.TEXTS.toArray(String[]::new));
+            assertThat(lines("data/")).contains(json("a"), json("a/b"));
+            assertThat(lines("data/").size() + lines("bad/").size()).isEqualTo(HostilePayloads.TEXTS.size());
+        } finally {
+            S3Proxy.CREDENTIALS.keySet().forEach(System::clearProperty);
+        }
     }
 }
