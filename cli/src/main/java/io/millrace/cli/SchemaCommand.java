@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
             "  customer  {name text, born date}",
             "  items     [{sku text, count integer}]",
             "",
-            "Types: text, integer, double, decimal(DIGITS,BEHIND THE POINT), boolean, timestamp, date."
+            "Types: text, integer (64 bits), int, smallint, tinyint, double, float,",
+            "decimal(DIGITS,BEHIND THE POINT), boolean, timestamp, date, binary, map<KEY,TYPE>."
         })
 final class SchemaCommand {
 

@@ -79,7 +79,8 @@ final class SchemaGuess {
     }
 
     private void add(JsonNode value) {
-        if (value.isNull()) {
+        // Every type of column takes an empty text.
+        if (value.isNull() || (value.isTextual() && value.textValue().isBlank())) {
             return;
         }
         kinds.add(kind(value));

@@ -55,7 +55,7 @@ class SchemaCommandsTest {
         assertThat(cli.run("schema", "guess", file("""
                         {"id":1,"total":12,"at":"2026-05-17T10:05:00Z","day":"2026-05-17","paid":true,"note":null,"zip":"01067"}
                         {"ID":2,"total":0.5,"at":"2026-05-18","day":"2026-05-18","items":[{"sku":"x"},{"sku":"y","count":2}],"x":1}
-                        {"x":"y","customer":{"name":"Ada"},"empty":{}}
+                        {"x":"y","total":"","at":" ","zip":"20260517","customer":{"name":"Ada"},"empty":{}}
                         """))).isZero();
         assertThat(cli.out.lines().map(line -> line.replaceAll(" +", " ")))
                 .containsExactly(

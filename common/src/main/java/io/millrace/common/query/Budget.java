@@ -13,7 +13,7 @@ final class Budget {
     static final long MAX_BYTES = 96 << 20;
 
     /** Filters that are active at once, and levels of a value. It fits a stack of 512 KiB, even before the JVM has compiled anything. */
-    static final int MAX_DEPTH = 500;
+    static final int MAX_DEPTH = 300;
 
     private static final int CHARACTERS_PER_STEP = 8;
 

@@ -12,21 +12,41 @@ final class Expressions {
 
     private Expressions() {}
 
-    /** Calls the action with each combination of the filters' results; the last filter changes fastest. The array is used again. */
+    /**
+     * Calls the action with each combination of the filters' results; the last filter changes fastest, and the array is used again. Each filter ends
+     * before the next begins, so that an object with many members is no deeper than one with few.
+     */
     static void combinations(List<Filter> filters, Object in, Scope scope, Consumer<Object[]> action) {
-        combine(0, filters, new Object[filters.size()], in, scope, action);
+        List<List<Object>> choices = new ArrayList<>(filters.size());
+        for (Filter filter : filters) {
+            List<Object> results = new ArrayList<>(1);
+            filter.run(in, null, scope, (value, path) -> {
+                scope.budget.elements(results.isEmpty() ? 0 : 1);
+                results.add(value);
+            });
+            if (results.isEmpty()) {
+                return;
+            }
+            choices.add(results);
+        }
+        product(choices, scope.budget, action);
     }
 
-    private static void combine(
-            int index, List<Filter> filters, Object[] values, Object in, Scope scope, Consumer<Object[]> action) {
-        if (index == values.length) {
+    /** The same for lists of values, none of which is empty. */
+    static void product(List<List<Object>> choices, Budget budget, Consumer<Object[]> action) {
+        Object[] values = new Object[choices.size()];
+        for (long combination = 0; ; combination++) {
+            long rest = combination;
+            for (int i = values.length - 1; i >= 0; i--) {
+                values[i] = choices.get(i).get((int) (rest % choices.get(i).size()));
+                rest /= choices.get(i).size();
+            }
+            if (rest > 0) {
+                return;
+            }
+            budget.step(values.length);
             action.accept(values);
-            return;
         }
-        filters.get(index).run(in, null, scope, (value, path) -> {
-            values[index] = value;
-            combine(index + 1, filters, values, in, scope, action);
-        });
     }
 
     /** @param optional with {@code ?}: a value that has no such part gives no result */
@@ -92,7 +112,6 @@ final class Expressions {
         List<Filter> reversed = new ArrayList<>(parts);
         Collections.reverse(reversed);
         return new Filter((in, path, scope, out) -> combinations(reversed, in, scope, values -> {
-            scope.budget.step(values.length);
             List<String> texts = new ArrayList<>();
             for (int i = values.length - 1; i >= 0; i--) {
                 texts.add(Values.string(values[i]));

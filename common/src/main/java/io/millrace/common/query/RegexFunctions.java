@@ -1,6 +1,8 @@
 package io.millrace.common.query;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -141,17 +143,11 @@ final class RegexFunctions {
         if (pieces.stream().anyMatch(List::isEmpty)) {
             return;
         }
-        for (long combination = 0; ; combination++) {
-            List<Object> chosen = new ArrayList<>();
-            long rest = combination;
-            for (List<Object> choices : pieces) {
-                chosen.add(choices.get((int) (rest % choices.size())));
-                rest /= choices.size();
-            }
-            if (rest > 0) {
-                return;
-            }
+        Collections.reverse(pieces);
+        Expressions.product(pieces, budget, reversed -> {
+            List<Object> chosen = new ArrayList<>(Arrays.asList(reversed));
+            Collections.reverse(chosen);
             out.emit(Operators.sum(chosen, budget), null);
-        }
+        });
     }
 }

@@ -95,6 +95,9 @@ final class TimeParser {
             case 'j' -> dayOfYear = number(1, 366, 3);
             case 'A', 'a' -> name(TimePrinter.WEEKDAYS);
             case 'u', 'w' -> number(0, 7, 1);
+            // Read and not used. Queries for jq skip milliseconds with %G, and those of Python's users with %f.
+            case 'G', 'f' -> number(0, Long.MAX_VALUE, MAX_EPOCH_DIGITS);
+            case 'g', 'V' -> number(0, 99, 2);
             case 'H', 'k' -> hour = number(0, 23, 2);
             case 'I', 'l' -> {
                 hour = number(1, 12, 2);

@@ -133,7 +133,7 @@ class QueryLimitsTest {
 
     @Test
     void soDoesADocumentThatIsTooDeepOrHasTooManyParts() throws Exception {
-        assertThat(failure(".", "[".repeat(100_000))).hasMessageContaining("500 levels deep");
+        assertThat(failure(".", "[".repeat(100_000))).hasMessageContaining("300 levels deep");
         assertThat(failure("1", "[" + "{},".repeat(3_000_000) + "{}]")).hasMessageContaining("96 MiB of memory");
     }
 
@@ -142,6 +142,15 @@ class QueryLimitsTest {
         assertThat(failure("wide | error", "null").getMessage()).hasSizeLessThan(300);
         assertThat(failure("wide_object + long", "null").getMessage()).hasSizeLessThan(300);
         assertThat(failure("long | error", "null").getMessage()).hasSizeLessThan(300);
+    }
+
+    @Test
+    void aQueryWithManyKeysIsNotDeep() {
+        String key = "(.at | sub(\"\\\\.\\\\d+\"; \"\") | fromdate | strftime(\"%Y\"))";
+        String query = IntStream.range(0, 200).mapToObj(i -> "k" + i + ": " + key).collect(Collectors.joining(",", "{", "}"));
+        assertThat(Query.parse(query).scalars("{\"at\": \"2026-03-04T05:06:07.123Z\"}", 0))
+                .hasSize(200)
+                .containsEntry("k199", "2026");
     }
 
     @Test

@@ -57,6 +57,7 @@ class QueryTest {
             "ab" | gsub(""; "-")                     # "-a-b"
             [1, 2, 3] | .[] |= empty                 # []
             try ((try 1 catch 2) | error) catch [.]  # [1]
+            "07.123Z" | strptime("%S.%fZ")[5]        # 7
             {a: 1 + 1}                               # {"a":2}
             1 | if false then 2 end                  # 1
             """)

@@ -94,7 +94,9 @@ class KeyQueryFuzzTest {
                     .collect(Collectors.joining());
             String subject = hostile.pick(List.of("", "aa1", "a\\ud83d\\ude00a\\n", "366", "999999999999999999"));
             byte[] payload = ("{\"p\":\"" + pattern + "\",\"t\":\"" + subject + "\"}").getBytes(StandardCharsets.UTF_8);
-            assertThat(outcome(text, query, payload)).as(pattern).isInstanceOf(Map.class);
+            if (outcome(text, query, payload) instanceof String reason) {
+                assertThat(reason).as(pattern).contains("exceeds a limit");
+            }
         }
     }
 }

@@ -47,11 +47,23 @@ class KeyQueryTest {
             .at | fromdate | strftime("%Y/%m")           # {"at": "2026-03-04T05:06:07Z"} # 2026/03
             .at | strptime("%d.%m.%Y") | mktime | todate # {"at": "4.3.2026"}             # 2026-03-04T00:00:00Z
             .at / 1e9 | gmtime | .[0]                    # {"at": 1772600767123456789}    # 2026
+            .at | strptime("%d/%b/%Y:%T %z") | .[0]      # {"at": "17/May/2015:10:05:00 +0000"} # 2015
             now | strftime("%F %H")                      # {}                             # 2026-03-04 05
             .a                                           # {"a": 1}{"a": 2}               # 1
             """)
     void aKeyIsWhatTheQueryGives(String query, String record, String key) throws UnprocessableException {
         assertThat(keys("{k: (" + query + ")}", record)).isEqualTo(Map.of("k", key));
+    }
+
+    /** A server of an earlier version must be able to read the plans of its deliveries. */
+    @Test
+    void aStoredStepSaysNothingOfNumbersUnlessItsDeliveryIsNew() throws Exception {
+        JsonMapper json = new JsonMapper();
+        String earlier = "{\"kind\":\"EXTRACT_KEYS\",\"delimiter\":\"\",\"text\":\"{k}\"}";
+        assertThat(json.writeValueAsString(RecordStep.legacyKeys("{k}"))).isEqualTo(earlier);
+        assertThat(json.readValue(earlier, RecordStep.class)).isEqualTo(RecordStep.legacyKeys("{k}"));
+        assertThat(json.readValue(json.writeValueAsString(RecordStep.keys("{k}")), RecordStep.class))
+                .isEqualTo(RecordStep.keys("{k}"));
     }
 
     @Test

@@ -148,6 +148,37 @@ class ForeignReadersIT {
         }
     }
 
+    @Test
+    void duckDbReadsTheTypesOfGlueAndTheFirstAndLastTimes(@TempDir Path directory) throws Exception {
+        Schema schema = Schema.parse("i int, s smallint, t tinyint, f float, b binary, m map<string,array<int>>,"
+                + " n map<decimal(30,1),string>, first timestamp, last timestamp, d date, none int");
+        ObjectBytes rows = new ObjectBytes();
+        rows.write(new JsonRows(schema).rows("""
+                {"i": -7, "s": 300, "t": -128, "f": 0.1, "b": "AP8=", "m": {"a": [1, 2], "b": null}, "n": {"1.5": "x"},
+                 "first": "0001-01-01T00:00:00Z", "last": "9999-12-31T23:59:59Z", "d": "2026-03-04T00:00:00+01:00", "none": ""}
+                """.getBytes(StandardCharsets.UTF_8)));
+        Path file = directory.resolve("glue" + ParquetFile.EXTENSION);
+        Files.write(file, ParquetFile.of(rows, schema, Compression.SNAPPY).open().readAllBytes());
+
+        List<String> command = List.of("node", SCRIPT.resolveSibling("columns.mjs").toAbsolutePath().toString(), file.toString());
+        try (Program node = Program.start(directory.resolve("log"), NpmPackage.install("parquet-readers"), command)) {
+            assertThat(node.exitCode(PATIENCE)).as(node.logTail()).isZero();
+            assertThat(node.output().lines())
+                    .containsExactly(
+                            "INTEGER -7",
+                            "SMALLINT 300",
+                            "TINYINT -128",
+                            "FLOAT 0.1",
+                            "BLOB \\x00\\xFF",
+                            "MAP(VARCHAR, INTEGER[]) {a=[1, 2], b=NULL}",
+                            "MAP(DECIMAL(30,1), VARCHAR) {1.5=x}",
+                            "TIMESTAMP WITH TIME ZONE 0001-01-01 00:00:00+00",
+                            "TIMESTAMP WITH TIME ZONE 9999-12-31 23:59:59+00",
+                            "DATE 2026-03-04",
+                            "INTEGER null");
+        }
+    }
+
     private static byte[] write(List<JsonNode> orders, Compression compression) throws Exception {
         JsonRows rows = new JsonRows(SCHEMA);
         ObjectBytes gathered = new ObjectBytes();
