@@ -158,9 +158,11 @@ class ForeignReadersIT {
                  "first": "0001-01-01T00:00:00Z", "last": "9999-12-31T23:59:59Z", "d": "2026-03-04T00:00:00+01:00", "none": ""}
                 """.getBytes(StandardCharsets.UTF_8)));
         Path file = directory.resolve("glue" + ParquetFile.EXTENSION);
-        Files.write(file, ParquetFile.of(rows, schema, Compression.SNAPPY).open().readAllBytes());
+        Files.write(
+                file, ParquetFile.of(rows, schema, Compression.SNAPPY).open().readAllBytes());
 
-        List<String> command = List.of("node", SCRIPT.resolveSibling("columns.mjs").toAbsolutePath().toString(), file.toString());
+        List<String> command = List.of(
+                "node", SCRIPT.resolveSibling("columns.mjs").toAbsolutePath().toString(), file.toString());
         try (Program node = Program.start(directory.resolve("log"), NpmPackage.install("parquet-readers"), command)) {
             assertThat(node.exitCode(PATIENCE)).as(node.logTail()).isZero();
             assertThat(node.output().lines())
