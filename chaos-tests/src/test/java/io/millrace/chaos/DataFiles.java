@@ -32,7 +32,7 @@ final class DataFiles {
                 .max(Comparator.comparingLong(DataFiles::size));
     }
 
-    private static int names(Path file) {
+    static int names(Path file) {
         try {
             return (int) Files.getAttribute(file, "unix:nlink");
         } catch (IOException gone) {

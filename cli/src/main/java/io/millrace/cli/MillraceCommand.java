@@ -3,6 +3,7 @@ package io.millrace.cli;
 import io.millrace.agent.AgentCommand;
 import io.millrace.bench.BenchCommand;
 import io.millrace.cli.audit.AuditCommand;
+import io.millrace.cli.audit.SkipLostRecordsCommand;
 import io.millrace.cli.backup.BackupCommand;
 import io.millrace.cli.backup.RestoreCommand;
 import io.millrace.cli.backup.VerifyBackupCommand;
@@ -33,8 +34,12 @@ public final class MillraceCommand {
      * them takes longer than most of them run.
      */
     public static CommandLine commandLine(String... args) {
+        return commandLine(CommandContext.system(new SystemEnvironment()), args);
+    }
+
+    /** As {@link #commandLine(String...)}, with another terminal or environment. */
+    public static CommandLine commandLine(CommandContext context, String... args) {
         CommandLine root = new CommandLine(new MillraceCommand());
-        CommandContext context = CommandContext.system(new SystemEnvironment());
         Map<String, Supplier<Object>> commands = commands(context);
         Supplier<Object> called = args.length == 0 ? null : commands.get(args[0]);
         if (called != null) {
@@ -52,6 +57,7 @@ public final class MillraceCommand {
     /** Those act as one of the servers, with its settings; the other commands are clients. */
     private static CommandLine withServerCommands(CommandLine cluster, CommandContext context) {
         return cluster.addSubcommand(new AuditCommand(context))
+                .addSubcommand(new SkipLostRecordsCommand(context))
                 .addSubcommand(new BackupCommand(context))
                 .addSubcommand(new RestoreCommand(context))
                 .addSubcommand(new VerifyBackupCommand(context))

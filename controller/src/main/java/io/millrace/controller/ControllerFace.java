@@ -13,6 +13,7 @@ import io.millrace.controller.placement.LeaderBalancer;
 import io.millrace.controller.publish.ImageFollower;
 import io.millrace.controller.publish.ImagePublisher;
 import io.millrace.proto.storage.v1.MetadataEntry;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -38,6 +39,11 @@ record ControllerFace(
     @Override
     public Liveness liveness() {
         return controller.liveness().view();
+    }
+
+    @Override
+    public Map<NodeId, String> laggingControllers() {
+        return proposer.laggingMembers();
     }
 
     @Override

@@ -130,4 +130,8 @@ public final class MetadataProposer {
         }
         throw ((Outcome.Refused) outcome).exception();
     }
+
+    Map<NodeId, String> laggingMembers() {
+        return log.laggingMembers();
+    }
 }

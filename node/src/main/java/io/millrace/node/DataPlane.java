@@ -11,6 +11,7 @@ import io.millrace.node.api.NodeApi;
 import io.millrace.node.api.StreamApi;
 import io.millrace.node.audit.AuditApi;
 import io.millrace.node.audit.Auditor;
+import io.millrace.node.audit.Scrubber;
 import io.millrace.node.catalog.StreamCatalog;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.cluster.MetadataFreshness;
@@ -51,6 +52,7 @@ public final class DataPlane implements AutoCloseable {
     private final SubscriptionEngine subscriptions;
     private final Timer retentionTimer;
     private final Auditor auditor;
+    private final Scrubber scrubber;
     private final AutoCloseable watching;
 
     /**
@@ -101,6 +103,7 @@ public final class DataPlane implements AutoCloseable {
         streams = new StreamApi(context, limits, writes.router(), poller, subscriptions, freshness, threads.push());
         nodes = new NodeApi(view, env, threads.catchUp());
         auditor = new Auditor(env, view, peers, settings.audits(), threads.audit(), registry);
+        scrubber = new Scrubber(env.timers(), view, peers, threads.audit());
         RetentionTask retention = new RetentionTask(context, freshness, reporter);
         Coalesced retentionRuns = new Coalesced(threads.background(), retention::run);
         retentionTimer = env.timers().every(settings.retentionInterval(), retentionRuns::request);
@@ -138,6 +141,7 @@ public final class DataPlane implements AutoCloseable {
         Listening.stop(watching);
         retentionTimer.cancel();
         auditor.close();
+        scrubber.close();
         subscriptions.close();
         writes.close();
         context.throttles().close();

@@ -1,5 +1,6 @@
 package io.millrace.raft;
 
+import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -12,7 +13,10 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
-/** Sees when a leader's stream of appends ends, as it does when the leader steps down or its process ends. */
+/**
+ * Watches the streams of appends from leaders: what they say is committed, and when they end, as they do when a leader
+ * steps down or its process exits.
+ */
 final class EndedStreams implements ServerInterceptor {
 
     private static final String APPENDS = "appendEntries";
@@ -24,8 +28,10 @@ final class EndedStreams implements ServerInterceptor {
     }
 
     private final Heard heard;
+    private final Function<RaftGroupId, @Nullable LagMonitor> monitors;
 
-    EndedStreams(Heard heard) {
+    EndedStreams(Heard heard, Function<RaftGroupId, @Nullable LagMonitor> monitors) {
+        this.monitors = monitors;
         this.heard = heard;
     }
 
@@ -47,8 +53,14 @@ final class EndedStreams implements ServerInterceptor {
 
         @Override
         public void onMessage(Q message) {
-            if (sender == null && message instanceof AppendEntriesRequestProto append) {
-                sender = append.getServerRequest();
+            if (message instanceof AppendEntriesRequestProto append) {
+                if (sender == null) {
+                    sender = append.getServerRequest();
+                }
+                LagMonitor monitor = monitors.apply(ProtoUtils.toRaftGroupId(sender.getRaftGroupId()));
+                if (monitor != null) {
+                    monitor.leaderCommitted(append.getLeaderCommit());
+                }
             }
             super.onMessage(message);
         }

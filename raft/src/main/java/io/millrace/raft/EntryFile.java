@@ -5,7 +5,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
@@ -26,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EntryFile {
 
-    private static final byte[] MAGIC = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] MAGIC = SegmentBytes.HEADER;
+
+    /** Position of an entry that is corrupt. */
+    private static final long MISSING = -1;
 
     /** Enough for an entry's length, term and index, and what stands before the command. */
     private static final int HEAD = 64;
@@ -45,7 +47,7 @@ public final class EntryFile {
         this.lengths = lengths;
     }
 
-    /** Finds the entries of a file; ends before the first one that is torn or not in order. */
+    /** Finds the entries of a file. A corrupt length or index costs only its own entry. */
     public static EntryFile scan(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             return new Scan(channel).run(path);
@@ -59,7 +61,7 @@ public final class EntryFile {
      */
     public static void write(Path path, long first, long last, LongFunction<@Nullable ByteBuffer> commands)
             throws IOException {
-        DurableFiles.write(path, out -> {
+        DurableFiles.replace(path, out -> {
             DataOutputStream data = new DataOutputStream(out);
             data.write(MAGIC);
             for (long index = first; index <= last; index++) {
@@ -102,6 +104,25 @@ public final class EntryFile {
         return first + positions.length - 1;
     }
 
+    /** Returns whether the file has an entry and its position is known. */
+    public boolean has(long index) {
+        return index >= first && index <= last() && positions[at(index)] != MISSING;
+    }
+
+    /** Returns whether a file has all entries of a range and they pass their checksums. Reads the whole file. */
+    public static boolean isIntact(Path path, long first, long last) throws IOException {
+        SegmentBytes file = SegmentBytes.read(path);
+        int position = MAGIC.length;
+        for (long index = first; index <= last; index++) {
+            SegmentBytes.Entry entry = file.entryAt(position);
+            if (entry == null || entry.index() != index) {
+                return false;
+            }
+            position = entry.end();
+        }
+        return true;
+    }
+
     /** Where the command of an entry begins in the file. */
     public long position(long index) {
         return positions[at(index)];
@@ -142,27 +163,54 @@ public final class EntryFile {
             while (at >= 0 && at < size) {
                 at = take(at);
             }
+            if (at < 0) {
+                recover(SegmentBytes.read(path));
+            }
             return new EntryFile(
                     path, Math.max(first, 0), Arrays.copyOf(positions, count), Arrays.copyOf(lengths, count));
         }
 
-        /** Notes the entry at a position; gives that of the next one, or -1 when the rest is of no use. */
+        /** Starts again and trusts only checksums, because the lengths did not lead to the end of the file. */
+        private void recover(SegmentBytes file) throws IOException {
+            first = -1;
+            count = 0;
+            int end = file.zerosFrom();
+            SegmentBytes.Entry entry = file.search(MAGIC.length, -1, Long.MAX_VALUE);
+            while (entry != null) {
+                Head head = head(entry.position());
+                if (head != null) {
+                    while (count > 0 && first + count < head.index) {
+                        add(first + count, MISSING, 0);
+                    }
+                    add(head.index, entry.position() + head.command, head.length);
+                }
+                entry = entry.end() < end
+                        ? file.search(entry.end(), entry.index(), entry.index() + size / Long.BYTES)
+                        : null;
+            }
+        }
+
+        /** Notes the entry at a position; returns that of the next one, or -1 if there is no entry. */
         private long take(long at) throws IOException {
             Head head = head(at);
             if (head == null || (count > 0 && head.index != first + count)) {
                 return -1;
             }
+            add(head.index, at + head.command, head.length);
+            return at + head.size;
+        }
+
+        private void add(long index, long position, int length) {
             if (count == 0) {
-                first = head.index;
+                first = index;
             }
             if (count == positions.length) {
                 positions = Arrays.copyOf(positions, 2 * count);
                 lengths = Arrays.copyOf(lengths, 2 * count);
             }
-            positions[count] = at + head.command;
-            lengths[count] = head.length;
+            positions[count] = position;
+            lengths[count] = length;
             count++;
-            return at + head.size;
         }
 
         private @Nullable Head head(long at) throws IOException {

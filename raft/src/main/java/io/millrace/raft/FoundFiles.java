@@ -1,5 +1,6 @@
 package io.millrace.raft;
 
+import io.millrace.common.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +36,10 @@ final class FoundFiles {
         Path current = groupDir.resolve("current");
         if (!Files.isDirectory(current)) {
             return;
+        }
+        // Ratis would take the copy that an interrupted rewrite left behind for a second open file.
+        for (Path leftover : list(current, DurableFiles::isTemporary)) {
+            Files.delete(leftover);
         }
         for (Path file : list(current, Files::isRegularFile)) {
             (LogFiles.isOpenSegment(file) ? rewrite : sync).on(file);

@@ -7,7 +7,6 @@ import io.millrace.common.log.ReplicatedStateMachine;
 import io.millrace.raft.checkpoint.CheckpointFetcher;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.apache.ratis.protocol.ClientId;
@@ -21,7 +20,7 @@ final class GroupFactory {
     private final RatisServer server;
     private final CheckpointFetcher fetcher;
     private final Function<NodeId, Optional<String>> endpoints;
-    private final Executor events;
+    private final HostThreads threads;
     private final FatalHandler fatal;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
@@ -32,14 +31,14 @@ final class GroupFactory {
             RatisServer server,
             CheckpointFetcher fetcher,
             Function<NodeId, Optional<String>> endpoints,
-            Executor events,
+            HostThreads threads,
             FatalHandler fatal) {
         this.config = config;
         this.env = env;
         this.server = server;
         this.fetcher = fetcher;
         this.endpoints = endpoints;
-        this.events = events;
+        this.threads = threads;
         this.fatal = fatal;
     }
 
@@ -47,20 +46,21 @@ final class GroupFactory {
         GroupProgress progress = new GroupProgress(server.directory(group), env.time());
         RaftPeerId self = RaftPeerId.valueOf(config.self().value());
         DivisionHandle handle = new DivisionHandle(server.ratisId(group), self, client, calls, progress);
-        LeadershipTracker leadership = new LeadershipTracker(config.self(), events);
+        LagMonitor lag = new LagMonitor(config.self(), handle, env.time());
+        LeadershipTracker leadership = new LeadershipTracker(config.self(), threads.events());
         leadership.listen(state::leadershipChanged);
         MemberList membership = new MemberList(members);
         CheckpointSource source =
                 (id, from, minIndex) -> fetcher.fetch(id, () -> endpoint(from, membership.current()), minIndex);
-        RatisStateMachine<R> machine =
-                new RatisStateMachine<>(group, state, leadership, progress, source, fatal, membership);
+        RatisStateMachine<R> machine = new RatisStateMachine<>(
+                group, state, leadership, progress, source, fatal, membership, threads.flushing());
         LeadershipCheck check = new LeadershipCheck(
                 group, self, handle::quorums, config.tuning().timeouts(), env.time());
         machine.onMembersChanged(check::membersChanged);
         RatisErrors errors = new RatisErrors(group, node -> endpoint(node, membership.current()));
         RatisCommandLog<R> log = new RatisCommandLog<>(
-                group, handle, leadership, check, errors, config.tuning().sizes());
-        return new HostedGroup<>(group, membership, machine, log, leadership, check, progress, handle);
+                group, handle, leadership, check, lag, errors, config.tuning().sizes());
+        return new HostedGroup<>(group, membership, machine, log, leadership, check, progress, handle, lag);
     }
 
     /** The cluster's image knows best; a member that it does not list yet is taken from the group's creation. */

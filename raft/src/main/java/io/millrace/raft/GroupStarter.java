@@ -26,14 +26,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts groups so that a damaged one does not keep the others from starting. A log that cannot be read, or that does
- * not fit the state, is moved aside; the replica joins its group again as an empty one, which the leader then fills.
+ * Starts groups so that a corrupt one does not keep the others from starting. A log that fails the {@link LogCheck}, or
+ * that does not match the state, is moved aside. The replica then rejoins its group with an empty log, which the leader
+ * fills.
  *
- * <p>An empty replica has forgotten what it once acknowledged ({@link ForgottenLogs}). So it joins only when all other members run and one of
- * them leads: with two members whole, nothing that was acknowledged can be lost. The stored state is kept: it holds only
- * what was committed, and spares the transfer when the leader's log still reaches back to it.
+ * <p>Such a replica has forgotten what it once acknowledged ({@link ForgottenLogs}), so it rejoins only when all other
+ * members run and have those entries ({@link Rejoin}). The stored state is kept: it holds only committed entries, and
+ * saves the transfer if the leader's log still reaches back to it.
  *
- * <p>A group with one replica has nobody to fill it: its files stay where they are, and the start fails.
+ * <p>A group with one replica has nobody to copy from. Its files stay where they are, and the start fails.
  */
 final class GroupStarter {
 
@@ -46,7 +47,7 @@ final class GroupStarter {
     private final Environment env;
     private final PeerProbe probe;
     private final BiFunction<NodeId, List<RaftMember>, Optional<String>> endpoints;
-    private final Map<HostedGroup<?>, LogPosition> waiting = new ConcurrentHashMap<>();
+    private final Map<HostedGroup<?>, Rejoin> waiting = new ConcurrentHashMap<>();
     private final RestoredGroups restored;
     private final ForgottenLogs forgotten;
     private final FoundFiles found = new FoundFiles(DurableFiles::sync, DurableFiles::rewrite);
@@ -76,7 +77,8 @@ final class GroupStarter {
     /** Starts a replica, new or stored. */
     void start(HostedGroup<?> group) throws IOException {
         LogFiles files = LogFiles.list(group.progress().directory());
-        LogPosition state = open(group, files);
+        LogCheck check = LogCheck.of(group.progress().directory(), files);
+        LogPosition state = open(group, files, check);
         // All members of a restored group begin with the state of the back-up: nobody has forgotten anything.
         boolean remembers =
                 Files.isDirectory(group.progress().directory()) || restored.contains(group.group(), state.index());
@@ -88,21 +90,38 @@ final class GroupStarter {
         } else if (!remembers && forgotten.contains(group.group())) {
             requireOthers(group, "its log and its records are gone");
             waitForOthers(group, state);
-        } else if (files.beginsAfter(state)) {
-            moveAside(
-                    group,
-                    state,
-                    "the state ends at log index " + state.index() + ", the log begins at "
-                            + files.firstIndex().orElse(-1));
         } else {
-            tryToStart(group, state);
-            noteLogStart(group, state, files);
+            Optional<String> problem =
+                    check.corruption().isPresent() ? check.corruption() : mismatch(group, state, files, check);
+            if (problem.isPresent()) {
+                moveAside(group, state, problem.get());
+            } else {
+                tryToStart(group, state, check);
+                noteLogStart(group, state, files);
+            }
         }
     }
 
+    /** An entry is applied only after it is in the log, so the log must reach from the state's position onwards. */
+    private Optional<String> mismatch(HostedGroup<?> group, LogPosition state, LogFiles files, LogCheck check)
+            throws IOException {
+        String stateEnd = "the state ends at log index " + state.index();
+        if (files.beginsAfter(state)) {
+            return Optional.of(
+                    stateEnd + ", but the log begins at " + files.firstIndex().orElse(-1));
+        }
+        long end = check.lastIndex() >= 0
+                ? check.lastIndex()
+                : group.machine().beforeLog().index();
+        return end < state.index() && !restored.contains(group.group(), state.index())
+                ? Optional.of(stateEnd + ", but the log ends at " + end)
+                : Optional.empty();
+    }
+
     /** A damaged state is given up only where somebody has another copy of it. */
-    private LogPosition open(HostedGroup<?> group, LogFiles files) throws IOException {
-        boolean logHasAll = files.firstIndex().isPresent() && !files.beginsAfter(LogPosition.NONE);
+    private LogPosition open(HostedGroup<?> group, LogFiles files, LogCheck check) throws IOException {
+        boolean logHasAll =
+                check.corruption().isEmpty() && files.firstIndex().isPresent() && !files.beginsAfter(LogPosition.NONE);
         try {
             return group.machine().open(hasOthers(group) || logHasAll ? OnDamage.BEGIN_ANEW : OnDamage.KEEP_FILES);
         } catch (MillraceException e) {
@@ -135,19 +154,22 @@ final class GroupStarter {
         if (isWaiting(group)) {
             return;
         }
-        restored.remove(group.group());
-        forgotten.remove(group.group());
+
         if (state.index() >= 0 && files.firstIndex().orElse(state.index() + 1) == state.index() + 1) {
             group.machine().cutAfter(state);
         }
+        restored.remove(group.group());
+        forgotten.remove(group.group());
     }
 
-    private void tryToStart(HostedGroup<?> group, LogPosition state) throws IOException {
-        TornTail.cut(group.progress().directory())
-                .ifPresent(bytes -> LOG.warn(
-                        "{}: cut {} bytes at the end of the log that a crash left half written and nobody was told of",
-                        group.group(),
-                        bytes));
+    private void tryToStart(HostedGroup<?> group, LogPosition state, LogCheck check) throws IOException {
+        long torn = check.truncateTornTail();
+        if (torn > 0) {
+            LOG.warn(
+                    "{}: truncated {} bytes of an interrupted, unacknowledged write at the end of the log",
+                    group.group(),
+                    torn);
+        }
         found.makeDurable(group.progress().directory());
         giveFiles(group, state);
         try {
@@ -195,7 +217,7 @@ final class GroupStarter {
         Path target = quarantine.resolve(group.group() + "-" + env.time().wallMillis());
         Files.move(group.progress().directory(), target);
         LOG.error(
-                "{}: the log at {} was moved to {}, for {}. The replica joins again as an empty one when the other"
+                "{}: the log at {} was moved to {}, because {}. The replica joins again as an empty one when the other"
                         + " members are well; the moved log may be deleted then",
                 group.group(),
                 group.progress().directory(),
@@ -206,7 +228,8 @@ final class GroupStarter {
 
     private void waitForOthers(HostedGroup<?> group, LogPosition state) throws IOException {
         forgotten.add(group.group());
-        waiting.put(group, state);
+        group.machine().recordsMayBeLost();
+        waiting.put(group, new Rejoin(state));
     }
 
     /** The group has run elsewhere, and its replica here begins anew. Before {@link #start}. */
@@ -226,8 +249,8 @@ final class GroupStarter {
 
     /** Tries to bring waiting groups back; every few seconds, on the maintenance thread. */
     synchronized void run() {
-        waiting.forEach((group, state) -> {
-            if (othersAreWell(group, state)) {
+        waiting.forEach((group, rejoin) -> {
+            if (othersAreWell(group, rejoin)) {
                 joinAgain(group);
             }
         });
@@ -244,7 +267,7 @@ final class GroupStarter {
         }
     }
 
-    private boolean othersAreWell(HostedGroup<?> group, LogPosition state) {
+    private boolean othersAreWell(HostedGroup<?> group, Rejoin rejoin) {
         List<CompletableFuture<@Nullable DescribeReplicaResponse>> others = group.members().stream()
                 .filter(member -> !member.id().equals(self))
                 .map(member -> endpoints.apply(member.id(), group.members()))
@@ -255,11 +278,11 @@ final class GroupStarter {
         boolean all = !others.isEmpty()
                 && answers.size() == others.size()
                 && answers.stream().allMatch(DescribeReplicaResponse::getRunning);
-        boolean led = answers.stream().anyMatch(a -> a.getLeads() && a.getAppliedIndex() >= state.index());
-        if (!all || !led) {
+        boolean safe = all && rejoin.isSafe(answers);
+        if (!safe) {
             LOG.warn("{}: waits for the other members before it joins again", group.group());
         }
-        return all && led;
+        return safe;
     }
 
     private static Optional<DescribeReplicaResponse> get(CompletableFuture<@Nullable DescribeReplicaResponse> answer) {

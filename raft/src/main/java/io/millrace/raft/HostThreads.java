@@ -47,6 +47,11 @@ final class HostThreads {
         return task -> execute(connect, task);
     }
 
+    /** For tasks that wait for disks. */
+    Executor flushing() {
+        return task -> execute(flush, task);
+    }
+
     /** Runs a short task once a second. */
     void everySecond(Runnable task) {
         repeat(events, task);

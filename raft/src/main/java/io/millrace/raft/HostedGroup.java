@@ -16,7 +16,8 @@ record HostedGroup<R>(
         LeadershipTracker leadership,
         LeadershipCheck check,
         GroupProgress progress,
-        DivisionHandle handle) {
+        DivisionHandle handle,
+        LagMonitor lag) {
 
     List<RaftMember> members() {
         return membership.current();

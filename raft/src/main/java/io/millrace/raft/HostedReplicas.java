@@ -60,6 +60,7 @@ record HostedReplicas(Map<GroupId, HostedGroup<?>> groups) implements Replicas {
                         .toList())
                 .setLastLogTerm(last.getTerm())
                 .setLastLogIndex(last.getIndex())
+                .setProblem(hosted.lag().problem().orElse(""))
                 .setVoter(hosted.handle().isVoter())
                 .setFeatureLevel(FeatureLevels.KNOWN)
                 .build();

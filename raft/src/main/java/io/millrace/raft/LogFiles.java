@@ -57,6 +57,15 @@ record LogFiles(List<Segment> segments) {
         return OPEN.matcher(file.getFileName().toString()).matches();
     }
 
+    /** Returns the index of the first entry of the file that entries are appended to. */
+    static long firstIndexOfOpen(Path file) {
+        Matcher name = OPEN.matcher(String.valueOf(file.getFileName()));
+        if (!name.matches()) {
+            throw new IllegalArgumentException(file + " is not an open log file");
+        }
+        return Long.parseLong(name.group(1));
+    }
+
     private static void add(List<Segment> segments, Path file) throws IOException {
         String name = file.getFileName().toString();
         Matcher closed = CLOSED.matcher(name);

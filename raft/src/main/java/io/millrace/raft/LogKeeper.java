@@ -28,6 +28,7 @@ final class LogKeeper {
     private final RaftTuning.FlushPolicy policy;
     private final Environment env;
     private final FatalHandler fatal;
+    private final StuckFollowers stuck = new StuckFollowers();
     private final Function<GroupId, OptionalLong> needed;
 
     /** Makes a keeper; {@code needed} says after which index a group's log is wanted by a member being rebuilt. */
@@ -73,11 +74,16 @@ final class LogKeeper {
     private void purge(HostedGroup<?> group) throws IOException {
         LogFiles files = LogFiles.list(group.progress().directory());
         group.handle().logBytes(files.bytes());
+        Division division = group.handle().division();
+        long corrupt = division == null ? -1 : stuck.corruptThrough(group, division, files);
+        if (corrupt >= 0) {
+            flush(group);
+            group.machine().recordsMayBeLost();
+        }
         group.machine().publishDurable();
         long given = group.machine()
                 .keptFiles()
                 .give(files, group.machine().applied().index());
-        Division division = group.handle().division();
         if (division == null || !group.machine().hasSnapshot()) {
             return;
         }
@@ -86,6 +92,9 @@ final class LogKeeper {
         long safe =
                 Math.min(Math.min(durable, given), needed.apply(group.group()).orElse(Long.MAX_VALUE));
         long upTo = files.purgeUpTo(safe, policy, env.time().wallMillis());
+        if (corrupt <= safe) {
+            upTo = Math.max(upTo, corrupt);
+        }
         if (upTo >= 0) {
             cut(group, division, upTo);
         }

@@ -65,6 +65,7 @@ public final class RaftHost implements AutoCloseable {
     private final MemberChange memberChange;
     private final DeadLeaders deadLeaders;
     private boolean started;
+    private List<RaftMember> configured = List.of();
 
     /**
      * Nothing is opened yet.
@@ -96,7 +97,7 @@ public final class RaftHost implements AutoCloseable {
                 env,
                 tuning.checkpoints().bytesPerSecond(),
                 tuning.checkpoints().forgetAfter());
-        factory = new GroupFactory(config, env, server, fetcher, endpoints, threads.events(), fatal);
+        factory = new GroupFactory(config, env, server, fetcher, endpoints, threads, fatal);
         PeerProbe probe = new PeerProbe(channels);
         starter = new GroupStarter(server, config, env, probe, factory::endpoint);
         keeper = new LogKeeper(groups::values, tuning.flush(), env, fatal, checkpointServer::logNeededFrom);
@@ -138,7 +139,13 @@ public final class RaftHost implements AutoCloseable {
             throw new IllegalStateException("register " + group + " before the start");
         }
         try {
-            return add(group, memberFiles.read(group), state).log();
+            return add(
+                            group,
+                            memberFiles.read(group).stream()
+                                    .map(this::asConfigured)
+                                    .toList(),
+                            state)
+                    .log();
         } catch (IOException e) {
             throw new MillraceException(ErrorCode.UNAVAILABLE, "cannot read the members of " + group, e);
         }
@@ -186,6 +193,14 @@ public final class RaftHost implements AutoCloseable {
             throw new IllegalArgumentException(config.self() + " is a member of " + group + " already");
         }
         return begin(group, members, state);
+    }
+
+    /**
+     * Gives the addresses of members that the settings name, before any group is registered. They take precedence over
+     * the addresses in stored logs, so these servers can move to other ports or hosts.
+     */
+    public synchronized void useAddresses(List<RaftMember> members) {
+        configured = List.copyOf(members);
     }
 
     /** Members of each group here, as {@link #create}, {@link #join} or {@link #membersAre} said last. */
@@ -249,6 +264,7 @@ public final class RaftHost implements AutoCloseable {
         starter.makeNamesDurable();
         server.start(deadLeaders::suspect);
         started = true;
+        server.useAddresses(configured);
         for (HostedGroup<?> hosted : new TreeMap<>(groups).values()) {
             starter.start(hosted);
         }
@@ -394,9 +410,17 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /** Ratis' own object, for tests that break it. */
-    @Nullable Division division(GroupId group) {
+    @Nullable
+    Division division(GroupId group) {
         HostedGroup<?> hosted = groups.get(group);
         return hosted == null ? null : hosted.handle().division();
+    }
+
+    private RaftMember asConfigured(RaftMember stored) {
+        return configured.stream()
+                .filter(member -> member.id().equals(stored.id()))
+                .findFirst()
+                .orElse(stored);
     }
 
     private <R> HostedGroup<R> add(GroupId group, List<RaftMember> members, ReplicatedStateMachine<R> state) {

@@ -12,6 +12,7 @@ import io.millrace.common.log.LogStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -35,6 +36,7 @@ final class RatisCommandLog<R> implements CommandLog<R> {
     private final DivisionHandle handle;
     private final LeadershipTracker leadership;
     private final LeadershipCheck check;
+    private final LagMonitor lag;
     private final RatisErrors errors;
     private final PendingBudget budget;
     private final int maxCommandBytes;
@@ -46,12 +48,14 @@ final class RatisCommandLog<R> implements CommandLog<R> {
             DivisionHandle handle,
             LeadershipTracker leadership,
             LeadershipCheck check,
+            LagMonitor lag,
             RatisErrors errors,
             RaftTuning.Sizes sizes) {
         this.group = group;
         this.handle = handle;
         this.leadership = leadership;
         this.check = check;
+        this.lag = lag;
         this.errors = errors;
         this.maxCommandBytes = sizes.maxCommandBytes();
         this.budget = new PendingBudget(sizes.pendingBytes(), MAX_PENDING);
@@ -197,6 +201,16 @@ final class RatisCommandLog<R> implements CommandLog<R> {
     @Override
     public LogStatus status() {
         return handle.status(budget.bytes());
+    }
+
+    @Override
+    public Optional<String> problem() {
+        return lag.problem();
+    }
+
+    @Override
+    public Map<NodeId, String> laggingMembers() {
+        return lag.laggingMembers();
     }
 
     @Override

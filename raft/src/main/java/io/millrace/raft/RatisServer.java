@@ -38,6 +38,7 @@ final class RatisServer {
     private final RaftHostConfig config;
     private final Function<GroupId, StateMachine> machines;
     private final Map<RaftGroupId, LeadershipCheck> checks = new ConcurrentHashMap<>();
+    private final Map<RaftGroupId, LagMonitor> monitors = new ConcurrentHashMap<>();
     private final Set<RaftGroupId> starting = ConcurrentHashMap.newKeySet();
     private final GroupUuid uuids;
     private final ClientId admin = ClientId.randomId();
@@ -71,7 +72,8 @@ final class RatisServer {
         RaftProperties properties = RatisSettings.properties(config);
         RatisSettings.storageDir(properties, config.storageDir().resolve("none"));
         RatisSettings.removedDir(properties, config.storageDir().resolve("removed"));
-        Parameters parameters = RatisSettings.parameters(config, ended, starting::contains);
+        Parameters parameters =
+                RatisSettings.parameters(config, new EndedStreams(ended, monitors::get), starting::contains);
         ObservedGrpc.checks(parameters, checks);
         RaftServer built = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(config.self().value()))
@@ -97,6 +99,11 @@ final class RatisServer {
         Thread.setDefaultUncaughtExceptionHandler(before);
     }
 
+    /** Fixes the addresses of these members. Ratis keeps the first address that it learns, here instead of from a log. */
+    synchronized void useAddresses(List<RaftMember> members) throws IOException {
+        running().getServerRpc().addRaftPeers(peers(members));
+    }
+
     /** Starts one group from its log, or as a new one. Blocks while the log is read. */
     synchronized void add(HostedGroup<?> hosted) throws IOException {
         RaftServer running = running();
@@ -104,6 +111,7 @@ final class RatisServer {
         List<RaftPeer> voters = hosted.membership().ids().contains(config.self()) ? peers(hosted.members()) : List.of();
         RaftGroup group = RaftGroup.valueOf(ratisId(hosted.group()), voters);
         checks.put(group.getGroupId(), hosted.check());
+        monitors.put(group.getGroupId(), hosted.lag());
         starting.add(group.getGroupId());
         try {
             running.groupManagementAsync(GroupManagementRequest.newAdd(
@@ -129,6 +137,7 @@ final class RatisServer {
             throw new IOException("cannot remove " + hosted.group(), RatisErrors.unwrap(e));
         }
         checks.remove(ratisId(hosted.group()));
+        monitors.remove(ratisId(hosted.group()));
     }
 
     /** Closes all groups; may take very long. */

@@ -52,13 +52,13 @@ final class RatisSettings {
     }
 
     /** @param isStarting groups whose logs are being opened */
-    static Parameters parameters(RaftHostConfig config, EndedStreams.Heard ended, Predicate<RaftGroupId> isStarting) {
+    static Parameters parameters(RaftHostConfig config, EndedStreams appends, Predicate<RaftGroupId> isStarting) {
         Parameters parameters = new Parameters();
         RaftTls tls = config.tls();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             // The last one is asked first.
             builder.intercept(new InstallsAfterStart(isStarting))
-                    .intercept(new EndedStreams(ended))
+                    .intercept(appends)
                     .intercept(new PeersOnly());
             return aged(builder, tls);
         });

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -53,6 +54,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     private final FatalHandler fatal;
     private final MemberList membership;
     private final GroupProgress progress;
+    private final Executor flushThread;
     private final AtomicReference<@Nullable Checkpoint> staged = new AtomicReference<>();
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile LogPosition applied = LogPosition.NONE;
@@ -69,7 +71,9 @@ final class RatisStateMachine<R> extends BaseStateMachine {
             GroupProgress progress,
             CheckpointSource checkpoints,
             FatalHandler fatal,
-            MemberList membership) {
+            MemberList membership,
+            Executor flushThread) {
+        this.flushThread = flushThread;
         this.logStart = new LogStart(progress.directory());
         this.keptFiles = new KeptFiles(state, progress.directory());
         this.group = group;
@@ -100,6 +104,16 @@ final class RatisStateMachine<R> extends BaseStateMachine {
         snapshot = null;
         logStart.forget();
         keptFiles.forget();
+    }
+
+    /** Entries that the state refers to may be gone with the log. */
+    void recordsMayBeLost() {
+        state.verifyRecords();
+    }
+
+    /** Returns the position that precedes the first entry of the log, if it was ever truncated. */
+    LogPosition beforeLog() {
+        return logStart.get();
     }
 
     LogPosition applied() {
@@ -280,17 +294,23 @@ final class RatisStateMachine<R> extends BaseStateMachine {
                 have.index());
         return checkpoints
                 .fetch(group, leader, Math.max(firstInLog.getIndex() - 1, lastInLog))
-                .thenApply(this::stage);
+                .thenApplyAsync(this::stage, flushThread);
     }
 
     /** Ratis now begins its log anew behind this position. */
     private CompletableFuture<TermIndex> installedAlready(LogPosition position) {
-        keptFiles.logIsCut(position);
-        return installed(position);
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    prepareToDropLog(position);
+                    return TermIndex.valueOf(position.term(), position.index());
+                },
+                flushThread);
     }
 
-    private static CompletableFuture<TermIndex> installed(LogPosition position) {
-        return CompletableFuture.completedFuture(TermIndex.valueOf(position.term(), position.index()));
+    /** Once Ratis has dropped the log, a crash must find the applied entries in the state. */
+    private void prepareToDropLog(LogPosition position) {
+        keptFiles.logIsCut(position);
+        flush();
     }
 
     /**
@@ -317,7 +337,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     private TermIndex stage(Checkpoint checkpoint) {
         if (checkpoint.position().index() <= applied.index()) {
             // It will not be installed, and Ratis drops the log all the same.
-            keptFiles.logIsCut(applied);
+            prepareToDropLog(applied);
         }
         Checkpoint before = staged.getAndSet(checkpoint);
         if (before != null) {

@@ -65,6 +65,7 @@ final class Watchdog {
             return;
         }
         refresh(group, info);
+        group.lag().sample(division);
         boolean waiting = info.isLeader() && group.log().pendingBytes() > 0;
         if (commits.isStuck(group.group(), waiting, division.getRaftLog().getLastCommittedIndex())) {
             fail(

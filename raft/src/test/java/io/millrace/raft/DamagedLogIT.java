@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -56,11 +57,42 @@ class DamagedLogIT {
     void anEntryTornByAPowerCutIsNotMissed() throws IOException {
         cluster.crash(victim);
         Path open = segment("log_inprogress_.*");
-        try (FileChannel file = FileChannel.open(open, StandardOpenOption.WRITE)) {
-            file.truncate(file.size() - 3);
-        }
+        // The beginning of an entry of 100 bytes.
+        Files.write(open, new byte[] {100, 8, 1, 16}, StandardOpenOption.APPEND);
         restartAndCheck();
         assertThat(quarantined()).isEmpty();
+    }
+
+    @Test
+    void aLogThatEndsBeforeTheStateIsRebuilt() throws IOException {
+        cluster.stop(victim);
+        Path open = segment("log_inprogress_.*");
+        byte[] bytes = Files.readAllBytes(open);
+        Arrays.fill(bytes, bytes.length - 100, bytes.length, (byte) 0);
+        Files.write(open, bytes);
+        // As after an upgrade, where only the state tells that entries are missing.
+        Files.delete(cluster.log(victim, DAMAGED, "log-synced"));
+        restartAndCheck();
+        assertThat(quarantined()).hasSize(1);
+    }
+
+    @Test
+    void aFollowerIsFilledAlthoughTheLeadersLogIsCorrupt() throws IOException {
+        NodeId leader = cluster.nodes().stream()
+                .filter(node -> !followers().contains(node))
+                .findFirst()
+                .orElseThrow();
+        cluster.crash(victim);
+        cluster.wipe(victim);
+        // Enough for the first file to leave the leader's cache.
+        for (int i = 0; i < 60; i++) {
+            write(DAMAGED, "more " + i + " " + "x".repeat(8 << 10));
+        }
+        Path log = cluster.log(leader, DAMAGED, "");
+        flipByteInTheMiddle(LogFiles.list(log).segments().get(0).in(log));
+        cluster.restart(victim);
+        awaitAll(victim);
+        assertThat(cluster.fatal).isEmpty();
     }
 
     @Test
@@ -95,7 +127,8 @@ class DamagedLogIT {
         cluster.restart(victim);
         // With one member away, an empty voter could elect a leader that misses what was acknowledged.
         assertThat(cluster.host(victim).waitingGroups()).containsExactly(DAMAGED);
-        assertThat(cluster.log(victim, HEALTHY)).isNotNull();
+        assertThat(cluster.log(victim, DAMAGED).problem())
+                .hasValueSatisfying(problem -> assertThat(problem).contains("is not running"));
         write(HEALTHY, "the healthy group has its majority");
         cluster.host(victim).retryWaiting();
         assertThat(cluster.host(victim).waitingGroups()).containsExactly(DAMAGED);

@@ -52,7 +52,23 @@ class OnlyReplicaIT {
         byte[] bytes = Files.readAllBytes(segment);
         bytes[bytes.length / 2] ^= 1;
         Files.write(segment, bytes);
-        failsAndKeeps("cannot be used: it cannot be read");
+        failsAndKeeps("is corrupt at byte");
+    }
+
+    @Test
+    void theCopyThatAnInterruptedStartLeftIsDeleted() throws IOException {
+        cluster.crash(only);
+        Path open = LogFiles.list(cluster.log(only, GROUP, "")).segments().stream()
+                .filter(segment -> !segment.closed())
+                .findFirst()
+                .orElseThrow()
+                .in(cluster.log(only, GROUP, ""));
+        Path leftover =
+                Files.write(open.resolveSibling("log_inprogress_0.new"), Arrays.copyOf(Files.readAllBytes(open), 100));
+        cluster.restart(only);
+        cluster.write(GROUP, "after");
+        assertThat(cluster.machine(only, GROUP).commands()).hasSize(21);
+        assertThat(leftover).doesNotExist();
     }
 
     @Test

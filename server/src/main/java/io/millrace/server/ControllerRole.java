@@ -18,6 +18,7 @@ import io.millrace.server.config.ControllerAddress;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.data.DataDirectory;
 import io.millrace.server.grpc.ServerChannels;
+import io.millrace.server.health.Readiness;
 import io.millrace.server.live.LiveSettings;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,6 +30,7 @@ final class ControllerRole implements AutoCloseable {
     private static final double PER_CENT = 100;
 
     private final Controller controller;
+    private final CommandLog<MetadataResult> log;
 
     /** Gives the metadata group to the Raft host, which is not started yet. */
     ControllerRole(
@@ -49,10 +51,18 @@ final class ControllerRole implements AutoCloseable {
                 context.environment(),
                 channels,
                 context.metrics());
-        CommandLog<MetadataResult> log = raft.storedGroups().contains(GroupId.METADATA)
+        raft.useAddresses(members(config));
+        log = raft.storedGroups().contains(GroupId.METADATA)
                 ? raft.register(GroupId.METADATA, controller.stateMachine())
                 : raft.create(GroupId.METADATA, members(config), controller.stateMachine());
         controller.start(log);
+    }
+
+    /** A controller is ready while its replica of the metadata keeps up. Any thread. */
+    Readiness readiness() {
+        return log.problem()
+                .map(problem -> Readiness.not("the metadata replica " + problem))
+                .orElse(Readiness.READY);
     }
 
     /** Latest metadata applied here. Any thread. */

@@ -7,6 +7,7 @@ import io.millrace.controller.api.AdminProxy;
 import io.millrace.controller.api.Forwarding;
 import io.millrace.node.cluster.ControllerCalls;
 import io.millrace.node.cluster.NodeCluster;
+import io.millrace.server.health.Readiness;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,14 @@ record Roles(Optional<ControllerRole> controller, Optional<NodeRole> node) {
     /** The latest metadata that this server knows: a controller's own, or what a node follows. */
     Supplier<MetadataImage> image(NodeCluster followed) {
         return controller.<Supplier<MetadataImage>>map(role -> role::image).orElse(followed::image);
+    }
+
+    /** A server is ready when all of its roles are. */
+    Readiness readiness() {
+        List<String> reasons = new ArrayList<>();
+        node.ifPresent(role -> reasons.addAll(role.readiness().reasons()));
+        controller.ifPresent(role -> reasons.addAll(role.readiness().reasons()));
+        return new Readiness(reasons);
     }
 
     /** Services for everybody. A server that is no controller passes admin calls on. */

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +41,7 @@ public final class Server implements AutoCloseable {
     /** What to do at the stop, last made first. */
     private final Deque<Runnable> closing = new ArrayDeque<>();
 
-    private volatile @Nullable NodeRole node;
+    private volatile Roles running = new Roles(Optional.empty(), Optional.empty());
     private volatile State state = State.STARTING;
 
     private enum State {
@@ -95,8 +94,7 @@ public final class Server implements AutoCloseable {
         if (state != State.STARTED) {
             return Readiness.not(state == State.STARTING ? "the server is starting" : "the server is stopping");
         }
-        NodeRole role = node;
-        return role == null ? Readiness.READY : role.readiness();
+        return running.readiness();
     }
 
     /** Says so, hands leaders over while everything still serves, then closes everything. Does nothing when it is closed. */
@@ -198,8 +196,8 @@ public final class Server implements AutoCloseable {
         Optional<NodeRole> nodeRole = config.has(Role.NODE)
                 ? Optional.of(new NodeRole(config, context, live, directory, raft, channels, cluster, controllers))
                 : Optional.empty();
-        node = nodeRole.orElse(null);
-        return new Roles(controllerRole, nodeRole);
+        running = new Roles(controllerRole, nodeRole);
+        return running;
     }
 
     private List<String> controllerEndpoints() {

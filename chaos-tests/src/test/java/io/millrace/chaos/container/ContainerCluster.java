@@ -251,6 +251,14 @@ final class ContainerCluster implements AutoCloseable {
                 && isAlive(group -> isLed(group) && spread(group) < FAR_BEHIND);
     }
 
+    boolean hasNoProblems() {
+        try {
+            return status().getProblemsCount() == 0;
+        } catch (RuntimeException notNow) {
+            return false;
+        }
+    }
+
     private boolean isAlive(Predicate<GroupStatus> groups) {
         try {
             ClusterStatusResponse status = status();

@@ -201,6 +201,26 @@ enum Fault {
             return true;
         }
     },
+    /**
+     * One server's files are corrupted, and then the disks of the others are replaced one by one, as the manual says.
+     * They may be filled from the corrupt server, whose blocks nobody has read since.
+     */
+    DAMAGE_THEN_REPLACE {
+        @Override
+        String begin(ContainerCluster cluster, SplittableRandom chance) {
+            ChaosServer corrupt = any(cluster.nodes(), chance);
+            String done = damage(corrupt, chance, PLACES);
+            for (ChaosServer other : cluster.nodes()) {
+                if (!other.equals(corrupt)) {
+                    awaitNoProblems(cluster);
+                    other.kill();
+                    other.disk().wipe();
+                }
+            }
+            awaitNoProblems(cluster);
+            return done + ", then replace the others";
+        }
+    },
     /** All servers are stopped and started in turn, each once the one before is ready. */
     ROLLING_RESTART {
         @Override
@@ -234,6 +254,19 @@ enum Fault {
 
     private static final int PLACES = 5;
     private static final int MANY_PLACES = 50;
+
+    /** Also starts servers that are down: one whose database is corrupt exits, and rebuilds it at the next start. */
+    private static void awaitNoProblems(ContainerCluster cluster) {
+        Await.until(
+                "the cluster reports no problem",
+                Duration.ofMinutes(3),
+                ContainerCluster.POLL,
+                () -> {
+                    cluster.servers().forEach(ChaosServer::start);
+                    return cluster.isWhole() && cluster.hasNoProblems();
+                },
+                cluster::logs);
+    }
 
     private static String damage(ChaosServer victim, SplittableRandom chance, int places) {
         victim.kill();

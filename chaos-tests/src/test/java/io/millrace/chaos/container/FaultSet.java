@@ -16,6 +16,7 @@ enum FaultSet implements Scenario {
     DAMAGE(Fault.DAMAGE),
     /** Much of it; not for every night. */
     CORRUPTION(Fault.CORRUPTION),
+    DAMAGE_REPLACE(Fault.DAMAGE_THEN_REPLACE),
     POWER_LOSS(Fault.POWER_LOSS),
     OUT_OF_MEMORY(Fault.OUT_OF_MEMORY),
     ROLLING_RESTART(Fault.ROLLING_RESTART),

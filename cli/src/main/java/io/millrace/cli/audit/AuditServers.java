@@ -1,9 +1,11 @@
 package io.millrace.cli.audit;
 
 import io.grpc.StatusRuntimeException;
+import io.millrace.cli.CommandFailure;
 import io.millrace.cli.live.ServerList;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.Retry;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.ClusterStatusRequest;
@@ -15,8 +17,11 @@ import io.millrace.proto.internal.v1.AuditServiceGrpc;
 import io.millrace.proto.internal.v1.AuditServiceGrpc.AuditServiceBlockingStub;
 import io.millrace.proto.internal.v1.DescribeAuditsRequest;
 import io.millrace.proto.internal.v1.GroupAuditStatus;
+import io.millrace.proto.internal.v1.LostRange;
+import io.millrace.proto.internal.v1.SkipLostRecordsRequest;
 import io.millrace.proto.internal.v1.StartAuditRequest;
 import io.millrace.server.grpc.ServerChannels;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -107,6 +112,27 @@ final class AuditServers {
             }
         }
         return begun;
+    }
+
+    /** Asks the leader of a group to list, or to skip, the lost records of a stream. */
+    List<LostRange> skipLost(int group, String stream, boolean dryRun) {
+        SkipLostRecordsRequest request = SkipLostRecordsRequest.newBuilder()
+                .setGroup(group)
+                .setStreamName(stream)
+                .setDryRun(dryRun)
+                .build();
+        for (String endpoint : nodes.values()) {
+            try {
+                return stub(endpoint).skipLostRecords(request).getRangesList();
+            } catch (StatusRuntimeException e) {
+                MillraceException failure = GrpcErrors.fromStatus(e);
+                if (failure.code().retry() == Retry.NEVER && failure.code() != ErrorCode.RESOURCE_NOT_FOUND) {
+                    throw failure;
+                }
+            }
+        }
+        throw CommandFailure.refused(
+                "group " + group + " has no leader that answers; 'millrace cluster status' shows why");
     }
 
     /** The audits of all groups, by group. */

@@ -7,6 +7,8 @@ import io.millrace.cli.backup.place.BackupDraft;
 import io.millrace.cli.backup.place.BackupPlace;
 import io.millrace.cli.backup.place.KeptFiles;
 import io.millrace.cli.backup.place.StoredFile;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.id.GroupId;
@@ -55,6 +57,7 @@ final class BackupJob {
 
     private final ServerConfig config;
     private final LeaderFinder leaders;
+    private final GroupRepair repair;
     private final Narrator narrator;
     private final BackupPlace place;
     private final Instant began;
@@ -64,6 +67,7 @@ final class BackupJob {
         this.place = place;
         this.narrator = narrator;
         leaders = new LeaderFinder(channels, narrator);
+        repair = new GroupRepair(channels, narrator);
         began = Instant.ofEpochMilli(narrator.environment().time().wallMillis());
     }
 
@@ -146,7 +150,22 @@ final class BackupJob {
             throws IOException {
         String name = "group-" + group.id().value();
         Copied copied = gather(draft, image, group, name);
-        List<BackupManifest.Shard> shards = digests(group.id(), draft.gather(name), storage);
+        List<BackupManifest.Shard> shards;
+        try {
+            shards = digests(group.id(), draft.gather(name), storage);
+        } catch (MillraceException e) {
+            if (e.code() != ErrorCode.CORRUPT) {
+                throw e;
+            }
+            repair.run(
+                    group.id(),
+                    group.replicas().stream()
+                            .flatMap(node -> image.node(node).stream())
+                            .map(NodeInfo::endpoint)
+                            .toList());
+            copied = gather(draft, image, group, name);
+            shards = digests(group.id(), draft.gather(name), storage);
+        }
         BackupManifest.Group entry = new BackupManifest.Group(
                 group.id().value(),
                 copied.position().index(),

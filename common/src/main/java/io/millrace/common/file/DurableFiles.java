@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,8 @@ import java.nio.file.StandardOpenOption;
  * what is in it, and its name, which is in its directory. Any thread.
  */
 public final class DurableFiles {
+
+    private static final String TEMPORARY = ".new";
 
     private DurableFiles() {}
 
@@ -49,8 +52,9 @@ public final class DurableFiles {
         replace(file, out -> out.write(bytes));
     }
 
-    private static void replace(Path file, Writer writer) throws IOException {
-        Path fresh = file.resolveSibling(file.getFileName() + ".new");
+    /** As {@link #replace(Path, byte[])}, with contents that need not be in memory. */
+    public static void replace(Path file, Writer writer) throws IOException {
+        Path fresh = file.resolveSibling(file.getFileName() + TEMPORARY);
         write(fresh, writer);
         Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         sync(directoryOf(file));
@@ -64,13 +68,22 @@ public final class DurableFiles {
         replace(file, out -> Files.copy(file, out));
     }
 
-    /** Gives a file a second name where the file system can, else copies it; the new name is synced with its directory. */
+    /** Returns whether a file is the unfinished copy that a crash during {@link #replace} leaves behind. */
+    public static boolean isTemporary(Path file) {
+        return file.toString().endsWith(TEMPORARY);
+    }
+
+    /**
+     * Hard-links a file, or copies it where the file system has no links. The target appears complete or not at all. The
+     * caller syncs its directory.
+     */
     public static void linkOrCopy(Path existing, Path target) throws IOException {
         try {
             Files.createLink(target, existing);
+        } catch (FileAlreadyExistsException e) {
+            throw e;
         } catch (FileSystemException | UnsupportedOperationException noLinksHere) {
-            Files.copy(existing, target);
-            sync(target);
+            replace(target, out -> Files.copy(existing, out));
         }
     }
 

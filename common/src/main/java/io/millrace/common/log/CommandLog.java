@@ -4,6 +4,7 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -64,6 +65,16 @@ public interface CommandLog<R> {
 
     /** Progress of this replica, for reports and watchdogs. */
     LogStatus status();
+
+    /** Says why this replica does not keep up with its leader, as the predicate of a sentence; empty if it does. */
+    default Optional<String> problem() {
+        return Optional.empty();
+    }
+
+    /** On the leader: the members that have not kept up for some time, each with a predicate that describes it. */
+    default Map<NodeId, String> laggingMembers() {
+        return Map.of();
+    }
 
     /**
      * Hands leadership to another member. Completes when that one leads; fails with UNAVAILABLE when it did not happen

@@ -76,6 +76,9 @@ public interface ReplicatedStateMachine<R> extends AutoCloseable {
     /** The log is about to lose its entries up to this index, which are applied: as {@link #logFileClosed}, for what is in no closed file. */
     default void logIsCut(long upTo) {}
 
+    /** Log entries that the state may refer to were lost or corrupt. Any thread, after {@link #open}. */
+    default void verifyRecords() {}
+
     /** Tells who leads, in order of change. Must not block. */
     default void leadershipChanged(Leadership leadership) {}
 

@@ -70,6 +70,18 @@ public record BlockHeader(int codec, int count, int bodyLength, int rawLength, i
         return SIZE + Math.max(0, ByteBuffer.wrap(header).getInt(BODY_LENGTH_POSITION));
     }
 
+    /** Returns the block that stands in for lost records: a header without a body. Servers never send one to a client. */
+    public static byte[] placeholder(int count, long arrivalMillis) {
+        ByteBuffer block = ByteBuffer.allocate(SIZE);
+        new BlockHeader(BlockCodec.NONE.id(), count, 0, 0, crc(ByteBuffer.allocate(0)), arrivalMillis).write(block);
+        return block.array();
+    }
+
+    /** Returns whether this is the header of a {@link #placeholder}. */
+    public boolean isPlaceholder() {
+        return bodyLength == 0;
+    }
+
     /** Writes the header at the buffer's position and moves it behind. */
     public void write(ByteBuffer out) {
         int at = out.position();

@@ -316,11 +316,13 @@ public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
 
     @Override
     public void clusterStatus(ClusterStatusRequest request, StreamObserver<ClusterStatusResponse> caller) {
-        calls.read(
-                AdminServiceGrpc.getClusterStatusMethod(),
-                request,
-                caller,
-                () -> status.report(backend.image(), backend.liveness(), time.monotonicNanos(), time.wallMillis()));
+        calls.read(AdminServiceGrpc.getClusterStatusMethod(), request, caller, () -> {
+            ClusterStatusResponse report =
+                    status.report(backend.image(), backend.liveness(), time.monotonicNanos(), time.wallMillis());
+            return report.toBuilder()
+                    .addAllProblems(ClusterReport.laggingControllers(report, backend.laggingControllers()))
+                    .build();
+        });
     }
 
     private Optional<NodeId> leader(ShardInfo shard) {

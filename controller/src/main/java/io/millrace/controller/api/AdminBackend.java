@@ -1,9 +1,11 @@
 package io.millrace.controller.api;
 
+import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.command.Response;
 import io.millrace.controller.liveness.Liveness;
 import io.millrace.proto.storage.v1.MetadataEntry;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -22,6 +24,11 @@ public interface AdminBackend {
      * controller's thread, so what follows is short.
      */
     CompletableFuture<Void> upToDate();
+
+    /** On the leader: the controllers that do not keep up, each with a predicate that describes it. */
+    default Map<NodeId, String> laggingControllers() {
+        return Map.of();
+    }
 
     /** True when this controller leads, as far as it knows. */
     boolean leads();

@@ -17,7 +17,9 @@ import io.millrace.proto.api.v1.GroupStatus;
 import io.millrace.proto.api.v1.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -121,6 +123,7 @@ public final class ClusterReport {
         for (GroupInfo group : image.groups().values()) {
             addProblems(group, liveness, nowNanos, problems);
         }
+        addLostRecords(image, liveness, problems);
         for (ProcessInfo process : image.processes().values()) {
             long age = nowMillis - process.startedMillis();
             if (process instanceof ProcessInfo.Moving move) {
@@ -159,6 +162,39 @@ public final class ClusterReport {
                         + "; they are copied from the leader.");
             }
         }
+        for (NodeId node : group.replicas()) {
+            liveness.replica(node, group.id())
+                    .filter(replica ->
+                            !silent.contains(node) && !replica.problem().isEmpty())
+                    .ifPresent(replica -> problems.add("The replica of group "
+                            + group.id().value() + " on " + node + " " + replica.problem() + "."));
+        }
+    }
+
+    private static void addLostRecords(MetadataImage image, Liveness liveness, List<String> problems) {
+        Map<Long, Long> byStream = new TreeMap<>();
+        for (GroupInfo group : image.groups().values()) {
+            Map<Long, Long> inGroup = new TreeMap<>();
+            group.replicas().stream()
+                    .flatMap(node -> liveness.replica(node, group.id()).stream())
+                    .forEach(replica ->
+                            replica.lostRecords().forEach((stream, count) -> inGroup.merge(stream, count, Math::max)));
+            inGroup.forEach((stream, count) -> byStream.merge(stream, count, Long::sum));
+        }
+        byStream.forEach((uid, count) -> image.stream(uid)
+                .ifPresent(stream -> problems.add("No replica has an intact copy of " + count + " records of stream "
+                        + stream.name() + ", and readers stop there. Restore a backup, or run 'millrace cluster"
+                        + " skip-lost-records " + stream.name() + "'.")));
+    }
+
+    /** Describes controllers whose metadata replicas lag, except those that the report names as absent already. */
+    static List<String> laggingControllers(ClusterStatusResponse report, Map<NodeId, String> lagging) {
+        return lagging.entrySet().stream()
+                .filter(controller -> report.getNodesList().stream()
+                        .noneMatch(node -> !node.getAlive()
+                                && node.getNodeId().equals(controller.getKey().value())))
+                .map(controller -> "The metadata replica on " + controller.getKey() + " " + controller.getValue() + ".")
+                .toList();
     }
 
     /** Replicas that have nothing yet of what the leader has. */

@@ -166,7 +166,9 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                         replica.getLeader() ? Role.LEADER : Role.FOLLOWER,
                         replica.getTerm(),
                         replica.getAppliedIndex(),
-                        replica.getCommitIndex()))
+                        replica.getCommitIndex(),
+                        replica.getProblem(),
+                        replica.getLostRecordsMap()))
                 .toList();
         return new NodeReport(
                 node,

@@ -92,7 +92,9 @@ public final class ControllerQuorum {
     }
 
     private static boolean isWell(DescribeReplicaResponse answer, long furthest) {
-        return answer.getRunning() && answer.getAppliedIndex() + CAUGHT_UP_ENTRIES >= furthest;
+        return answer.getRunning()
+                && answer.getProblem().isEmpty()
+                && answer.getAppliedIndex() + CAUGHT_UP_ENTRIES >= furthest;
     }
 
     private CompletableFuture<DescribeReplicaResponse> describe(String endpoint) {

@@ -34,7 +34,7 @@ public record HeardHealth(Liveness heard, long nowNanos, Duration patience) impl
         return isAlive(node)
                 && heard.leader(group).filter(claim -> isAlive(claim.node())).isPresent()
                 && heard.replica(node, group)
-                        .filter(replica -> behind(group, replica) <= CAUGHT_UP_ENTRIES)
+                        .filter(replica -> replica.problem().isEmpty() && behind(group, replica) <= CAUGHT_UP_ENTRIES)
                         .isPresent();
     }
 
@@ -56,7 +56,9 @@ public record HeardHealth(Liveness heard, long nowNanos, Duration patience) impl
             return "knows no leader";
         }
         return heard.replica(node, group)
-                .map(replica -> "is " + behind(group, replica) + " log entries behind")
+                .map(replica -> replica.problem().isEmpty()
+                        ? "is " + behind(group, replica) + " log entries behind"
+                        : replica.problem())
                 .orElse("does not run its replica yet");
     }
 

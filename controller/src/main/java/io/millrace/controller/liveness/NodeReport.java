@@ -4,6 +4,7 @@ import io.millrace.common.clock.ClockReading;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -96,6 +97,24 @@ public record NodeReport(
      * @param term Raft term
      * @param appliedIndex applied log index
      * @param commitIndex committed log index as it knows it
+     * @param problem why it cannot be relied on now, as the predicate of a sentence; empty if it can
+     * @param lostRecords how many records no replica has intact, by the uid of their stream
      */
-    public record Replica(GroupId group, Role role, long term, long appliedIndex, long commitIndex) {}
+    public record Replica(
+            GroupId group,
+            Role role,
+            long term,
+            long appliedIndex,
+            long commitIndex,
+            String problem,
+            Map<Long, Long> lostRecords) {
+        public Replica {
+            lostRecords = Map.copyOf(lostRecords);
+        }
+
+        /** A replica without problems. */
+        public Replica(GroupId group, Role role, long term, long appliedIndex, long commitIndex) {
+            this(group, role, term, appliedIndex, commitIndex, "", Map.of());
+        }
+    }
 }

@@ -11,6 +11,7 @@ import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.NodeInfo;
+import io.millrace.controller.liveness.HeardHealth;
 import io.millrace.controller.liveness.Liveness;
 import io.millrace.controller.liveness.NodeReport;
 import io.millrace.controller.liveness.NodeReport.Replica;
@@ -18,10 +19,12 @@ import io.millrace.controller.liveness.NodeReport.Role;
 import io.millrace.controller.liveness.Reports;
 import io.millrace.controller.placement.GroupPlanner;
 import io.millrace.controller.placement.PlacementSettings;
+import io.millrace.controller.placement.StopCheck;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -99,6 +102,28 @@ class ClusterReportTest {
         heard(1, Role.FOLLOWER, -1);
         heard(2, List.of());
         assertThat(problems(2)).containsExactly("Group 1 has empty replicas on b, c; they are copied from the leader.");
+    }
+
+    @Test
+    void aReplicaThatDoesNotKeepUpIsNamedAndKeepsOthersFromStopping() {
+        heard(0, Role.LEADER, 7);
+        heard(1, Role.FOLLOWER, 7);
+        heard(
+                2,
+                List.of(new Replica(
+                        new GroupId(1),
+                        Role.FOLLOWER,
+                        1,
+                        6,
+                        6,
+                        "is 1 log entries and 11 s behind its leader",
+                        Map.of())));
+        assertThat(problems(2))
+                .containsExactly("The replica of group 1 on c is 1 log entries and 11 s behind its leader.");
+        assertThat(StopCheck.objections(image, HeardHealth.of(liveness, 2), NODES.get(1)))
+                .singleElement()
+                .asString()
+                .contains("c is 1 log entries and 11 s behind");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.millrace.node.subscribe.SubscriptionEvent;
 import io.millrace.proto.api.v1.GetRecordsResponse;
 import io.millrace.proto.api.v1.ShardIdentity;
 import io.millrace.proto.api.v1.SubscribeEvent;
+import java.util.List;
 
 /** What readers get, as messages. Block bytes are wrapped, not copied. */
 final class ReadMessages {
@@ -20,7 +21,7 @@ final class ReadMessages {
                 .setShard(identity(batch.shard()))
                 .setNextShardIterator(batch.nextIterator().orElse(""))
                 .setMillisBehindLatest(batch.millisBehindLatest());
-        batch.slices().forEach(slice -> response.addBlocks(of(slice)));
+        response.addAllBlocks(of(batch.slices()));
         batch.children().forEach(child -> response.addChildShards(of(child)));
         return response.build();
     }
@@ -32,9 +33,17 @@ final class ReadMessages {
         if (event.first() == SubscriptionEvent.First.FIRST) {
             message.setShard(identity(event.shard()));
         }
-        event.slices().forEach(slice -> message.addBlocks(of(slice)));
+        message.addAllBlocks(of(event.slices()));
         event.children().forEach(child -> message.addChildShards(of(child)));
         return message.build();
+    }
+
+    /** Lost records that an operator has skipped move the reader's position, but are not sent. */
+    private static List<io.millrace.proto.api.v1.BlockSlice> of(List<BlockSlice> slices) {
+        return slices.stream()
+                .filter(slice -> !slice.block().header().isPlaceholder())
+                .map(ReadMessages::of)
+                .toList();
     }
 
     static ShardIdentity identity(ShardInfo shard) {

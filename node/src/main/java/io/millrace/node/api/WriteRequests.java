@@ -95,11 +95,13 @@ final class WriteRequests {
                     block.getShardUid(),
                     new ProducerId(block.getProducerHigh(), block.getProducerLow()),
                     block.getProducerSequence(),
-                    ByteViews.of(block.getBlock()));
+                    ByteViews.of(block.getBlock()),
+                    Math.max(0, block.getRetryAgeMillis()));
             String path = "blocks." + (blocks.size() + 1) + ".member.producerSequence";
             if (!encoded.producer().isNone()) {
                 constraints.range(path, encoded.sequence(), 0, Long.MAX_VALUE);
-                if (!keys.add(block.toBuilder().clearBlock().build())) {
+                if (!keys.add(
+                        block.toBuilder().clearBlock().clearRetryAgeMillis().build())) {
                     constraints.violated(path, Long.toString(encoded.sequence()), "be unique per shard and producer");
                 }
             }

@@ -19,8 +19,12 @@ import io.millrace.proto.internal.v1.ReadRangeRequest;
 import io.millrace.proto.internal.v1.ReadRangeResponse;
 import io.millrace.proto.internal.v1.RepairBlocksRequest;
 import io.millrace.proto.internal.v1.RepairBlocksResponse;
+import io.millrace.proto.internal.v1.SkipLostRecordsRequest;
+import io.millrace.proto.internal.v1.SkipLostRecordsResponse;
 import io.millrace.proto.internal.v1.StartAuditRequest;
 import io.millrace.proto.internal.v1.StartAuditResponse;
+import io.millrace.proto.internal.v1.VerifyReplicaRequest;
+import io.millrace.proto.internal.v1.VerifyReplicaResponse;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -88,6 +92,27 @@ public final class AuditApi extends AuditServiceGrpc.AuditServiceImplBase {
                             .setRecordsLeft(audit.recordsLeft())));
             return CompletableFuture.completedFuture(response.build());
         });
+    }
+
+    @Override
+    public void verifyReplica(VerifyReplicaRequest request, StreamObserver<VerifyReplicaResponse> observer) {
+        Replies.send(observer, () -> {
+            VerifyReplicaResponse.Builder response = VerifyReplicaResponse.newBuilder();
+            replica(request.getGroup()).integrity().ifPresent(integrity -> {
+                if (request.getStart()) {
+                    integrity.requestVerification();
+                }
+                response.setActivity(integrity.problem().orElse(""))
+                        .setVerifying(integrity.isVerifying())
+                        .setLostBlocks(integrity.corrupt().lost().size());
+            });
+            return CompletableFuture.completedFuture(response.build());
+        });
+    }
+
+    @Override
+    public void skipLostRecords(SkipLostRecordsRequest request, StreamObserver<SkipLostRecordsResponse> observer) {
+        Replies.send(observer, () -> LostRecords.skip(view, catalog, replica(request.getGroup()), request));
     }
 
     private long streamUid(String name) {

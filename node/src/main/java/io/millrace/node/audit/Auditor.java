@@ -15,6 +15,7 @@ import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.peer.Faults;
 import io.millrace.node.peer.Peers;
 import io.millrace.node.replica.GroupReplica;
+import io.millrace.node.replica.ReplicaIntegrity;
 import io.prometheus.client.CollectorRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -234,6 +235,13 @@ public final class Auditor implements AutoCloseable {
                                 + " MillraceAuditUndecided",
                         group,
                         range));
+        if (!outcome.undecided().isEmpty()) {
+            // Finds out whether records are lost, so that the cluster's status can name them.
+            work.replica()
+                    .integrity()
+                    .filter(integrity -> !integrity.isVerifying())
+                    .ifPresent(ReplicaIntegrity::requestVerification);
+        }
         AuditState state = states.of(group, env.time().wallMillis());
         boolean current =
                 state.running().filter(pass -> pass.id() == work.passId()).isPresent();

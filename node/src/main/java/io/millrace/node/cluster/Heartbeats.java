@@ -15,7 +15,9 @@ import io.millrace.common.id.NodeId;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.log.LogStatus;
 import io.millrace.node.load.LoadSnapshot;
+import io.millrace.node.replica.CorruptBlocks;
 import io.millrace.node.replica.GroupReplica;
+import io.millrace.node.replica.ReplicaIntegrity;
 import io.millrace.proto.internal.v1.ControllerServiceGrpc;
 import io.millrace.proto.internal.v1.HeartbeatRequest;
 import io.millrace.proto.internal.v1.HeartbeatResponse;
@@ -24,6 +26,7 @@ import io.millrace.proto.internal.v1.RegisterNodeRequest;
 import io.millrace.proto.internal.v1.RegisterNodeResponse;
 import io.millrace.proto.internal.v1.ReplicaReport;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -227,7 +230,18 @@ public final class Heartbeats implements AutoCloseable {
     private static ReplicaReport report(GroupReplica replica) {
         Leadership leadership = replica.log().leadership();
         LogStatus status = replica.log().status();
+        Map<Long, Long> lost = new TreeMap<>();
+        for (CorruptBlocks.Extent block :
+                replica.integrity().map(it -> it.corrupt().lost()).orElse(List.of())) {
+            replica.shard(block.shardUid())
+                    .ifPresent(shard -> lost.merge(shard.streamUid(), block.to() - block.from(), Long::sum));
+        }
         return ReplicaReport.newBuilder()
+                .setProblem(replica.log()
+                        .problem()
+                        .or(() -> replica.integrity().flatMap(ReplicaIntegrity::problem))
+                        .orElse(""))
+                .putAllLostRecords(lost)
                 .setGroup(replica.group().value())
                 .setLeader(leadership.ready())
                 .setTerm(leadership.term())

@@ -32,6 +32,9 @@ public final class Tips {
     /** How long a question may take: a poll without a wait is held up by it when nobody leads. */
     private static final Duration PATIENCE = Duration.ofMillis(200);
 
+    /** A leader that was asked gets longer: without its answer a poll may miss records that it has acknowledged. */
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(1);
+
     /** Between attempts within a question: the leader may just be changing. */
     private static final Duration PAUSE = Duration.ofMillis(20);
 
@@ -76,6 +79,9 @@ public final class Tips {
         private final GroupId id;
         /** The last one that did not let us pass at once. */
         private volatile CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
+        /** The call to another node's leader that the current question made last. */
+        private volatile CompletableFuture<Map<Long, Tip>> leaderCall = CompletableFuture.completedFuture(Map.of());
+
         // Guarded by this.
         private Map<Long, CompletableFuture<Optional<Tip>>> waiting = new HashMap<>();
         private boolean asking;
@@ -116,7 +122,11 @@ public final class Tips {
                 waiting = new HashMap<>();
             }
             CompletableFuture<Map<Long, Tip>> answer = new CompletableFuture<>();
-            Timers.Timer timer = timers.after(PATIENCE, () -> answer.complete(Map.of()));
+            leaderCall = CompletableFuture.completedFuture(Map.of());
+            Timers.Timer timer = timers.after(PATIENCE, () -> {
+                var unused =
+                        leaderCall.whenComplete((tips, failure) -> answer.complete(failure == null ? tips : Map.of()));
+            });
             attempt(asked.keySet(), answer);
             var unused = answer.thenAcceptAsync(
                     tips -> {
@@ -149,10 +159,14 @@ public final class Tips {
                 return replica.get().log().leaseBarrier().thenApply(led -> shown(replica.get(), shards));
             }
             Optional<String> leader = Routes.toOtherLeader(view, id);
-            return replica.isPresent() && leader.isPresent()
-                    ? peers.measure(leader.get(), question(replica.get(), shards), PATIENCE)
-                            .thenApply(Tips::told)
-                    : CompletableFuture.failedFuture(Refusals.notLeader(view, id));
+            if (replica.isEmpty() || leader.isEmpty()) {
+                return CompletableFuture.failedFuture(Refusals.notLeader(view, id));
+            }
+            CompletableFuture<Map<Long, Tip>> call = peers.measure(
+                            leader.get(), question(replica.get(), shards), LEADER_TIMEOUT)
+                    .thenApply(Tips::told);
+            leaderCall = call;
+            return call;
         }
     }
 

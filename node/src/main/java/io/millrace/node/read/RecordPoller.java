@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /**
  * Serves GetRecords. It reads from the local replica, whatever that replica's role is, because applied records are
@@ -96,7 +97,8 @@ public final class RecordPoller {
             return CompletableFuture.failedFuture(new MillraceException(
                     ErrorCode.OVERLOADED, "more than " + maxWaiting + " polls are waiting on this node; poll without"));
         }
-        LongPoll<ReadBatch> wait = new LongPoll<>(() -> attempt(poll), () -> attemptOrAsk(poll), wakeUps);
+        LongPoll<ReadBatch> wait =
+                new LongPoll<>(() -> attempt(poll, Goal.ANY_RECORDS), () -> attemptOrAsk(poll), wakeUps);
         return wait.start(
                         poll,
                         context.env().timers(),
@@ -117,7 +119,7 @@ public final class RecordPoller {
 
     /** What is here or, at this replica's end, at the leader. */
     private CompletableFuture<ReadBatch> attemptOrAsk(LocalPoll poll) {
-        return attempt(poll)
+        return attempt(poll, Goal.ALL_ACKNOWLEDGED)
                 .thenCompose(here -> here.isPresent()
                         ? CompletableFuture.completedFuture(here.get())
                         : context.tips().of(poll.replica(), poll.shard().uid()).thenCompose(tip -> beyond(poll, tip)));
@@ -125,7 +127,7 @@ public final class RecordPoller {
 
     /** The replica may have applied more while the leader was asked. */
     private CompletableFuture<ReadBatch> beyond(LocalPoll poll, Optional<Tip> tip) {
-        return attempt(poll).thenCompose(here -> {
+        return attempt(poll, Goal.ALL_ACKNOWLEDGED).thenCompose(here -> {
             if (here.isPresent()) {
                 return CompletableFuture.completedFuture(here.get());
             }
@@ -149,8 +151,16 @@ public final class RecordPoller {
                 .exceptionally(failure -> later);
     }
 
+    /** How much an attempt has to return. */
+    private enum Goal {
+        /** Everything that was acknowledged before the poll began, up to its limits. */
+        ALL_ACKNOWLEDGED,
+        /** Whatever this replica has: a poll that waits has seen already that there was nothing when it began. */
+        ANY_RECORDS
+    }
+
     /** Records or the end of the shard; empty when there is neither now. */
-    private CompletableFuture<Optional<ReadBatch>> attempt(LocalPoll poll) {
+    private CompletableFuture<Optional<ReadBatch>> attempt(LocalPoll poll, Goal goal) {
         var view = poll.replica().shard(poll.shard().uid());
         if (view.isEmpty()) {
             return CompletableFuture.failedFuture(left(poll));
@@ -161,21 +171,55 @@ public final class RecordPoller {
         }
         PollRequest request = poll.request();
         return blocks.read(poll.replica(), poll.shard().uid(), from, request.maxRecords(), request.maxBytes())
-                .thenCompose(read -> measured(poll, BlockSlice.of(read, from, request.maxRecords())));
+                .thenCompose(read ->
+                        measured(poll, BlockSlice.of(read, from, request.maxRecords()), Tip.of(view.get()), goal));
     }
 
-    /** Only what reaches to this replica's end needs a word about the shard's. */
-    private CompletableFuture<Optional<ReadBatch>> measured(LocalPoll poll, List<BlockSlice> slices) {
+    /** Only a read that reaches this replica's end has to ask where the shard ends. */
+    private CompletableFuture<Optional<ReadBatch>> measured(
+            LocalPoll poll, List<BlockSlice> slices, Tip local, Goal goal) {
         if (slices.isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty()); // trimmed between the two looks at the shard
         }
+        if (slices.get(slices.size() - 1).endOffset() < local.nextOffset()) {
+            return CompletableFuture.completedFuture(Optional.of(batch(poll, slices, Optional.of(local))));
+        }
+        return context.tips()
+                .of(poll.replica(), poll.shard().uid())
+                .thenCompose(tip -> (goal == Goal.ALL_ACKNOWLEDGED && tip.isPresent()
+                                ? upTo(tip.get(), poll, slices)
+                                : CompletableFuture.completedFuture(slices))
+                        .thenApply(all -> Optional.of(batch(poll, all, tip))));
+    }
+
+    /** Adds the records up to the tip that fit the poll's limits, from the leader if this replica does not have them yet. */
+    private CompletableFuture<List<BlockSlice>> upTo(Tip tip, LocalPoll poll, List<BlockSlice> slices) {
         long uid = poll.shard().uid();
-        long end = slices.get(slices.size() - 1).endOffset();
-        Optional<Tip> beyond = poll.replica().shard(uid).map(Tip::of).filter(tip -> end < tip.nextOffset());
-        return (beyond.isPresent()
-                        ? CompletableFuture.completedFuture(beyond)
-                        : context.tips().of(poll.replica(), uid))
-                .thenApply(tip -> Optional.of(batch(poll, slices, tip)));
+        long from = slices.get(slices.size() - 1).endOffset();
+        int records = poll.request().maxRecords()
+                - slices.stream().mapToInt(BlockSlice::take).sum();
+        long bytes = poll.request().maxBytes()
+                - slices.stream().mapToLong(slice -> slice.block().rawSize()).sum();
+        boolean isHere = poll.replica()
+                .shard(uid)
+                .filter(view -> view.nextOffset() > from)
+                .isPresent();
+        if (from >= tip.nextOffset() || records <= 0 || bytes <= 0 || !(isHere || poll.origin() == Origin.CLIENT)) {
+            return CompletableFuture.completedFuture(slices);
+        }
+        return (isHere
+                        ? blocks.read(poll.replica(), uid, from, records, (int) bytes)
+                        : blocks.readAhead(poll.replica(), uid, from, records, (int) bytes))
+                .exceptionally(failure -> List.of())
+                .thenCompose(more -> more.isEmpty()
+                                || more.get(0).baseOffset() > from
+                                || more.get(0).rawSize() > bytes
+                        ? CompletableFuture.completedFuture(slices)
+                        : upTo(
+                                tip,
+                                poll,
+                                Stream.concat(slices.stream(), BlockSlice.of(more, from, records).stream())
+                                        .toList()));
     }
 
     private ReadBatch batch(LocalPoll poll, List<BlockSlice> slices, Optional<Tip> tip) {

@@ -34,8 +34,8 @@ public final class RepairingReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(RepairingReader.class);
 
-    /** This replica will have the blocks itself in a moment. */
-    private static final Duration AHEAD_PATIENCE = Duration.ofMillis(200);
+    /** Long enough for a busy leader; after that the poll returns what this replica has. */
+    private static final Duration AHEAD_TIMEOUT = Duration.ofSeconds(1);
 
     private final ClusterView view;
     private final Peers peers;
@@ -81,7 +81,7 @@ public final class RepairingReader {
             GroupReplica replica, long shardUid, long fromOffset, int maxRecords, int maxBytes) {
         return Routes.toOtherLeader(view, replica.group())
                 .map(leader -> peers.blocks(
-                                leader, request(replica, shardUid, fromOffset, maxRecords, maxBytes), AHEAD_PATIENCE)
+                                leader, request(replica, shardUid, fromOffset, maxRecords, maxBytes), AHEAD_TIMEOUT)
                         .thenApply(RepairingReader::checked))
                 .orElseGet(() -> CompletableFuture.failedFuture(Refusals.notLeader(view, replica.group())));
     }
@@ -136,7 +136,8 @@ public final class RepairingReader {
                 });
     }
 
-    private static List<StoredBlock> checked(FetchBlocksResponse response) {
+    /** Returns the blocks that a peer sent; throws CORRUPT if one fails its checksums. */
+    public static List<StoredBlock> checked(FetchBlocksResponse response) {
         List<StoredBlock> blocks = new ArrayList<>(response.getBlocksCount());
         for (FetchedBlock fetched : response.getBlocksList()) {
             ByteString bytes = fetched.getBlock();

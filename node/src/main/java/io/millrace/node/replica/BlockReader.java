@@ -78,6 +78,28 @@ final class BlockReader {
     }
 
     /**
+     * Checks the blocks on disk from an offset on, up to about so many bytes. Returns the offset up to which they are
+     * intact; that is the given one if its block is corrupt.
+     */
+    long verify(Source source, long offset, long end, int bytes) {
+        return store.scan(source.uid(), cursor -> {
+            long at = offset;
+            try {
+                for (long size = 0; at < end && size < bytes; ) {
+                    StoredBlock block = checked(source, at, size == 0 ? () -> cursor.seek(offset) : cursor::next);
+                    size += block.bytes().length;
+                    at = block.endOffset();
+                }
+            } catch (MillraceException e) {
+                if (e.code() != ErrorCode.CORRUPT) {
+                    throw e;
+                }
+            }
+            return at;
+        });
+    }
+
+    /**
      * As {@link GroupReplica#offsetAt}: a binary search, because arrival times fall nowhere but where they were corrected. What lies before that place
      * counts as arrived by then. Where times were corrected more than once, the answer may be too early, never too late.
      */

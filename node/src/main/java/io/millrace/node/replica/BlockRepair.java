@@ -116,7 +116,7 @@ final class BlockRepair {
         }
     }
 
-    private static Optional<BlockHeader> header(RawBlock raw) {
+    static Optional<BlockHeader> header(RawBlock raw) {
         try {
             return Optional.of(raw.header());
         } catch (MillraceException damaged) {

@@ -1,10 +1,12 @@
 package io.millrace.node.replica;
 
 import io.millrace.common.id.ProducerId;
+import io.millrace.common.record.BlockHeader;
 import io.millrace.node.shard.Shard;
 import io.millrace.node.store.AppendLayout;
 import io.millrace.node.store.Place;
 import io.millrace.node.store.StoreBatch;
+import io.millrace.proto.storage.v1.SkippedRange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -22,6 +24,7 @@ final class Changes {
     private final List<NewBlock> blocks = new ArrayList<>();
     private final List<Long> trimmed = new ArrayList<>();
     private final List<Shard> dropped = new ArrayList<>();
+    private final List<SkippedRange> skipped = new ArrayList<>();
 
     void block(Shard shard, long baseOffset, NewBlock.Source source) {
         blocks.add(new NewBlock(shard.spec().uid(), baseOffset, source));
@@ -39,6 +42,11 @@ final class Changes {
     void trimmed(Shard shard) {
         shard(shard);
         trimmed.add(shard.spec().uid());
+    }
+
+    void skipped(Shard shard, SkippedRange range) {
+        shard(shard);
+        skipped.add(range);
     }
 
     void dropped(Shard shard) {
@@ -59,6 +67,14 @@ final class Changes {
                         new Place(entry.index(), entry.offset(block.source().number()), block.header());
                 batch.putPlace(block.shardUid(), block.baseOffset(), place);
             }
+        }
+        for (SkippedRange range : skipped) {
+            int count = (int) (range.getToOffset() - range.getFromOffset());
+            batch.deleteBlocks(range.getShardUid(), range.getFromOffset(), range.getToOffset());
+            batch.putBlock(
+                    range.getShardUid(),
+                    range.getFromOffset(),
+                    BlockHeader.placeholder(count, range.getArrivalMillis()));
         }
         for (Shard shard : dropped) {
             long uid = shard.spec().uid();
@@ -82,6 +98,10 @@ final class Changes {
 
     List<NewBlock> blocks() {
         return blocks;
+    }
+
+    List<SkippedRange> skipped() {
+        return skipped;
     }
 
     List<Long> trimmed() {

@@ -69,6 +69,11 @@ public interface GroupReplica {
     /** The stored blocks, past the tail cache, for audits. */
     StoredRanges ranges();
 
+    /** What is known about corrupt blocks; empty for a replica that has no disk. */
+    default Optional<ReplicaIntegrity> integrity() {
+        return Optional.empty();
+    }
+
     /** SHA-256 over all kept blocks and the replicated state of a shard, read from disk. Slow. */
     ShardDigestResult digest(long shardUid);
 

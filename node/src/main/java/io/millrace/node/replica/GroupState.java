@@ -16,6 +16,7 @@ import io.millrace.proto.storage.v1.CorrectTimes;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.ShardOpening;
 import io.millrace.proto.storage.v1.ShardTrim;
+import io.millrace.proto.storage.v1.SkippedRange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -63,6 +64,7 @@ final class GroupState {
             case TRIM_SHARDS -> trim(command.getTrimShards().getTrimsList(), changes);
             case DROP_SHARDS -> drop(command.getDropShards().getShardUidsList(), changes);
             case CORRECT_TIMES -> correctTimes(command.getCorrectTimes(), changes);
+            case SKIP_RECORDS -> skip(command.getSkipRecords().getRangesList(), changes);
             case NOTHING -> DONE;
             case COMMAND_NOT_SET -> new GroupResult.Refused(ErrorCode.UNSUPPORTED, "unknown command");
         };
@@ -93,7 +95,8 @@ final class GroupState {
             return new AppendOutcome.Refused(ErrorCode.UNSUPPORTED, "block codec " + header.codec() + " is unknown");
         }
         ProducerId producer = new ProducerId(block.getProducerHigh(), block.getProducerLow());
-        BlockOffer offer = new BlockOffer(producer, block.getProducerSequence(), header.count());
+        BlockOffer offer =
+                new BlockOffer(producer, block.getProducerSequence(), header.count(), block.getRetryAgeMillis());
         AppendOutcome outcome =
                 shard.append(offer, entry.getArrivalMillis(), logIndex, changed -> changes.producer(shard, changed));
         if (outcome instanceof AppendOutcome.Stored stored && !stored.duplicate()) {
@@ -145,6 +148,21 @@ final class GroupState {
             Shard shard = shards.get(uid);
             if (shard != null && shard.correctTimes(command.getNowMillis())) {
                 changes.shard(shard);
+            }
+        }
+        return DONE;
+    }
+
+    private GroupResult skip(List<SkippedRange> ranges, Changes changes) {
+        for (SkippedRange range : ranges) {
+            Shard shard = shards.get(range.getShardUid());
+            long count = range.getToOffset() - range.getFromOffset();
+            if (shard != null
+                    && count > 0
+                    && count <= Integer.MAX_VALUE
+                    && range.getToOffset() > shard.progress().firstOffset()
+                    && range.getToOffset() <= shard.progress().nextOffset()) {
+                changes.skipped(shard, range);
             }
         }
         return DONE;

@@ -40,6 +40,7 @@ final class ReplicaMetrics extends Collector {
 
     private final BlockCache cache;
     private final Map<GroupId, GroupStore> stores = new ConcurrentHashMap<>();
+    private final Map<GroupId, CorruptBlocks> corrupt = new ConcurrentHashMap<>();
     private final LongAdder repairedBlocks = new LongAdder();
     private final LongAdder divergentBlocks = new LongAdder();
     private final LongAdder storesPutAside = new LongAdder();
@@ -50,12 +51,14 @@ final class ReplicaMetrics extends Collector {
         this.cache = cache;
     }
 
-    void add(GroupId group, GroupStore store) {
+    void add(GroupId group, GroupStore store, CorruptBlocks blocks) {
+        corrupt.put(group, blocks);
         stores.put(group, store);
     }
 
     void remove(GroupId group) {
         stores.remove(group);
+        corrupt.remove(group);
     }
 
     /** A damaged block was replaced by a peer's copy. */
@@ -93,6 +96,11 @@ final class ReplicaMetrics extends Collector {
         stores.forEach(
                 (group, store) -> logFiles.addMetric(List.of(Integer.toString(group.value())), store.logFileBytes()));
         families.add(logFiles);
+        GaugeMetricFamily lost = new GaugeMetricFamily(
+                "millrace_lost_blocks", "Blocks of which no replica has an intact copy.", List.of("group"));
+        corrupt.forEach((group, blocks) -> lost.addMetric(
+                List.of(Integer.toString(group.value())), blocks.lost().size()));
+        families.add(lost);
         families.add(
                 new GaugeMetricFamily("millrace_tail_cache_bytes", "Bytes of recent blocks in memory.", cache.bytes()));
         families.add(new CounterMetricFamily(

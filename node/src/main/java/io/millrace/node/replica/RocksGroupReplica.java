@@ -26,6 +26,7 @@ import io.millrace.node.store.SpaceReclaimer;
 import io.millrace.node.store.StorageFailedException;
 import io.millrace.node.store.StoreBatch;
 import io.millrace.proto.storage.v1.GroupCommand;
+import io.millrace.proto.storage.v1.SkippedRange;
 import io.millrace.raft.checkpoint.DirectoryCheckpoint;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -66,6 +67,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
     private final BlockReader reader;
     private final BlockRepair repair;
     private final ReplicaRanges ranges;
+    private final ReplicaIntegrity integrity;
     private final PublishedShards published = new PublishedShards();
     private final ReentrantLock applying = new ReentrantLock();
 
@@ -88,6 +90,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
         repair = new BlockRepair(store);
         cache = storage.cache().region();
         ranges = new ReplicaRanges(group, store, published, () -> cache, applying, damage, storage.metrics());
+        integrity = new ReplicaIntegrity(store, published, reader, () -> cache);
     }
 
     /** Tells the replica its log, once that exists. */
@@ -111,7 +114,8 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
         applying.lock();
         try {
             openOrPutAside(onDamage);
-            storage.metrics().add(group, store);
+            integrity.opened();
+            storage.metrics().add(group, store, integrity.corrupt());
             return applied;
         } finally {
             applying.unlock();
@@ -220,6 +224,12 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
     @Override
     public void logFileClosed(LogFile file) {
         store.keep(file);
+        reclaimer.filesAdded();
+    }
+
+    @Override
+    public void verifyRecords() {
+        integrity.requestVerification();
     }
 
     @Override
@@ -250,9 +260,12 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
                         ErrorCode.INVALID_ARGUMENT,
                         group + ": the checkpoint at " + position + " is older than the state at " + applied);
             }
+            // Before, for a crash; afterwards, because a verification of the former state may have finished meanwhile.
+            integrity.requestVerification();
             store.replace();
             cache = storage.cache().region();
             load();
+            integrity.requestVerification();
             return applied;
         } finally {
             applying.unlock();
@@ -356,6 +369,11 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
     }
 
     @Override
+    public Optional<ReplicaIntegrity> integrity() {
+        return Optional.of(integrity);
+    }
+
+    @Override
     public ShardDigestResult digest(long shardUid) {
         ShardDigest digest = new ShardDigest(reader, source(shardUid));
         applying.lock();
@@ -399,6 +417,10 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
         changes.blocks().stream()
                 .filter(block -> published.get(block.shardUid()).isKept(block.baseOffset()))
                 .forEach(this::keep);
+        for (SkippedRange range : changes.skipped()) {
+            cache.remove(range.getShardUid(), range.getFromOffset());
+            integrity.corrupt().skipped(range.getShardUid(), range.getFromOffset(), range.getToOffset());
+        }
         published.publish(changes);
         for (long uid : changes.trimmed()) {
             shard(uid).ifPresent(view -> reclaimer.trimmed(uid, view.firstOffset()));
@@ -435,6 +457,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
         state = loaded;
         applied = store.appliedRow().map(RowCodec::applied).orElse(LogPosition.NONE);
         published.replaceAll(loaded.shards());
+        reclaimer.filesAdded();
         for (ShardView view : published.views()) {
             if (view.firstOffset() > 0) {
                 reclaimer.trimmed(view.uid(), view.firstOffset());
@@ -447,8 +470,10 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
     }
 
     private BlockReader.Source source(long shardUid) {
-        return new BlockReader.Source(
-                published.get(shardUid), cache, baseOffset -> damage.blockDamaged(group, shardUid, baseOffset));
+        return new BlockReader.Source(published.get(shardUid), cache, baseOffset -> {
+            integrity.corrupt().found(new CorruptBlocks.Id(shardUid, baseOffset));
+            damage.blockDamaged(group, shardUid, baseOffset);
+        });
     }
 
     private LogPosition positionOf(Path directory) {

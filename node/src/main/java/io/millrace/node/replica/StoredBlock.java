@@ -18,7 +18,7 @@ public record StoredBlock(long baseOffset, BlockHeader header, byte[] bytes) {
     }
 
     /** Bytes that a reader gets when the block is uncompressed. */
-    int rawSize() {
+    public int rawSize() {
         return BlockHeader.SIZE + header.rawLength();
     }
 }

@@ -8,5 +8,11 @@ import io.millrace.common.id.ProducerId;
  * @param producer who sends it; {@link ProducerId#NONE} asks for no idempotence
  * @param sequence number of the block among the producer's blocks to this shard
  * @param count records in it, at least 1
+ * @param retryAgeMillis 0 unless an earlier attempt may have stored it; then an upper bound of the time since the first
  */
-public record BlockOffer(ProducerId producer, long sequence, int count) {}
+public record BlockOffer(ProducerId producer, long sequence, int count, long retryAgeMillis) {
+    /** A block that is sent for the first time. */
+    public BlockOffer(ProducerId producer, long sequence, int count) {
+        this(producer, sequence, count, 0);
+    }
+}

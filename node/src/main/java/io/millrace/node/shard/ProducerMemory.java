@@ -27,6 +27,10 @@ public record ProducerMemory(List<ProducerBlock> recent, long lastIndex) {
         return recent.get(recent.size() - 1).sequence();
     }
 
+    long lastArrivalMillis() {
+        return recent.get(recent.size() - 1).arrivalMillis();
+    }
+
     Optional<ProducerBlock> find(long sequence) {
         return recent.stream().filter(block -> block.sequence() == sequence).findFirst();
     }

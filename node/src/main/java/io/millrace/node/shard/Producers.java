@@ -21,6 +21,9 @@ final class Producers {
     /** Producers remembered per shard. */
     static final int LIMIT = 1000;
 
+    /** Added to the age of a repeated block, for its time in transit and for differences between clocks. */
+    static final long RETRY_MARGIN_MILLIS = 120_000;
+
     private static final Comparator<Map.Entry<ProducerId, ProducerMemory>> OLDEST_FIRST =
             Comparator.<Map.Entry<ProducerId, ProducerMemory>>comparingLong(
                             entry -> entry.getValue().lastIndex())
@@ -28,7 +31,8 @@ final class Producers {
 
     private final Map<ProducerId, ProducerMemory> memories = new HashMap<>(4);
 
-    @Nullable ProducerMemory get(ProducerId producer) {
+    @Nullable
+    ProducerMemory get(ProducerId producer) {
         return memories.get(producer);
     }
 
@@ -73,10 +77,24 @@ final class Producers {
      * Refuses a block of a producer that may have been here and was forgotten: an earlier attempt of it may be stored. Once a
      * producer was forgotten the memory stays full.
      */
-    Optional<AppendOutcome> forgotten(BlockOffer offer) {
-        return memories.size() >= LIMIT && offer.sequence() > 0 && !memories.containsKey(offer.producer())
-                ? Optional.of(unknown(offer))
+    Optional<AppendOutcome> forgotten(BlockOffer offer, long nowMillis) {
+        if (memories.size() < LIMIT || memories.containsKey(offer.producer())) {
+            return Optional.empty();
+        }
+        if (offer.sequence() > 0) {
+            return Optional.of(unknown(offer));
+        }
+        return offer.retryAgeMillis() > 0 && !remembersSince(nowMillis - RETRY_MARGIN_MILLIS - offer.retryAgeMillis())
+                ? Optional.of(new AppendOutcome.Refused(
+                        ErrorCode.UNKNOWN_PRODUCER,
+                        "an earlier attempt may have stored this block, and " + LIMIT
+                                + " other producers have written to the shard since"))
                 : Optional.empty();
+    }
+
+    /** Producers are forgotten oldest first, so none that wrote later than a remembered one has been forgotten. */
+    private boolean remembersSince(long millis) {
+        return memories.values().stream().anyMatch(memory -> memory.lastArrivalMillis() < millis);
     }
 
     private static AppendOutcome unknown(BlockOffer offer) {
@@ -87,7 +105,8 @@ final class Producers {
     }
 
     /** Remembers a stored block; returns the producer that had to be forgotten for it, or null. */
-    @Nullable ProducerId remember(ProducerId producer, ProducerBlock block, long logIndex) {
+    @Nullable
+    ProducerId remember(ProducerId producer, ProducerBlock block, long logIndex) {
         ProducerMemory memory = memories.get(producer);
         if (memory != null) {
             memories.put(producer, memory.plus(block, logIndex));

@@ -73,9 +73,12 @@ public final class Shard {
         }
         if (sealed) {
             // "Closed" tells the producer that the block is not here: only what was never forgotten lets one say so.
-            return producers == null ? closed() : producers.forgotten(offer).orElseGet(this::closed);
+            return producers == null
+                    ? closed()
+                    : producers.forgotten(offer, leaderMillis).orElseGet(this::closed);
         }
-        Optional<AppendOutcome> refused = producers().checkNext(offer);
+        Optional<AppendOutcome> refused =
+                producers().checkNext(offer).or(() -> producers().forgotten(offer, leaderMillis));
         return refused.orElseGet(() -> storeOnce(offer, leaderMillis, logIndex, changed));
     }
 

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -79,7 +78,11 @@ final class EntryFiles {
         if (Files.isDirectory(found.directory)) {
             try (Stream<Path> paths = Files.list(found.directory)) {
                 for (Path path : paths.sorted().toList()) {
-                    found.add(path);
+                    if (DurableFiles.isTemporary(path)) {
+                        Files.delete(path);
+                    } else {
+                        found.add(path);
+                    }
                 }
             }
         }
@@ -125,17 +128,22 @@ final class EntryFiles {
     /** Makes a file of the log one of the store's; durable when it returns. */
     void keep(LogFile file) throws IOException {
         Kept known = files.get(file.first());
-        if (known != null && known.last() >= file.last()) {
+        if (known != null && known.last() > file.last()) {
+            return;
+        }
+        Path target = directory.resolve(name(file.first(), file.last()));
+        if (known != null && known.last() == file.last()) {
+            if (known.bytes() < Files.size(file.path()) && !EntryFile.isIntact(target, file.first(), file.last())) {
+                // Earlier versions could leave half of a copy under the final name.
+                DurableFiles.replace(target, out -> Files.copy(file.path(), out));
+                indexes.invalidate(target);
+                add(target);
+            }
             return;
         }
         makeDirectory();
-        Path target = directory.resolve(name(file.first(), file.last()));
-        try {
-            DurableFiles.linkOrCopy(file.path(), target);
-        } catch (FileAlreadyExistsException fromBeforeACrash) {
-            Files.delete(target);
-            DurableFiles.linkOrCopy(file.path(), target);
-        }
+        Files.deleteIfExists(target);
+        DurableFiles.linkOrCopy(file.path(), target);
         DurableFiles.sync(directory);
         add(target);
         if (known != null) {
@@ -170,7 +178,7 @@ final class EntryFiles {
         for (Kept file : files.headMap(index, true).descendingMap().values()) {
             if (file.last() >= index) {
                 EntryFile entries = indexes.get(file.path(), EntryFiles::scan);
-                if (entries.last() >= index && entries.first() <= index) {
+                if (entries.has(index)) {
                     return Optional.of(entries);
                 }
             }

@@ -67,7 +67,8 @@ final class EntryReclaimer {
         for (EntryFiles.Kept file : next) {
             FileContents contents = FileContents.of(db, file);
             long living = contents.livingBytes(firstOffsets);
-            if (living > 0 && (2 * living > file.bytes() || moved + living > MOST_MOVED_BYTES)) {
+            boolean allLive = contents.parts().stream().allMatch(part -> part.lives(firstOffsets));
+            if (living > 0 && (allLive || 2 * living > file.bytes() || moved + living > MOST_MOVED_BYTES)) {
                 continue;
             }
             if (living == 0 || move(db, file, contents)) {

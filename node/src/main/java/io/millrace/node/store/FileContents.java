@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 
 /**
  * Whose blocks are in a file of the log. Stored, so that nobody has to read the file again; big-endian: last index, then for each shard
@@ -48,7 +49,7 @@ record FileContents(long last, List<Part> parts) {
         if (known.isPresent()) {
             return known.get();
         }
-        return store(db, file, read(file));
+        return store(db, file, isIntact(file) ? read(file) : everyShard(db, file));
     }
 
     /**
@@ -71,6 +72,26 @@ record FileContents(long last, List<Part> parts) {
         FileContents found = new FileContents(file.last(), parts);
         db.rocks().put(db.state(), db.write(), Keys.logFile(file.first()), found.encode());
         return found;
+    }
+
+    private static boolean isIntact(EntryFiles.Kept file) {
+        try {
+            return EntryFile.isIntact(file.path(), file.first(), file.last());
+        } catch (IOException e) {
+            throw new UnreadableStoreException("cannot read " + file.path(), e);
+        }
+    }
+
+    /** A corrupt file cannot say whose blocks it has, so it stays until no shard has records from its time. */
+    private static Map<Long, Long> everyShard(RocksDatabase db, EntryFiles.Kept file) throws RocksDBException {
+        Map<Long, Long> bytes = new HashMap<>();
+        try (RocksIterator rows = db.rocks().newIterator(db.state(), db.verified())) {
+            for (rows.seek(new byte[] {Keys.SHARD}); rows.isValid() && rows.key()[0] == Keys.SHARD; rows.next()) {
+                bytes.put(ByteBuffer.wrap(rows.key()).getLong(1), file.bytes());
+            }
+            rows.status();
+        }
+        return bytes;
     }
 
     private static Map<Long, Long> read(EntryFiles.Kept file) {

@@ -143,8 +143,9 @@ public final class GroupStore implements AutoCloseable {
      * @throws StorageFailedException when it cannot; the process must end
      */
     public void write(StoreBatch batch) {
-        run("writing", db -> db.rocks().write(db.write(), batch.batch()));
+        // First, so that a checkpoint that sees the batch also copies its log entry.
         placed = Math.max(placed, batch.placedIndex());
+        run("writing", db -> db.rocks().write(db.write(), batch.batch()));
         placedBytes.add(batch.placedIndex(), batch.placedBytes());
     }
 
@@ -285,9 +286,8 @@ public final class GroupStore implements AutoCloseable {
                 Lock files = db.entries().use();
                 files.lock();
                 try {
-                    long unkept = unkept(db);
                     checkpoint.createCheckpoint(path.toString());
-                    addEntries(db, path, unkept);
+                    addEntries(db, path);
                 } finally {
                     files.unlock();
                 }
@@ -297,8 +297,9 @@ public final class GroupStore implements AutoCloseable {
     }
 
     /** What the image's places name: all files of the store, and one with what Raft has not closed yet. */
-    private void addEntries(RocksDatabase db, Path image, long unkept) throws IOException {
+    private void addEntries(RocksDatabase db, Path image) throws IOException {
         long last = placed;
+        long unkept = unkept(db);
         if (unkept <= last) {
             Path directory = Files.createDirectories(image.resolve(EntryFiles.DIRECTORY));
             EntryFile.write(

@@ -47,6 +47,7 @@ public final class SpaceReclaimer implements AutoCloseable {
     private final Map<Long, Long> deletedBelow = new HashMap<>();
 
     private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final AtomicBoolean newFiles = new AtomicBoolean();
     private volatile Timers.@Nullable Timer timer;
     private volatile boolean closed;
 
@@ -71,6 +72,12 @@ public final class SpaceReclaimer implements AutoCloseable {
     /** A shard was dropped, its blocks have been deleted. Called by the thread that applies; never blocks. */
     public void dropped(long shardUid) {
         pending.put(shardUid, Long.MAX_VALUE);
+        schedule();
+    }
+
+    /** The store has files that were not examined yet. Their records may have been deleted before they arrived. */
+    public void filesAdded() {
+        newFiles.set(true);
         schedule();
     }
 
@@ -116,7 +123,7 @@ public final class SpaceReclaimer implements AutoCloseable {
         }
         compact(db, shards);
         collectGarbage(db);
-        if (!work.isEmpty()) {
+        if (newFiles.getAndSet(false) || !work.isEmpty()) {
             entries.begin(db);
         }
         if (entries.run(db)) {

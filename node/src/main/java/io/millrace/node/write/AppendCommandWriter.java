@@ -1,5 +1,6 @@
 package io.millrace.node.write;
 
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.common.record.BlockWriter;
 import java.nio.ByteBuffer;
@@ -13,7 +14,7 @@ import java.util.List;
 final class AppendCommandWriter {
 
     /** Upper bound of what the command adds to a block's bytes. */
-    static final int BLOCK_OVERHEAD = 1 + 5 + 3 * 9 + 11 + 1 + 5;
+    static final int BLOCK_OVERHEAD = 1 + 5 + 3 * 9 + 2 * 11 + 1 + 5;
 
     private static final int GROUP_COMMAND_APPEND = tag(1, 2);
     private static final int GROUP_COMMAND_FEATURE_LEVEL = tag(15, 0);
@@ -24,6 +25,7 @@ final class AppendCommandWriter {
     private static final int BLOCK_PRODUCER_LOW = tag(3, 1);
     private static final int BLOCK_SEQUENCE = tag(4, 0);
     private static final int BLOCK_BYTES = tag(5, 2);
+    private static final int BLOCK_RETRY_AGE = tag(6, 0);
 
     private AppendCommandWriter() {}
 
@@ -39,7 +41,7 @@ final class AppendCommandWriter {
         long append = field(APPEND_ARRIVAL, arrivalMillis);
         for (EntryBlock block : blocks) {
             featureLevel = Math.max(featureLevel, block.featureLevel());
-            int size = blockSize(block);
+            int size = blockSize(block, clusterLevel);
             append += 1 + varintSize(size) + size;
         }
         long total = 1 + varintSize(append) + append + field(GROUP_COMMAND_FEATURE_LEVEL, featureLevel);
@@ -49,19 +51,26 @@ final class AppendCommandWriter {
         varintField(out, APPEND_ARRIVAL, arrivalMillis);
         for (EntryBlock block : blocks) {
             out.put((byte) APPEND_BLOCKS);
-            varint(out, blockSize(block));
+            varint(out, blockSize(block, clusterLevel));
             writeBlock(out, block, arrivalMillis);
+            varintField(out, BLOCK_RETRY_AGE, retryAge(block, clusterLevel));
         }
         varintField(out, GROUP_COMMAND_FEATURE_LEVEL, featureLevel);
         return out.flip();
     }
 
-    private static int blockSize(EntryBlock block) {
+    /** Replicas of earlier versions would ignore the field and decide differently. */
+    private static long retryAge(EntryBlock block, int clusterLevel) {
+        return clusterLevel >= FeatureLevels.FORGOTTEN_PRODUCERS ? block.retryAgeMillis() : 0;
+    }
+
+    private static int blockSize(EntryBlock block, int clusterLevel) {
         int bytes = block.bytes();
         return fixed(block.shardUid())
                 + fixed(block.producer().high())
                 + fixed(block.producer().low())
                 + field(BLOCK_SEQUENCE, block.sequence())
+                + field(BLOCK_RETRY_AGE, retryAge(block, clusterLevel))
                 + 1
                 + varintSize(bytes)
                 + bytes;

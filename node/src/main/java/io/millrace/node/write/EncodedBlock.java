@@ -14,8 +14,13 @@ import java.nio.ByteBuffer;
  * @param producer who sends it, {@link ProducerId#NONE} without idempotence
  * @param sequence number among the producer's blocks to the shard
  * @param bytes the block from position to limit; not changed by anybody afterwards
+ * @param retryAgeMillis as in {@link io.millrace.node.shard.BlockOffer}
  */
-public record EncodedBlock(long shardUid, ProducerId producer, long sequence, ByteBuffer bytes) {
+public record EncodedBlock(long shardUid, ProducerId producer, long sequence, ByteBuffer bytes, long retryAgeMillis) {
+    /** A block that is sent for the first time. */
+    public EncodedBlock(long shardUid, ProducerId producer, long sequence, ByteBuffer bytes) {
+        this(shardUid, producer, sequence, bytes, 0);
+    }
 
     /**
      * A record of a block that was checked.

@@ -54,8 +54,13 @@ final class EntryBlock {
         return given == null ? 0 : given.sequence();
     }
 
+    long retryAgeMillis() {
+        return given == null ? 0 : given.retryAgeMillis();
+    }
+
     /** The producer's bytes, or null when the block is made of the owners' records. */
-    @Nullable ByteBuffer encoded() {
+    @Nullable
+    ByteBuffer encoded() {
         return given == null ? null : given.bytes();
     }
 

@@ -56,6 +56,7 @@ final class ForwardedWrites {
                     .setProducerHigh(block.producer().high())
                     .setProducerLow(block.producer().low())
                     .setProducerSequence(block.sequence())
+                    .setRetryAgeMillis(block.retryAgeMillis())
                     .setBlock(wrap(block)));
         }
         var unused = peers.append(endpoint, request.build()).whenComplete((answer, failure) -> {

@@ -118,7 +118,7 @@ final class LeaderWriter {
         } catch (MillraceException damaged) {
             return Optional.empty(); // the checks refuse it
         }
-        BlockOffer offer = new BlockOffer(block.producer(), block.sequence(), count);
+        BlockOffer offer = new BlockOffer(block.producer(), block.sequence(), count, block.retryAgeMillis());
         return replica.answerIfSealed(routed.shard().uid(), offer);
     }
 

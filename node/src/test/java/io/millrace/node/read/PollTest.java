@@ -247,11 +247,15 @@ class PollTest {
         assertThat(first.getMillisBehindLatest()).isZero();
         follower.apply(append("a"));
         put("b");
-        GetRecordsResponse cut = other.calls().getRecords(Requests.poll(iterator(SHARD)));
+        GetRecordsResponse cut = other.calls()
+                .getRecords(
+                        Requests.poll(iterator(SHARD)).toBuilder().setLimit(1).build());
         assertThat(Requests.data(cut.getBlocksList())).containsExactly("a");
         assertThat(cut.getMillisBehindLatest()).as("the leader has more").isPositive();
-        GetRecordsResponse rest = other.calls().getRecords(Requests.poll(cut.getNextShardIterator()));
-        assertThat(Requests.data(rest.getBlocksList())).containsExactly("b");
+        GetRecordsResponse rest = other.calls().getRecords(Requests.poll(iterator(SHARD)));
+        assertThat(Requests.data(rest.getBlocksList()))
+                .as("all that was acknowledged")
+                .containsExactly("a", "b");
         assertThat(rest.getMillisBehindLatest()).isZero();
         GetRecordsResponse nothing = other.calls().getRecords(Requests.poll(rest.getNextShardIterator()));
         assertThat(nothing.getBlocksList()).isEmpty();

@@ -7,13 +7,16 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.log.Checkpoint;
+import io.millrace.common.log.LogFile;
 import io.millrace.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -174,6 +177,59 @@ class BlocksInTheLogTest {
         }
         try (ReplicaRig rig = new ReplicaRig(directory, 0)) {
             assertThat(rig.replica.read(1, 0, ALL, ALL)).hasSize(10);
+        }
+    }
+
+    /** The file with the records may still be open when their shard is dropped. */
+    @Test
+    void aFileThatArrivesAfterItsRecordsWereDeletedIsDeleted() {
+        try (ReplicaRig rig = new ReplicaRig(directory, 0)) {
+            rig.apply(Commands.open(1));
+            rig.append(0, Commands.block(1, Commands.records("in a closed file")));
+            rig.log.close(rig.replica);
+            rig.append(1, Commands.block(1, Commands.records("in the open file")));
+            rig.apply(Commands.drop(1));
+            Await.until("the first file is gone", () -> files().isEmpty());
+            rig.log.close(rig.replica);
+            Await.until("the second file is gone", () -> files().isEmpty());
+        }
+    }
+
+    @Test
+    void halfOfACopyIsReplacedWhenTheLogOffersTheFileAgain() throws IOException {
+        Path file = directory.resolve("closed");
+        try (ReplicaRig rig = new ReplicaRig(directory, 0)) {
+            rig.apply(Commands.open(1));
+            rig.append(0, Commands.block(1, Commands.records("a")));
+            rig.log.close(rig.replica);
+            rig.replica.flush();
+        }
+        Path kept = files().get(0);
+        byte[] bytes = Files.readAllBytes(Files.copy(kept, file));
+        Files.write(kept, Arrays.copyOf(bytes, bytes.length - 20));
+        try (ReplicaRig rig = new ReplicaRig(directory, 0)) {
+            rig.replica.logFileClosed(new LogFile(file, 0, 1));
+            assertThat(rig.payloads(1, 0)).containsExactly("a");
+        }
+    }
+
+    @Test
+    void everyCheckpointThatIsTakenWhileBlocksArriveHasAllThatItNames() {
+        try (ReplicaRig rig = new ReplicaRig(directory.resolve("a"), 0);
+                ReplicaRig other = new ReplicaRig(directory.resolve("b"), 0)) {
+            rig.apply(Commands.open(1));
+            for (int round = 0; round < 10; round++) {
+                rig.log.close(rig.replica);
+                CompletableFuture<Checkpoint> taken = CompletableFuture.supplyAsync(rig.replica::checkpoint);
+                for (int i = 0; i < 3; i++) {
+                    rig.append(round, Commands.block(1, Commands.records("r")));
+                }
+                try (Checkpoint checkpoint = taken.join()) {
+                    other.replica.install(checkpoint);
+                }
+                assertThat(other.payloads(1, 0))
+                        .hasSize((int) other.replica.shard(1).orElseThrow().nextOffset());
+            }
         }
     }
 

@@ -159,6 +159,27 @@ class ShardTest {
         assertThat(describe(offer(new ProducerId(8, 8), 0, 1))).isEqualTo("SHARD_CLOSED");
     }
 
+    @Test
+    void aRepeatedFirstBlockOfAForgottenProducerIsNotStoredAgain() {
+        for (int i = 0; i <= Producers.LIMIT; i++) {
+            offer(new ProducerId(9, i), 0, 1);
+        }
+        BlockOffer again = new BlockOffer(new ProducerId(9, 0), 0, 1, 5000);
+        assertThat(describe(shard.append(again, 5100, ++index, changed::add))).isEqualTo("UNKNOWN_PRODUCER");
+        shard.seal();
+        assertThat(describe(shard.answerSealed(again))).isEqualTo("UNKNOWN_PRODUCER");
+    }
+
+    @Test
+    void aRepeatedFirstBlockIsStoredIfNobodyWasForgottenSinceItsFirstAttempt() {
+        for (int i = 0; i <= Producers.LIMIT; i++) {
+            offer(new ProducerId(9, i), 0, 1);
+        }
+        BlockOffer again = new BlockOffer(new ProducerId(8, 8), 0, 1, 5000);
+        assertThat(describe(shard.append(again, 3_600_000, ++index, changed::add)))
+                .startsWith("STORE");
+    }
+
     private AppendOutcome offer(ProducerId producer, long sequence, int count) {
         return shard.append(new BlockOffer(producer, sequence, count), 100, ++index, changed::add);
     }

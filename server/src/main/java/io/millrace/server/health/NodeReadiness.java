@@ -58,6 +58,10 @@ public final class NodeReadiness implements Supplier<Readiness> {
         if (cluster.leader(group).isEmpty()) {
             return Optional.of("no leader is known");
         }
+        Optional<String> lag = replica.get().log().problem();
+        if (lag.isPresent()) {
+            return Optional.of("the replica " + lag.get());
+        }
         LogStatus status = replica.get().log().status();
         long behind = status.commitIndex() - status.appliedIndex();
         return behind > ENTRIES_BEHIND ? Optional.of("the replica is " + behind + " entries behind") : Optional.empty();

@@ -12,6 +12,7 @@ import io.millrace.common.record.BlockHeader;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.common.record.StoredRecord;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -45,7 +46,8 @@ final class Batch {
     /** An attempt had no definite outcome: the block may be stored under its present producer id and sequence. */
     boolean maybeStored;
 
-    @Nullable MillraceException lastRefusal;
+    @Nullable
+    MillraceException lastRefusal;
 
     /** @param expectedBytes room to begin with */
     Batch(int expectedBytes) {
@@ -94,6 +96,11 @@ final class Batch {
 
     boolean isExpired(long now) {
         return now - records.get(0).deadlineNanos >= 0;
+    }
+
+    /** Tells the shard how far back it must remember producers to recognize an earlier attempt; 0 if there was none. */
+    long retryAgeMillis(long now) {
+        return maybeStored ? Duration.ofNanos(now - bornNanos()).toMillis() + 1 : 0;
     }
 
     long bornNanos() {

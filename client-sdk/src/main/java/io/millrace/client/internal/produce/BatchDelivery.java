@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchDelivery {
 
+    /** The age of a block that an earlier process may have sent. */
+    private static final long UNKNOWN_AGE_MILLIS = Long.MAX_VALUE / 2;
+
     private final List<Part> parts = new ArrayList<>();
     private final Set<Long> struck = new HashSet<>();
     private boolean throttled;
@@ -33,10 +36,23 @@ final class BatchDelivery {
         /** May be stored, by an earlier attempt or process. */
         boolean doubtful;
 
+        private final boolean inherited;
+
         private @Nullable Outcome outcome;
 
-        Part(ShardBlock block) {
+        Part(ShardBlock block, boolean inherited) {
             this.block = block;
+            this.inherited = inherited;
+            doubtful = inherited;
+        }
+
+        /** Returns the block as it is sent now, marked if an earlier attempt may have stored it. */
+        ShardBlock toSend(Duration sinceFirstAttempt) {
+            return doubtful
+                    ? block.toBuilder()
+                            .setRetryAgeMillis(inherited ? UNKNOWN_AGE_MILLIS : sinceFirstAttempt.toMillis() + 1)
+                            .build()
+                    : block;
         }
     }
 
@@ -48,9 +64,7 @@ final class BatchDelivery {
 
     /** @param doubtful a process that has ended may have sent it */
     void add(ShardBlock block, boolean doubtful) {
-        Part part = new Part(block);
-        part.doubtful = doubtful;
-        parts.add(part);
+        parts.add(new Part(block, doubtful));
     }
 
     /** What to send now; empty when all is decided. Of a shard that is being slowed down only the first block. */

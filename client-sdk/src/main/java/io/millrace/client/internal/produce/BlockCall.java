@@ -36,7 +36,8 @@ final class BlockCall {
     private final Context.CancellableContext context = Context.ROOT.withCancellation();
 
     /** A block as it is sent now; a retry may give the batch another id and sequence. */
-    private record Part(Batch batch, long shardUid, long producerHigh, long producerLow, long sequence) {}
+    private record Part(
+            Batch batch, long shardUid, long producerHigh, long producerLow, long sequence, long retryAgeMillis) {}
 
     BlockCall(Sender sender) {
         this.sender = sender;
@@ -54,10 +55,16 @@ final class BlockCall {
         return parts.isEmpty() || (parts.size() < MAX_BLOCKS && bytes < maxBytes);
     }
 
-    void add(Lane lane, Batch batch) {
+    void add(Lane lane, Batch batch, long now) {
         ledBySender |= lane.shard().leader().equals(sender.endpoint());
         lanes.add(lane);
-        parts.add(new Part(batch, lane.shard().uid(), batch.producer.high(), batch.producer.low(), batch.sequence));
+        parts.add(new Part(
+                batch,
+                lane.shard().uid(),
+                batch.producer.high(),
+                batch.producer.low(),
+                batch.sequence,
+                batch.retryAgeMillis(now)));
         bytes += batch.bytes();
     }
 
@@ -115,7 +122,7 @@ final class BlockCall {
                     .setProducerLow(part.producerLow)
                     .setBlock(UnsafeByteOperations.unsafeWrap(part.batch.block(builder)));
             if (part.producerHigh != 0 || part.producerLow != 0) {
-                block.setProducerSequence(part.sequence);
+                block.setProducerSequence(part.sequence).setRetryAgeMillis(part.retryAgeMillis);
             }
             request.addBlocks(block);
         }

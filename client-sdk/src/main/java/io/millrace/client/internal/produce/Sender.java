@@ -66,9 +66,9 @@ final class Sender {
                 lane.queued = false;
                 readyBytes -= lane.queuedBytes;
                 if (lane.isSendable(now)) {
-                    call.add(lane, lane.take(now));
+                    call.add(lane, lane.take(now), now);
                     while (lane.hasMoreForCall(now) && call.hasRoom(shape.requestBytes())) {
-                        call.add(lane, lane.take(now));
+                        call.add(lane, lane.take(now), now);
                     }
                 }
             }

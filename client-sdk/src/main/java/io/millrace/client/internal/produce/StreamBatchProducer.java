@@ -60,6 +60,9 @@ public final class StreamBatchProducer implements BatchProducer {
     private final Set<Long> closedShards = ConcurrentHashMap.newKeySet();
     /** Ids that this process has drawn: what it has not sent yet cannot be stored. */
     private final Set<ProducerId> own = ConcurrentHashMap.newKeySet();
+    /** Shards and producer ids whose sequence 0 this process has sent. */
+    private final Set<ShardBlock> sentFirstBlocks = ConcurrentHashMap.newKeySet();
+
     /** The batch whose future failed: some of it may be stored. */
     private volatile @Nullable AppendBlocksRequest unfinished;
 
@@ -117,7 +120,7 @@ public final class StreamBatchProducer implements BatchProducer {
                     new MillraceException(ErrorCode.INVALID_ARGUMENT, "these bytes are no prepared batch", e));
         }
         AppendBlocksRequest earlier = unfinished;
-        boolean repeated = earlier != null && earlier.equals(request);
+        boolean repeated = (earlier != null && earlier.equals(request)) || !isFirstSend(request);
         unfinished = request;
         Map<Integer, Group> groups = new TreeMap<>();
         for (ShardBlock block : request.getBlocksList()) {
@@ -134,6 +137,17 @@ public final class StreamBatchProducer implements BatchProducer {
             unfinished = null;
             return result(groups.values().stream().map(group -> group.delivery).toList());
         });
+    }
+
+    /** An application may also send a batch again that has had its result; only first blocks need to be known for that. */
+    private boolean isFirstSend(AppendBlocksRequest request) {
+        boolean first = true;
+        for (ShardBlock block : request.getBlocksList()) {
+            if (block.getProducerSequence() == 0) {
+                first &= sentFirstBlocks.add(block.toBuilder().clearBlock().build());
+            }
+        }
+        return first;
     }
 
     private BatchResult result(List<BatchDelivery> deliveries) {
@@ -178,6 +192,7 @@ public final class StreamBatchProducer implements BatchProducer {
 
         private final BatchDelivery delivery = new BatchDelivery();
         private final CompletableFuture<Void> done = new CompletableFuture<>();
+        private final long startedNanos = environment.time().monotonicNanos();
         private int looks;
 
         /** Sends what is undecided, or ends. */
@@ -225,7 +240,8 @@ public final class StreamBatchProducer implements BatchProducer {
         private void call(String endpoint, List<BatchDelivery.Part> parts) {
             AppendBlocksRequest.Builder request =
                     AppendBlocksRequest.newBuilder().setStreamName(stream);
-            parts.forEach(part -> request.addBlocks(part.block));
+            Duration age = Duration.ofNanos(environment.time().monotonicNanos() - startedNanos);
+            parts.forEach(part -> request.addBlocks(part.toSend(age)));
             Reply<AppendBlocksResponse> reply = Reply.to(observer -> StreamServiceGrpc.newStub(channels.to(endpoint))
                     .withDeadlineAfter(requestTimeout.toNanos(), TimeUnit.NANOSECONDS)
                     .appendBlocks(request.build(), observer));

@@ -1,41 +1,59 @@
 package org.apache.ratis.server.raftlog.segmented;
 
+import io.millrace.raft.SyncMark;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.util.function.CheckedBiFunction;
 import org.apache.ratis.util.function.CheckedConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the place of Ratis' class of this name, see {@code io.millrace.raft.ReplacedClasses}. The same files, without the zeros that Ratis
- * writes where entries are to come, even when it is told to preallocate nothing. One thread at a time.
+ * writes where entries are to come, even when it is told to preallocate nothing. It also keeps the {@link SyncMark}. One thread writes; another may sync.
  */
 class BufferedWriteChannel implements Closeable {
 
     private final FileChannel file;
     private final ByteBuffer buffer;
-    private boolean synced = true;
+    private final SyncMark mark;
+    private final AtomicBoolean syncQueued = new AtomicBoolean();
 
-    private BufferedWriteChannel(FileChannel file, ByteBuffer buffer) {
+    private volatile long writtenBytes;
+
+    /** After a failed sync nobody knows what is on disk, so every later flush fails too. */
+    private volatile @Nullable IOException syncFailure;
+
+    /** Guarded by this. */
+    private long syncedBytes;
+
+    private BufferedWriteChannel(FileChannel file, ByteBuffer buffer, SyncMark mark, long bytes) {
         this.file = file;
         this.buffer = buffer;
+        this.mark = mark;
+        writtenBytes = bytes;
+        syncedBytes = bytes;
     }
 
     /** @param append goes on behind what the file has; else it begins empty */
     static BufferedWriteChannel open(File path, boolean append, ByteBuffer buffer) throws IOException {
         FileChannel file = FileChannel.open(
                 path.toPath(), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
-        if (append) {
-            file.position(file.size());
-        } else {
-            file.truncate(0);
+        try {
+            long bytes = append ? file.size() : 0;
+            file.truncate(bytes).position(bytes);
+            return new BufferedWriteChannel(file, buffer, SyncMark.start(path.toPath(), bytes), bytes);
+        } catch (IOException e) {
+            file.close();
+            throw e;
         }
-        return new BufferedWriteChannel(file, buffer);
     }
 
     /** @param writing puts that many bytes into the buffer */
@@ -50,10 +68,11 @@ class BufferedWriteChannel implements Closeable {
     }
 
     void writeToChannel(ByteBuffer bytes) throws IOException {
+        long length = writtenBytes + bytes.remaining();
         while (bytes.hasRemaining()) {
             file.write(bytes);
         }
-        synced = false;
+        writtenBytes = length;
     }
 
     /** A file grows with its entries. */
@@ -62,16 +81,48 @@ class BufferedWriteChannel implements Closeable {
     /** All that was written is on the disk when it returns. */
     void flush() throws IOException {
         writeBuffer();
-        if (!synced) {
-            file.force(false);
-            synced = true;
+        sync();
+    }
+
+    /** For relaxed durability: hands the bytes to the operating system, and leaves the sync to the executor. */
+    CompletableFuture<Void> asyncFlush(ExecutorService executor) throws IOException {
+        writeBuffer();
+        throwIfSyncFailed();
+        if (!syncQueued.compareAndSet(false, true)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return CompletableFuture.runAsync(
+                () -> {
+                    syncQueued.set(false);
+                    try {
+                        sync();
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                executor);
+    }
+
+    private synchronized void sync() throws IOException {
+        throwIfSyncFailed();
+        long bytes = writtenBytes;
+        if (bytes > syncedBytes) {
+            try {
+                file.force(false);
+                mark.advance(bytes);
+            } catch (IOException e) {
+                syncFailure = e;
+                throw e;
+            }
+            syncedBytes = bytes;
         }
     }
 
-    /** Of a setting that this module does not use: as {@link #flush}. */
-    CompletableFuture<Void> asyncFlush(ExecutorService executor) throws IOException {
-        flush();
-        return CompletableFuture.completedFuture(null);
+    private void throwIfSyncFailed() throws IOException {
+        IOException failure = syncFailure;
+        if (failure != null) {
+            throw new IOException("an earlier sync of the log failed: " + failure.getMessage(), failure);
+        }
     }
 
     private void writeBuffer() throws IOException {
@@ -83,7 +134,9 @@ class BufferedWriteChannel implements Closeable {
     }
 
     @Override
-    public void close() throws IOException {
-        file.close();
+    public synchronized void close() throws IOException {
+        try (mark) {
+            file.close();
+        }
     }
 }

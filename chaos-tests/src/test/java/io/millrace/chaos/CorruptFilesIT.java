@@ -1,0 +1,215 @@
+package io.millrace.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.StatusRuntimeException;
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.file.FileTree;
+import io.millrace.server.StartException;
+import io.millrace.testkit.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Corrupts one file of a server that was killed. With three replicas every acknowledged record is read back. With one,
+ * that is so too, or the server refuses with a message and leaves the file as it is. {@code -Dcorruption.seed} picks
+ * other places.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class CorruptFilesIT {
+    private static final long SEED = Long.getLong("corruption.seed", 1);
+    private static final int RECORDS = 140;
+    private static final String DATA_LOG = "raft/log/.*00000001/";
+
+    private final Map<Integer, Path> images = new HashMap<>();
+    private Path directory;
+
+    /** The kinds of files in a data directory. */
+    enum Kind {
+        OPEN(DATA_LOG + "current/log_inprogress_[0-9]+"),
+        CLOSED(DATA_LOG + "current/log_[0-9]+-[0-9]+"),
+        RETAINED(""),
+        METADATA_LOG("raft/log/.*00000000/current/log_.*"),
+        METADATA_SNAPSHOT("metadata/.*snap.*"),
+        TABLE("groups/.*/db/.*sst"),
+        MANIFEST("groups/.*/db/MANIFEST.*"),
+        TERM(DATA_LOG + "current/raft-meta"),
+        CONFIGURATION(DATA_LOG + "current/raft-meta.conf"),
+        LOG_START(DATA_LOG + "log-start"),
+        SYNC_MARK(DATA_LOG + "log-synced"),
+        MEMBERS("raft/members/1");
+
+        private final String pattern;
+
+        Kind(String pattern) {
+            this.pattern = pattern;
+        }
+
+        Path any(Path dataDir, Random random) {
+            List<Path> files = this == RETAINED ? SmallCluster.retained(dataDir) : SmallCluster.files(dataDir, pattern);
+            assertThat(files).as("files of kind %s", this).isNotEmpty();
+            return files.get(random.nextInt(files.size()));
+        }
+    }
+
+    @BeforeAll
+    void directory(@TempDir Path temporary) {
+        directory = temporary;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1, OPEN, LENGTH",
+        "1, CLOSED, LENGTH",
+        "1, OPEN, ZEROED_TAIL",
+        "1, RETAINED, PAYLOAD",
+        "3, CLOSED, LENGTH"
+    })
+    void someCases(int replicas, Kind kind, Corruption corruption) throws IOException {
+        check(replicas, kind, corruption);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @MethodSource("allCases")
+    void everyCase(int replicas, Kind kind, Corruption corruption) throws IOException {
+        check(replicas, kind, corruption);
+    }
+
+    static Stream<Arguments> allCases() {
+        return Stream.of(1, 3)
+                .flatMap(replicas -> Stream.of(Kind.values())
+                        .flatMap(kind -> Stream.of(Corruption.values())
+                                .map(corruption -> Arguments.of(replicas, kind, corruption))))
+                .filter(arguments ->
+                        Arrays.toString(arguments.get()).matches(System.getProperty("corruption.cases", ".*")));
+    }
+
+    private void check(int replicas, Kind kind, Corruption corruption) throws IOException {
+        Random random = new Random(
+                SEED * 1000 + kind.name().hashCode() + corruption.name().hashCode());
+        Path copy = copy(image(replicas), directory.resolve("case"));
+        Path file = kind.any(copy.resolve("dev-1"), random);
+        corruption.apply(file, random);
+        byte[] corrupt = Files.exists(file) ? Files.readAllBytes(file) : null;
+        try (SmallCluster cluster = new SmallCluster(copy, replicas, "1h")) {
+            Optional<String> refusal = readAll(cluster, replicas);
+            System.out.println(
+                    replicas + " " + kind + " " + corruption + ": " + refusal.orElse("all records were read"));
+            if (refusal.isPresent()) {
+                assertThat(replicas).as(refusal.get()).isEqualTo(1);
+                assertThat(refusal.get())
+                        .containsAnyOf("damaged", "corrupt", "There is no other replica", "cannot read");
+                assertThat(Files.exists(file) ? Files.readAllBytes(file) : null).isEqualTo(corrupt);
+            }
+        } finally {
+            FileTree.delete(copy);
+        }
+    }
+
+    /** Returns the message with which a server refused, if one did. */
+    private static Optional<String> readAll(SmallCluster cluster, int replicas) {
+        try {
+            cluster.servers().start();
+            assertThat(cluster.read(0))
+                    .isEqualTo(IntStream.range(0, RECORDS).boxed().toList());
+        } catch (StartException | StatusRuntimeException | MillraceException e) {
+            return Optional.of(e.getMessage());
+        }
+        cluster.put(RECORDS, RECORDS + 1);
+        Await.until(
+                "the replicas are equal and healthy",
+                () -> areEqual(cluster, replicas) && cluster.problems().isEmpty(),
+                () -> cluster.problems() + " " + cluster.fatal);
+        assertThat(cluster.fatal).isEmpty();
+        return Optional.empty();
+    }
+
+    private static boolean areEqual(SmallCluster cluster, int replicas) {
+        try {
+            return IntStream.range(0, replicas)
+                            .mapToObj(cluster::digest)
+                            .distinct()
+                            .count()
+                    == 1;
+        } catch (StatusRuntimeException notRepairedYet) {
+            return false;
+        }
+    }
+
+    /** Returns what a kill leaves: older records in retained files, and the newest in the log alone. */
+    private Path image(int replicas) throws IOException {
+        if (!images.containsKey(replicas)) {
+            Path live = directory.resolve("live-" + replicas);
+            try (SmallCluster cluster = new SmallCluster(live, replicas, "1s")) {
+                cluster.servers().start();
+                cluster.createStream();
+                cluster.put(0, 100);
+                Await.until(
+                        "the log has given up a file",
+                        () -> !SmallCluster.retained(cluster.dataDir(0)).isEmpty());
+            }
+            try (SmallCluster cluster = new SmallCluster(live, replicas, "1h")) {
+                cluster.servers().start();
+                cluster.put(100, RECORDS);
+                Await.until("the replicas are equal", () -> areEqual(cluster, replicas));
+                Await.until(
+                        "the files have stopped changing", () -> tryCopy(live, directory.resolve("image-" + replicas)));
+            }
+            images.put(replicas, directory.resolve("image-" + replicas));
+        }
+        return images.get(replicas);
+    }
+
+    /** A copy of running servers is what a kill would leave if no file changed while it was made. */
+    private static boolean tryCopy(Path live, Path image) {
+        try {
+            FileTree.delete(image);
+            Map<Path, Long> before = sizes(live);
+            copy(live, image);
+            return before.equals(sizes(live));
+        } catch (IOException changing) {
+            return false;
+        }
+    }
+
+    private static Map<Path, Long> sizes(Path root) {
+        return SmallCluster.files(root, ".*").stream()
+                .collect(Collectors.toMap(file -> file, file -> file.toFile().length()));
+    }
+
+    /** Keeps hard links. */
+    private static Path copy(Path from, Path to) throws IOException {
+        Map<Object, Path> copied = new HashMap<>();
+        for (Path path : SmallCluster.files(from, ".*")) {
+            Path target = to.resolve(from.relativize(path));
+            Path first = copied.putIfAbsent(
+                    Files.readAttributes(path, BasicFileAttributes.class).fileKey(), target);
+            if (first == null) {
+                Files.copy(path, target);
+            } else {
+                Files.createLink(target, first);
+            }
+        }
+        return to;
+    }
+}

@@ -1,0 +1,191 @@
+package io.millrace.node.replica;
+
+import io.millrace.common.file.DurableFiles;
+import io.millrace.common.record.BlockHeader;
+import io.millrace.node.store.BlockCursor.RawBlock;
+import io.millrace.node.store.DamagedStoreException;
+import io.millrace.node.store.GroupStore;
+import io.millrace.node.store.StorageFailedException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * What is known about corruption in one replica's blocks, and the verification that reads them all. A replica is verified
+ * after it was copied from another one or lost its log, because until then it may lack a block that only one other
+ * replica still has. A marker file keeps the request across restarts until nothing corrupt is left.
+ *
+ * <p>One thread calls {@link #verifySome}; any thread may call the rest.
+ */
+public final class ReplicaIntegrity {
+    private static final String MARKER = "unverified";
+    private static final int STEP_BYTES = 4 << 20;
+
+    private final GroupStore store;
+    private final PublishedShards published;
+    private final BlockReader reader;
+    private final Supplier<BlockCache.Region> cache;
+    private final CorruptBlocks corrupt = new CorruptBlocks();
+
+    // Guarded by this. The verification is complete when it has finished the latest request.
+    private long requested;
+    private long finished;
+    private boolean marked;
+
+    // The position of the verification.
+    private long running;
+    private Deque<ShardView> remaining = new ArrayDeque<>();
+    private long offset;
+
+    ReplicaIntegrity(
+            GroupStore store, PublishedShards published, BlockReader reader, Supplier<BlockCache.Region> cache) {
+        this.cache = cache;
+        this.store = store;
+        this.published = published;
+        this.reader = reader;
+    }
+
+    public CorruptBlocks corrupt() {
+        return corrupt;
+    }
+
+    /** Resumes a verification that a restart interrupted. */
+    synchronized void opened() {
+        marked = Files.exists(marker());
+        if (marked) {
+            requested++;
+        }
+    }
+
+    /** Has all blocks read from disk, from the beginning. The request is durable when this returns. */
+    public synchronized void requestVerification() {
+        requested++;
+        if (!marked) {
+            try {
+                DurableFiles.replace(marker(), new byte[0]);
+            } catch (IOException e) {
+                throw StorageFailedException.of(store.directory(), "requesting a verification", e);
+            }
+            marked = true;
+        }
+    }
+
+    public synchronized boolean isVerifying() {
+        return finished < requested;
+    }
+
+    /** Says why this replica cannot be relied on yet, as the predicate of a sentence. */
+    public Optional<String> problem() {
+        // In this order: a verification reports its last block before it finishes.
+        boolean verifying = isVerifying();
+        long pending = corrupt.pending();
+        if (pending > 0) {
+            return Optional.of("is repairing corrupt blocks (" + pending + " left)");
+        }
+        return verifying ? Optional.of("is verifying its records") : Optional.empty();
+    }
+
+    /**
+     * Verifies the next few MiB and notes corrupt blocks in {@link #corrupt()}.
+     *
+     * @return whether there is more to do now
+     * @throws MillraceException UNAVAILABLE when the store cannot be read at the moment
+     */
+    public boolean verifySome() {
+        if (!begin() || corrupt.isFull()) {
+            return false;
+        }
+        ShardView shard = remaining.peek();
+        if (shard == null) {
+            finish();
+            return true;
+        }
+        Optional<BlockReader.Source> source = source(shard.uid());
+        offset =
+                Math.max(offset, source.map(found -> found.view().firstOffset()).orElse(Long.MAX_VALUE));
+        if (source.isEmpty() || offset >= shard.nextOffset()) {
+            remaining.remove();
+            offset = 0;
+            return true;
+        }
+        long reached = reader.verify(source.get(), offset, shard.nextOffset(), STEP_BYTES);
+        if (reached == offset) {
+            corrupt.found(new CorruptBlocks.Id(shard.uid(), offset));
+            reached = extent(source.get().view(), offset).to();
+        }
+        offset = reached;
+        return true;
+    }
+
+    /** Reads a block from disk. Returns its records if it is corrupt; empty if it is intact, expired or deleted. */
+    public Optional<CorruptBlocks.Extent> extentIfCorrupt(CorruptBlocks.Id block) {
+        long at = block.offset();
+        return source(block.shardUid())
+                .map(source -> new Position(source, Math.max(at, source.view().firstOffset())))
+                .filter(found -> found.offset < found.source.view().nextOffset())
+                .filter(found -> reader.verify(found.source, found.offset, found.offset + 1, 1) == found.offset)
+                .map(found -> extent(found.source.view(), found.offset));
+    }
+
+    private record Position(BlockReader.Source source, long offset) {}
+
+    private synchronized boolean begin() {
+        if (corrupt.takeOverflow()) {
+            requestVerification();
+        }
+        if (running < requested) {
+            running = requested;
+            remaining = new ArrayDeque<>(published.views());
+            offset = 0;
+        }
+        if (!isVerifying() && marked && corrupt.isEmpty()) {
+            try {
+                Files.deleteIfExists(marker());
+            } catch (IOException e) {
+                throw StorageFailedException.of(store.directory(), "ending a verification", e);
+            }
+            marked = false;
+        }
+        return isVerifying();
+    }
+
+    private synchronized void finish() {
+        finished = running;
+    }
+
+    /** The block ends where the next one begins. If the index is corrupt too, the rest of the shard is in doubt. */
+    private CorruptBlocks.Extent extent(ShardView shard, long at) {
+        try {
+            return store.inspect(shard.uid(), cursor -> {
+                Optional<RawBlock> next = cursor.seekFrom(at + 1);
+                long to = Math.min(
+                        shard.nextOffset(), next.map(RawBlock::baseOffset).orElse(Long.MAX_VALUE));
+                Optional<RawBlock> own = cursor.seekBefore(at)
+                        .filter(raw -> BlockRepair.header(raw)
+                                .map(header -> raw.baseOffset() + header.count() > at)
+                                .orElse(true));
+                long arrival = own.flatMap(BlockRepair::header)
+                        .or(() -> next.flatMap(BlockRepair::header))
+                        .map(BlockHeader::arrivalMillis)
+                        .orElse(shard.lastArrivalMillis());
+                return new CorruptBlocks.Extent(
+                        shard.uid(), own.map(RawBlock::baseOffset).orElse(at), to, arrival, true);
+            });
+        } catch (DamagedStoreException e) {
+            return new CorruptBlocks.Extent(shard.uid(), at, shard.nextOffset(), shard.lastArrivalMillis(), false);
+        }
+    }
+
+    /** A source that reports nothing by itself. */
+    private Optional<BlockReader.Source> source(long shardUid) {
+        return published.find(shardUid).map(shard -> new BlockReader.Source(shard, cache.get(), base -> {}));
+    }
+
+    private Path marker() {
+        return store.directory().resolve(MARKER);
+    }
+}
