@@ -59,8 +59,9 @@ class DeliveryStreamsIT {
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
+        // So few records a second that a burst exceeds them however slow this machine is.
         cluster = KinesisCluster.start(
-                1, directory, Map.of("limits.profile", "aws-2026", "gateway.authentication", "required"));
+                1, directory, Map.of("limits.profile", "aws-2026", "limits.shard-write-records", "10", "gateway.authentication", "required"));
         delivered = directory.resolve("delivered");
         admin = cluster.key("ann", "Administrator");
         reader = cluster.key("bob", "ReadOnly");

@@ -364,7 +364,7 @@ class FirehoseOperationsTest {
                     {"ParameterName": "LambdaArn", "ParameterValue": "arn:aws:lambda:eu-west-1:123456789012:function:clean:$LATEST"},
                     {"ParameterName": "NumberOfRetries", "ParameterValue": "1"},
                     {"ParameterName": "RoleArn", "ParameterValue": "arn:aws:iam::123456789012:role/f"},
-                    {"ParameterName": "BufferSizeInMBs", "ParameterValue": "0.2"},
+                    {"ParameterName": "BufferSizeInMBs", "ParameterValue": "0.256"},
                     {"ParameterName": "BufferIntervalInSeconds", "ParameterValue": "90"}]}]}""";
         call("CreateDeliveryStream", extended("""
                 , "DynamicPartitioningConfiguration": {"Enabled": true}, "ErrorOutputPrefix": "e/",

@@ -189,10 +189,11 @@ final class Processors {
                 if (!processor.getRoleArn().isEmpty()) {
                     parameters.put(ROLE, processor.getRoleArn());
                 }
+                // Five places are coarser than a byte, so what callers have given comes back.
                 parameters.put(
                         SIZE,
                         BigDecimal.valueOf(processor.getBatchBytes())
-                                .divide(MIB, 2, RoundingMode.HALF_UP)
+                                .divide(MIB, 5, RoundingMode.HALF_UP)
                                 .stripTrailingZeros()
                                 .toPlainString());
                 parameters.put(INTERVAL, Integer.toString(processor.getIntervalSeconds()));
