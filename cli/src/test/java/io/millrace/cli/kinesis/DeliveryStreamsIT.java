@@ -61,7 +61,15 @@ class DeliveryStreamsIT {
     void start(@TempDir Path directory) throws IOException {
         // So few records a second that a burst exceeds them however slow this machine is.
         cluster = KinesisCluster.start(
-                1, directory, Map.of("limits.profile", "aws-2026", "limits.shard-write-records", "10", "gateway.authentication", "required"));
+                1,
+                directory,
+                Map.of(
+                        "limits.profile",
+                        "aws-2026",
+                        "limits.shard-write-records",
+                        "10",
+                        "gateway.authentication",
+                        "required"));
         delivered = directory.resolve("delivered");
         admin = cluster.key("ann", "Administrator");
         reader = cluster.key("bob", "ReadOnly");
