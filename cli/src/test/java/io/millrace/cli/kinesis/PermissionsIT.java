@@ -149,6 +149,25 @@ class PermissionsIT {
     }
 
     @Test
+    void aResourceTagDeniesADeliveryAndItsStream() {
+        try (FirehoseClient owner = firehose(adminKey)) {
+            createDirectPut(owner, "audit");
+            owner.tagDeliveryStream(
+                    r -> r.deliveryStreamName("audit").tags(t -> t.key("zone").value("red")));
+        }
+        NewAccessKey key = user(
+                "intern",
+                ALLOW_ALL,
+                "{'Effect':'Deny','Action':'*','Resource':'*','Condition':{'StringEquals':{'aws:ResourceTag/zone':'red'}}}");
+
+        try (FirehoseClient firehose = firehose(key);
+                KinesisClient kinesis = kinesis(key)) {
+            denied(() -> redirect(firehose, "audit"), "explicit deny");
+            denied(() -> kinesis.listShards(r -> r.streamName("firehose.audit")), "explicit deny");
+        }
+    }
+
+    @Test
     void requestTagsDecideWhatMayBeCreatedAndRemoved() {
         NewAccessKey key = user(
                 "tagger",

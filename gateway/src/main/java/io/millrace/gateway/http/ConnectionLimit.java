@@ -21,6 +21,9 @@ final class ConnectionLimit {
     /** Connections are accepted on another thread than the one that closes others, so a burst needs room. */
     private static final int BURST = 2048;
 
+    /** This part of the limit is closed at once, so that a flood does not cost a scan of all connections for each one. */
+    private static final int BATCH_DIVISOR = 64;
+
     private final int max;
     private final Map<Channel, Connection> open = new ConcurrentHashMap<>();
     private final AtomicLong ticks = new AtomicLong();
@@ -73,9 +76,10 @@ final class ConnectionLimit {
         Map<String, Long> byAddress =
                 waiting.stream().collect(Collectors.groupingBy(it -> it.address, Collectors.counting()));
         waiting.stream()
-                .min(Comparator.<Connection>comparingLong(it -> -byAddress.getOrDefault(it.address, 0L))
+                .sorted(Comparator.<Connection>comparingLong(it -> -byAddress.getOrDefault(it.address, 0L))
                         .thenComparingLong(it -> it.waitingSince))
-                .ifPresent(oldest -> {
+                .limit(1 + max / BATCH_DIVISOR)
+                .forEach(oldest -> {
                     open.remove(oldest.channel);
                     // Closing at once would be in the middle of setting the channel up, if it is the new one.
                     oldest.channel.eventLoop().execute(() -> {
