@@ -76,7 +76,7 @@ public final class Agent implements AutoCloseable {
     /**
      * Starts all flows.
      *
-     * @throws IOException when positions cannot be kept, or the port of the numbers cannot be opened
+     * @throws IOException if checkpoints cannot be written, or the metrics port cannot be opened
      */
     public static Agent start(AgentConfig config) throws IOException {
         return new Agent(config);
@@ -95,11 +95,11 @@ public final class Agent implements AutoCloseable {
         return new FlowRunner(flow, new Flow(flow, parts), stats, environment.time(), config.shutdownMillis());
     }
 
-    /** Where the positions of a flow are. */
+    /** Returns the path of a flow's journal. */
     static Path journal(AgentConfig config, FlowConfig flow) {
         Path directory = config.checkpoints();
         if (Files.isRegularFile(directory)) {
-            // The known agent has a database there, which is left as it is.
+            // Amazon's agent has a database there, which is left untouched.
             directory = FileNames.path(FileNames.text(directory) + ".millrace");
         }
         CRC32C crc = new CRC32C();
@@ -126,7 +126,7 @@ public final class Agent implements AutoCloseable {
         return client.build();
     }
 
-    /** Ends when a flow has ended by itself, which is a failure, or all were told to. */
+    /** Completes when all flows have been stopped, and fails as soon as one flow fails. */
     public CompletableFuture<?> ended() {
         CompletableFuture<?>[] all = flows.stream().map(FlowRunner::ended).toArray(CompletableFuture<?>[]::new);
         CompletableFuture<Void> failed = new CompletableFuture<>();
@@ -164,7 +164,7 @@ public final class Agent implements AutoCloseable {
                 .toMillis();
     }
 
-    /** In the words of the agent that people know, for they search logs for them. */
+    /** Uses the wording of Amazon's agent, because people search their logs for it. */
     static String progressLine(List<FlowStats> flows, long uptimeMillis) {
         return "Progress: " + sum(flows, stats -> stats.parsedRecords.get()) + " records parsed ("
                 + sum(flows, stats -> stats.parsedBytes.get()) + " bytes), and "
@@ -176,7 +176,7 @@ public final class Agent implements AutoCloseable {
         return flows.stream().mapToLong(number).sum();
     }
 
-    /** Reads nothing more, waits for what is on its way, ends. */
+    /** Stops reading, and waits for the batches in flight. */
     @Override
     public void close() {
         progress.cancel();

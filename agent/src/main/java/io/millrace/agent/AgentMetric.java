@@ -4,22 +4,22 @@ import io.millrace.agent.flow.FlowStats;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/** What the agent shows of each flow. Names are kept: dashboards have them. */
+/** The metrics of each flow. Names must not change, because dashboards use them. */
 public enum AgentMetric {
-    RECORDS_PARSED("records_parsed_total", "Records cut out of files.", stats -> stats.parsedRecords.get()),
+    RECORDS_PARSED("records_parsed_total", "Records read from files.", stats -> stats.parsedRecords.get()),
     BYTES_PARSED("parsed_bytes_total", "Bytes of those records in the files.", stats -> stats.parsedBytes.get()),
     RECORDS_SENT("records_sent_total", "Records that are stored.", stats -> stats.sentRecords.get()),
     RECORDS_IN_DOUBT(
             "records_in_doubt_total",
-            "Records that may be stored twice, for their shard has forgotten the agent.",
+            "Records that may be stored twice because their shard no longer remembered the agent's earlier attempt.",
             stats -> stats.doubtfulRecords.get()),
     RECORDS_UNREADABLE(
             "records_unreadable_total",
-            "Records that a conversion could not read; they were sent as they were.",
+            "Records that a conversion could not process and that were sent unconverted.",
             stats -> stats.unreadableRecords.get()),
     RECORDS_CUT_OFF(
             "records_cut_off_total",
-            "Records that were too long; their beginning was sent.",
+            "Records that were truncated because they were too long.",
             stats -> stats.cutOffRecords.get()),
     FILES_LOST(
             "files_lost_total",
@@ -33,7 +33,7 @@ public enum AgentMetric {
             stats -> stats.lag().bytes()),
     LAG_SECONDS(
             "lag_seconds",
-            "Time since all of a file was stored, of the file where that is longest ago.",
+            "The longest time since any file was last sent completely.",
             stats -> stats.lag().seconds());
 
     private final String name;

@@ -26,7 +26,7 @@ final class FlowRunner {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile boolean stopping;
 
-    /** @param shutdownMillis how long the end waits for the batch that is on its way */
+    /** @param shutdownMillis how long a shutdown waits for the batch in flight */
     FlowRunner(FlowConfig config, Flow flow, FlowStats stats, TimeSource time, long shutdownMillis) {
         this.config = config;
         this.flow = flow;
@@ -49,12 +49,12 @@ final class FlowRunner {
         thread.start();
     }
 
-    /** Ends when the flow has ended: with a failure unless it was told to. */
+    /** Completes when the flow has been stopped, and fails if it ends for another reason. */
     CompletableFuture<Void> ended() {
         return ended;
     }
 
-    /** Reads nothing more, waits for what is on its way, ends. */
+    /** Makes the thread stop reading, wait for the batch in flight, and exit. */
     void stop() {
         stopping = true;
         news.release();

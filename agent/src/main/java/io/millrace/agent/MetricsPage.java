@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** The agent's numbers for Prometheus, at {@code /metrics}. */
+/** Serves the agent's metrics for Prometheus at {@code /metrics}. */
 final class MetricsPage implements AutoCloseable {
 
     /** The only metric with a third label, the {@link Stall.Cause}. */
@@ -58,7 +58,7 @@ final class MetricsPage implements AutoCloseable {
         }
     }
 
-    /** All numbers in Prometheus' text format. */
+    /** All metrics in Prometheus' text format. */
     String text() {
         StringBuilder text = new StringBuilder();
         for (AgentMetric metric : AgentMetric.values()) {

@@ -120,8 +120,8 @@ public final class AgentConfigReader {
             if (members.has(member)) {
                 throw members.wrong(
                         member,
-                        "is about roles of AWS, which there are none of here; give the agent an access key of its own,"
-                                + " awsAccessKeyId and awsSecretAccessKey, or a tokenFile");
+                        "is not supported, because there are no AWS roles here; give the agent an access key"
+                                + " (awsAccessKeyId and awsSecretAccessKey) or a tokenFile");
             }
         }
         Store store = store(members, environment);
@@ -134,7 +134,7 @@ public final class AgentConfigReader {
                 remarks,
                 members,
                 CLOUDWATCH,
-                "no effect: there is no CloudWatch here; \"metrics.port\" shows numbers to Prometheus");
+                "no effect: there is no CloudWatch here; \"metrics.port\" serves metrics to Prometheus");
         remark(remarks, members, THREADS, "no effect: the client has its own threads and connections");
         List<Members> flows = new ArrayList<>(members.objects("flows"));
         for (Members include : includes) {

@@ -122,8 +122,8 @@ final class Members {
             } catch (PatternSyntaxException e) {
                 throw wrong(
                         member,
-                        "is no regular expression: " + e.getDescription() + " at " + e.getIndex() + " of '" + text
-                                + "'");
+                        "is not a valid regular expression: " + e.getDescription() + " at " + e.getIndex() + " of '"
+                                + text + "'");
             }
         });
     }

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.zip.CRC32C;
 
 /**
- * A position in a file, and what shows that a file has the same bytes before it: the checksums of its head and of the last bytes before
- * the position.
+ * A position in a file, with checksums of the head of the file and of the last bytes before the position. They show
+ * whether another file has the same content up to there.
  *
  * @param position bytes before it
  * @param headLength bytes of the head, at most {@link #CHECKED_BYTES}

@@ -60,8 +60,8 @@ public enum LogFormat {
         /** Behind proxies, a line starts with several addresses, separated by commas or spaces. */
         static final String HOSTS = "(\\S++(?:(?<=,) \\S++| (?:" + ADDRESS + "),?(?= )| -(?= - ))*)";
 
-        static final String COMMON =
-                "^" + HOSTS + " (\\S+) ((?:(?! \\[).)++) \\[([^\\]]+)\\] " + QUOTED + " (\\d+|-) (\\d+|-)";
+        static final String COMMON = "^" + HOSTS + " (\\S+) ([^\\s\\[]\\S*+(?: [^\\s\\[]\\S*+)*+) \\[([^\\]]+)\\] "
+                + QUOTED + " (\\d+|-) (\\d+|-)";
         static final String AFTER_TIME = " (\\S+) ([^\\s\\[:]+)(?:\\[([^\\]]*)\\])?: ?(.*)";
         static final String[] SYSLOG_FIELDS = {"timestamp", "hostname", "program", "processid", "message"};
     }

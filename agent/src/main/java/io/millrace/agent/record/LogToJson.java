@@ -19,7 +19,13 @@ public record LogToJson(BoundedPattern pattern, List<String> fields, JsonFormat 
     @Override
     public String convert(String record, long nowMillis) {
         return pattern.match(record, matcher -> {
-            if (!matcher.matches()) {
+            // Blank lines between two entries become the end of the first one.
+            int end = record.length();
+            while (end > 0 && (record.charAt(end - 1) == '\n' || record.charAt(end - 1) == '\r')) {
+                end--;
+            }
+            if (!matcher.matches()
+                    && (end == record.length() || !matcher.region(0, end).matches())) {
                 throw new ConversionException(pattern.name() + " does not match the whole record");
             }
             ObjectNode object = JsonNodeFactory.instance.objectNode();

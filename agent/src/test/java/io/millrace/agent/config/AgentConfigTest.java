@@ -112,7 +112,7 @@ class AgentConfigTest {
                 "\"filePattern\": \"/a\", \"kinesisStream\": \"b\", \"maxBufferAgeMillis\": 999; flows[0].maxBufferAgeMillis is a whole number from 1000 to 900000, not '999'",
                 "\"filePattern\": \"/a\", \"kinesisStream\": \"b\", \"maxBufferSizeRecords\": 501; flows[0].maxBufferSizeRecords",
                 "\"filePattern\": \"/a\", \"kinesisStream\": \"b\", \"initialPosition\": \"END\"; flows[0].initialPosition is END_OF_FILE or START_OF_FILE",
-                "\"filePattern\": \"/a\", \"kinesisStream\": \"b\", \"multiLineStartPattern\": \"(\"; flows[0].multiLineStartPattern is no regular expression",
+                "\"filePattern\": \"/a\", \"kinesisStream\": \"b\", \"multiLineStartPattern\": \"(\"; flows[0].multiLineStartPattern is not a valid regular expression",
                 "\"filePattern\": \"/a\", \"kinesisStream\": \"b\", \"encoding\": \"utf9\"; flows[0].encoding is one such as UTF-8",
                 "\"filePattern\": \"/a\", \"kinesisStream\": \"b\", \"dataProcessingOptions\": [{\"optionName\": \"CSVTOJSON\"}]; flows[0].dataProcessingOptions[0].customFieldNames is missing",
                 "\"filePattern\": \"/a\", \"kinesisStream\": \"b\", \"dataProcessingOptions\": [{\"optionName\": \"LOGTOJSON\"}]; flows[0].dataProcessingOptions[0].logFormat is missing",

@@ -79,6 +79,10 @@ class FormatsTest {
                 .containsExactly("{\"n\":\"7\",\"level\":\"WARN\",\"text\":\"disk nearly full\"}\n");
         assertThat(send(log("'matchPattern': '(\\\\d+) (\\\\w+) (\\\\w+)" + fields), "7 WARN disk nearly full\n"))
                 .containsExactly("7 WARN disk nearly full\n");
+        assertThat(send(
+                        "'multiLineStartPattern': '7', " + log("'matchPattern': '(7) (W) (.*)" + fields),
+                        "7 W x\n\n\n"))
+                .containsExactly("{\"n\":\"7\",\"level\":\"W\",\"text\":\"x\"}\n");
     }
 
     @ParameterizedTest
