@@ -11,7 +11,7 @@ public record CsvDialect(BoundedPattern delimiter, Quotes quotes) {
     public enum Quotes {
         /** They are ordinary characters. */
         NONE,
-        /** They are ordinary characters, except in a row where they enclose a delimiter or a line break. */
+        /** They are ordinary characters, except in a row where they enclose a delimiter, a line break or every column. */
         WHERE_NEEDED,
         /** A quoted column may contain delimiters, line breaks and doubled quotes. */
         RFC_4180

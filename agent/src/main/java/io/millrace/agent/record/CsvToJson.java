@@ -47,7 +47,11 @@ public record CsvToJson(List<String> names, CsvDialect dialect, JsonFormat forma
         List<String> plain = dialect.splitPlain(record);
         boolean hasLineBreak = record.indexOf('\n') >= 0 || record.indexOf('\r') >= 0;
         boolean hasQuotedDelimiter = plain.size() != row.columns().size() && plain.size() != names.size();
-        return row.balance() == Balance.CLOSED && (hasLineBreak || hasQuotedDelimiter) ? row.columns() : plain;
+        boolean isAllQuoted =
+                plain.size() > 1 && plain.stream().allMatch(column -> column.startsWith("\"") && column.endsWith("\""));
+        return row.balance() == Balance.CLOSED && (hasLineBreak || hasQuotedDelimiter || isAllQuoted)
+                ? row.columns()
+                : plain;
     }
 
     /** A row that another delimiter would split into all of its columns is not a row with missing columns. */
@@ -56,7 +60,7 @@ public record CsvToJson(List<String> names, CsvDialect dialect, JsonFormat forma
             String other = COMMON_DELIMITERS.substring(i, i + 1);
             long columns = record.chars().filter(c -> c == other.charAt(0)).count() + 1;
             boolean fits = found == 1 ? columns >= names.size() : columns == names.size();
-            if (fits && !dialect.delimiter().match(other, matcher -> matcher.find()) && found < columns / 2 + 1) {
+            if (fits && !dialect.delimiter().match(other, matcher -> matcher.find())) {
                 String shown = other.replace("\t", "\\t");
                 throw new ConversionException(
                         "the row has " + found + " of " + names.size() + " columns and seems to be separated by '"

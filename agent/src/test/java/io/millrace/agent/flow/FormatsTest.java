@@ -150,6 +150,11 @@ class FormatsTest {
     }
 
     @Test
+    void withoutTheSettingQuotesAreRemovedIfEveryColumnHasThem() throws IOException {
+        assertThat(send(csv(""), "\"1\",\"a\"\n2,\"b\"\n")).containsExactly(row("1", "a"), row("2", "\"b\""));
+    }
+
+    @Test
     void aStrayQuoteDoesNotSwallowTheFollowingRows() throws IOException {
         assertThat(send(csv(", 'quotes': true"), "1,\"a\n2,b\n3,\"c\"\n4,\"d\n5,e\n"))
                 .containsExactly("1,\"a\n", row("2", "b"), row("3", "c"), "4,\"d\n", row("5", "e"));
@@ -170,6 +175,8 @@ class FormatsTest {
     @Test
     void aRowWithAnotherDelimiterIsSentUnconverted() throws IOException {
         assertThat(send(csv(""), "1;a\n2\n")).containsExactly("1;a\n", row("2", null));
+        assertThat(send(csv("").replace("'note'", "'name', 'city'"), "1;Lee, Ann;Oslo\n"))
+                .containsExactly("1;Lee, Ann;Oslo\n");
     }
 
     @ParameterizedTest
