@@ -14,6 +14,7 @@ import io.millrace.common.metadata.ProcessInfo.ReshardStep;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.DefinitionState;
+import io.millrace.proto.storage.v1.EndedSessionState;
 import io.millrace.proto.storage.v1.IdentityState;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import java.time.Duration;
@@ -106,6 +107,11 @@ public final class SampleMetadata {
     /** Kinds and fields that came after the first release. */
     public static List<MetadataRecord> laterRecords() {
         return List.of(
+                MetadataRecords.endedSession(EndedSessionState.newBuilder()
+                        .setId("session")
+                        .setOwner("MRAK1")
+                        .setExpiresMillis(7)
+                        .build()),
                 MetadataRecords.cluster(new ClusterInfo("c-1", "00ff", 20, 5, ClusterTime.UNKNOWN, 5)),
                 MetadataRecords.policy("own", "{}"),
                 MetadataRecords.identity(IdentityState.newBuilder()
@@ -136,6 +142,7 @@ public final class SampleMetadata {
     /** Records that take those away. */
     public static List<MetadataRecord> laterRemovals() {
         return List.of(
+                MetadataRecords.endedSessionGone("session"),
                 MetadataRecords.policyGone("own"),
                 MetadataRecords.identityGone("user/alice"),
                 MetadataRecords.definitionGone(Deliveries.KIND, "archive"));
