@@ -1,6 +1,7 @@
 package io.millrace.delivery.format;
 
 import io.millrace.common.error.QuotedText;
+import java.nio.charset.StandardCharsets;
 
 /** A record is not what its delivery needs. */
 public final class UnprocessableException extends Exception {
@@ -23,8 +24,13 @@ public final class UnprocessableException extends Exception {
      * @param problem for people
      */
     public UnprocessableException(String code, String problem) {
-        super(QuotedText.shortened(problem, MAX_MESSAGE), null, false, false);
+        super(wellFormed(QuotedText.shortened(problem, MAX_MESSAGE)), null, false, false);
         this.code = code;
+    }
+
+    /** Strict readers of JSON refuse a whole file for half a surrogate pair. */
+    private static String wellFormed(String text) {
+        return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }
 
     /** A failure that nobody has foreseen while one record was handled: it is that record's, and must not stop the others. */

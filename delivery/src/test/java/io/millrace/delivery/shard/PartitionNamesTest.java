@@ -115,7 +115,11 @@ class PartitionNamesTest {
     void aValueThatCannotBeInANameGoesToTheErrorOutput(String value) throws IOException {
         deliver(FOLDERS, value, "later");
         assertThat(lines("data/")).containsExactly(json("later"));
-        assertThat(lines("bad/")).singleElement().asString().contains("cannot be an object's name");
+        assertThat(lines("bad/"))
+                .singleElement()
+                .asString()
+                .contains("cannot be an object's name")
+                .doesNotContainIgnoringCase("\\ud");
     }
 
     @Test
