@@ -619,6 +619,38 @@ tests:
       - eval_time: 15m
         alertname: MillraceAuditUndecided
         exp_alerts: []
+  - name: MillraceDeliveryStalled
+    interval: 15s
+    input_series:
+      - series: 'millrace_delivery_stalled_seconds{delivery="archive",stream="orders",cause="destination",instance="a"}'
+        values: '0+15x80'
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: MillraceDeliveryStalled
+        exp_alerts: []
+      - eval_time: 12m
+        alertname: MillraceDeliveryStalled
+        exp_alerts:
+          - exp_labels: {severity: ticket, delivery: archive, cause: destination}
+            exp_annotations:
+              summary: "delivery archive has made no progress for 12m 0s (destination)"
+              runbook: docs/alerts.md#millracedeliverystalled
+  - name: MillraceRecordsLost
+    interval: 15s
+    input_series:
+      - series: 'millrace_lost_blocks{group="1",instance="a"}'
+        values: '0x40 2x400'
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: MillraceRecordsLost
+        exp_alerts: []
+      - eval_time: 12m
+        alertname: MillraceRecordsLost
+        exp_alerts:
+          - exp_labels: {severity: page, group: "1"}
+            exp_annotations:
+              summary: "group 1: no replica has an intact copy of 2 blocks"
+              runbook: docs/alerts.md#millracerecordslost
   - name: MillraceBlocksDamaged
     interval: 15s
     input_series:

@@ -138,6 +138,13 @@ groups:
           summary: "records expire before consumer group {{ $labels.group }} has read them: {{ $value | humanizePercentage }} of the retention is over"
           runbook: docs/alerts.md#millracegrouplosesrecords
       # Checkpoints of a delivery's group move when objects are written, so this tells what its bucket does not have.
+      - alert: MillraceDeliveryStalled
+        expr: max by (delivery, cause) (millrace_delivery_stalled_seconds) > 600
+        for: 1m
+        labels: {severity: ticket}
+        annotations:
+          summary: "delivery {{ $labels.delivery }} has made no progress for {{ $value | humanizeDuration }} ({{ $labels.cause }})"
+          runbook: docs/alerts.md#millracedeliverystalled
       - alert: MillraceDeliveryBehind
         expr: max by (group) (millrace_consumer_group_retention_used_ratio{group=~"delivery[.].+"}) > 0.5
         for: 5m
@@ -170,6 +177,12 @@ groups:
         annotations:
           summary: "{{ $labels.group }}: an audit found blocks that fail their checksums"
           runbook: docs/alerts.md#millraceblocksdamaged
+      - alert: MillraceRecordsLost
+        expr: max by (group) (millrace_lost_blocks) > 0
+        labels: {severity: page}
+        annotations:
+          summary: "group {{ $labels.group }}: no replica has an intact copy of {{ $value }} blocks"
+          runbook: docs/alerts.md#millracerecordslost
       - alert: MillraceAuditNotCompleting
         expr: max by (group) (millrace_audit_pass_age_seconds) > 3 * scalar(max(millrace_audit_period_seconds) > 0)
         for: 30m

@@ -14,8 +14,9 @@ data:
       "metrics.port": 7403,
       "flows": [
         {
-          "filePattern": "/var/log/containers/*.log",
-          "kinesisStream": "containers"
+          "filePattern": "/var/log/pods/*/*/*.log*",
+          "kinesisStream": "containers",
+          "dataProcessingOptions": [{"optionName": "CRITOJSON"}]
         }
       ]
     }

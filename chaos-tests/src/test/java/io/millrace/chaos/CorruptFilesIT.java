@@ -138,10 +138,23 @@ class CorruptFilesIT {
         cluster.put(RECORDS, RECORDS + 1);
         Await.until(
                 "the replicas are equal and healthy",
-                () -> areEqual(cluster, replicas) && cluster.problems().isEmpty(),
+                () -> restartIfItExited(cluster)
+                        && areEqual(cluster, replicas)
+                        && cluster.problems().isEmpty(),
                 () -> cluster.problems() + " " + cluster.fatal);
         assertThat(cluster.fatal).isEmpty();
         return Optional.empty();
+    }
+
+    /** A server whose database is corrupt exits, and rebuilds the replica when its supervisor starts it again. */
+    private static boolean restartIfItExited(SmallCluster cluster) {
+        if (cluster.fatal.stream().anyMatch(message -> message.contains("start this server again"))) {
+            cluster.servers().stop(0);
+            cluster.fatal.clear();
+            cluster.servers().restart(0);
+            cluster.servers().awaitReady();
+        }
+        return true;
     }
 
     private static boolean areEqual(SmallCluster cluster, int replicas) {

@@ -43,7 +43,8 @@ final class LogStart {
             return;
         }
         try {
-            Matcher line = LINE.matcher(Files.readString(file).strip());
+            Matcher line = LINE.matcher(
+                    Files.readString(file, StandardCharsets.ISO_8859_1).strip());
             if (line.matches()) {
                 before = new LogPosition(Long.parseLong(line.group(1)), Long.parseLong(line.group(2)));
             } else {

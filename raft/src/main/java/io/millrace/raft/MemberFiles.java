@@ -1,5 +1,6 @@
 package io.millrace.raft;
 
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.DurableFiles;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
@@ -13,12 +14,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Remembers which groups this process holds and who their members were at creation, one small file each. Outside of
  * Ratis' directories, so that a group whose log is lost can still find the others.
  */
 final class MemberFiles {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MemberFiles.class);
 
     private final Path dir;
 
@@ -34,10 +39,22 @@ final class MemberFiles {
         try (Stream<Path> files = Files.list(dir)) {
             files.map(file -> file.getFileName().toString())
                     .filter(name -> name.matches("[0-9]{1,9}"))
-                    .forEach(name -> groups.add(new GroupId(Integer.parseInt(name))));
+                    .map(name -> new GroupId(Integer.parseInt(name)))
+                    .filter(this::isReadable)
+                    .forEach(groups::add);
             return groups;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot list " + dir, e);
+        }
+    }
+
+    /** A corrupt file counts as missing: the settings or the controllers name the members again, and the log is kept. */
+    private boolean isReadable(GroupId group) {
+        try {
+            return !read(group).isEmpty();
+        } catch (IOException | IllegalArgumentException | MillraceException e) {
+            LOG.warn("{} is corrupt and will be written again: {}", file(group), e.toString());
+            return false;
         }
     }
 

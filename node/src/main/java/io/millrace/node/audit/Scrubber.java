@@ -13,6 +13,7 @@ import io.millrace.node.replica.CorruptBlocks;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.ReplicaIntegrity;
 import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.StoredRanges;
 import io.millrace.proto.internal.v1.FetchBlocksRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -151,6 +152,7 @@ public final class Scrubber implements AutoCloseable {
                         thread);
     }
 
+    /** @param answers this replica's own first */
     private boolean decide(
             GroupReplica replica,
             CorruptBlocks corrupt,
@@ -162,6 +164,16 @@ public final class Scrubber implements AutoCloseable {
                 .anyMatch(copy -> replica.repair(block.shardUid(), copy.baseOffset(), copy.bytes()));
         if (repaired) {
             return true;
+        }
+        List<StoredBlock> others = answers.stream()
+                .skip(1)
+                .flatMap(answer -> answer.copy().stream())
+                .toList();
+        if (!extent.exact() && !others.isEmpty() && others.size() == answers.size() - 1) {
+            // The index is corrupt and all other replicas are intact here, so this may have the whole replica rebuilt.
+            if (replica.ranges().replace(block.shardUid(), others.subList(0, 1), StoredRanges.ReplaceReason.DAMAGED)) {
+                return true;
+            }
         }
         if (!extent.exact() || !answers.stream().allMatch(Answer::corrupt)) {
             corrupt.postpone(block, round + RETRY_ROUNDS);

@@ -2,8 +2,10 @@ package io.millrace.node.store;
 
 import io.millrace.common.record.BlockHeader;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -23,6 +25,12 @@ public final class BlockCursor implements AutoCloseable {
     private final Slice end;
     private final ReadOptions options;
     private final RocksIterator iterator;
+    private final RocksDatabase database;
+
+    /** Whether a corrupt value in a blob file is returned as it is. */
+    private final boolean lenient;
+
+    private long position;
     /** Held, so that what a place names is still there when it is read. */
     private final Lock files;
     /** Null: headers are enough. */
@@ -30,6 +38,21 @@ public final class BlockCursor implements AutoCloseable {
 
     /** @param placed reads what lies in the log; null for a cursor that gives only the headers of such blocks */
     BlockCursor(RocksDatabase database, long shardUid, ReadOptions checks, @Nullable PlacedBlocks placed) {
+        this(database, shardUid, checks, placed, false);
+    }
+
+    /**
+     * Opens a cursor that also returns blocks that fail the checksums of their blob file, and only the headers of blocks in the
+     * log. Keys are always checked: RocksDB may crash the process while it parses a corrupt table.
+     */
+    static BlockCursor lenient(RocksDatabase database, long shardUid) {
+        return new BlockCursor(database, shardUid, database.verified(), null, true);
+    }
+
+    private BlockCursor(
+            RocksDatabase database, long shardUid, ReadOptions checks, @Nullable PlacedBlocks placed, boolean lenient) {
+        this.database = database;
+        this.lenient = lenient;
         this.shardUid = shardUid;
         this.placed = placed;
         files = database.entries().use();
@@ -47,28 +70,50 @@ public final class BlockCursor implements AutoCloseable {
 
     /** Goes to the last block that begins at the offset or before it. */
     public Optional<RawBlock> seekBefore(long offset) {
-        iterator.seekForPrev(Keys.block(shardUid, offset));
-        return here();
+        return step(it -> it.seekForPrev(Keys.block(shardUid, offset)));
     }
 
     /** Goes to the first block that begins at the offset or after it. */
     public Optional<RawBlock> seekFrom(long offset) {
-        iterator.seek(Keys.block(shardUid, offset));
-        return here();
+        return step(it -> it.seek(Keys.block(shardUid, offset)));
     }
 
     /** Goes to the next block; only after a step that found one. */
     public Optional<RawBlock> next() {
-        iterator.next();
-        return here();
+        return lenient ? seekFrom(position + 1) : step(RocksIterator::next);
     }
 
-    private Optional<RawBlock> here() {
+    private Optional<RawBlock> step(Consumer<RocksIterator> move) {
+        move.accept(iterator);
+        try {
+            return here(iterator);
+        } catch (DamagedStoreException e) {
+            if (!lenient || !isInBlobFile(e)) {
+                throw e;
+            }
+            // The keys on the way to the blob have just passed their checksums.
+            try (ReadOptions unchecked =
+                            new ReadOptions(options).setVerifyChecksums(false).setFillCache(false);
+                    RocksIterator again = database.rocks().newIterator(database.records(), unchecked)) {
+                move.accept(again);
+                return here(again);
+            }
+        }
+    }
+
+    /** RocksDB says where the corruption is only in its message. */
+    private static boolean isInBlobFile(DamagedStoreException corruption) {
+        String message = String.valueOf(corruption.getMessage()).toLowerCase(Locale.ROOT);
+        return message.contains("blob") && !message.contains(".sst");
+    }
+
+    private Optional<RawBlock> here(RocksIterator iterator) {
         if (!iterator.isValid()) {
-            checkStatus();
+            checkStatus(iterator);
             return Optional.empty();
         }
         long baseOffset = Keys.baseOffset(iterator.key());
+        position = baseOffset;
         byte[] value = iterator.value();
         if (!Place.is(value)) {
             return Optional.of(new RawBlock(baseOffset, value, value.length, null));
@@ -84,7 +129,7 @@ public final class BlockCursor implements AutoCloseable {
         return new RawBlock(baseOffset, block, block.length, place);
     }
 
-    private void checkStatus() {
+    private void checkStatus(RocksIterator iterator) {
         try {
             iterator.status();
         } catch (RocksDBException e) {

@@ -113,7 +113,7 @@ record FileContents(long last, List<Part> parts) {
 
     /** Offset behind the last block of a shard that lies in an entry up to {@code last}; 0 without one. Places rise with offsets. */
     private static long endIn(RocksDatabase db, long shardUid, long last) {
-        try (BlockCursor cursor = new BlockCursor(db, shardUid, db.unverified(), null)) {
+        try (BlockCursor cursor = BlockCursor.lenient(db, shardUid)) {
             long end = 0;
             long low = 0;
             long high = placedBefore(cursor, Long.MAX_VALUE)

@@ -257,10 +257,10 @@ public final class GroupStore implements AutoCloseable {
         });
     }
 
-    /** As {@link #read} without RocksDB's checks: only to find out what is damaged. Of blocks in the log it gives the headers alone. */
+    /** As {@link #read} without RocksDB's checks of blobs: only to find out what is damaged. Of blocks in the log it gives the headers alone. */
     public <T> T inspect(long shardUid, Function<BlockCursor, T> reading) {
         return shared(db -> {
-            try (BlockCursor cursor = new BlockCursor(db, shardUid, db.unverified(), null)) {
+            try (BlockCursor cursor = BlockCursor.lenient(db, shardUid)) {
                 return reading.apply(cursor);
             }
         });

@@ -24,9 +24,6 @@ final class RocksDatabase implements AutoCloseable {
     private final EntryFiles entries;
     private final WriteOptions write = new WriteOptions().setDisableWAL(true);
     private final ReadOptions verified = new ReadOptions().setVerifyChecksums(true);
-    /** Must not fill the cache: a damaged block of keys in there would be given to verified reads. */
-    private final ReadOptions unverified =
-            new ReadOptions().setVerifyChecksums(false).setFillCache(false);
 
     /** For whoever reads everything once: others' blocks of keys stay in the cache. */
     private final ReadOptions scanning =
@@ -94,11 +91,6 @@ final class RocksDatabase implements AutoCloseable {
         return scanning;
     }
 
-    /** Skips RocksDB's own checksums: only to find out which block is damaged. */
-    ReadOptions unverified() {
-        return unverified;
-    }
-
     void beginFlush() throws RocksDBException {
         try (FlushOptions begin = new FlushOptions().setWaitForFlush(false)) {
             rocks.flush(begin, handles);
@@ -131,7 +123,7 @@ final class RocksDatabase implements AutoCloseable {
         handles.forEach(ColumnFamilyHandle::close);
         rocks.close();
         scanning.close();
-        unverified.close();
+
         verified.close();
         write.close();
         options.close();

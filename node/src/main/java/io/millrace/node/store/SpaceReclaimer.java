@@ -149,7 +149,7 @@ public final class SpaceReclaimer implements AutoCloseable {
 
     /** The first kept offset, or where the block that holds it begins; 0 when nothing is stored below. */
     private static long boundary(RocksDatabase db, long shardUid, long firstOffset) {
-        try (BlockCursor cursor = new BlockCursor(db, shardUid, db.unverified(), null)) {
+        try (BlockCursor cursor = BlockCursor.lenient(db, shardUid)) {
             Optional<RawBlock> oldest = cursor.seekFrom(0);
             if (oldest.isEmpty() || oldest.get().baseOffset() >= firstOffset) {
                 return 0;

@@ -56,7 +56,9 @@ public final class StorageFailedException extends RuntimeException {
         if (saysNoSpace(cause.getMessage()) || (status != null && status.getSubCode() == Status.SubCode.NoSpace)) {
             return Kind.DISK_FULL;
         }
-        return status != null && status.getCode() == Status.Code.Corruption ? Kind.DAMAGED : Kind.IO_ERROR;
+        // A file that RocksDB wrote and no longer finds is as lost as one that fails its checksum.
+        boolean missing = String.valueOf(cause.getMessage()).contains("No such file or directory");
+        return missing || (status != null && status.getCode() == Status.Code.Corruption) ? Kind.DAMAGED : Kind.IO_ERROR;
     }
 
     private static boolean saysNoSpace(@Nullable String message) {

@@ -7,7 +7,10 @@ public record RetentionConfig(
         @Setting(doc = "Pause between two looks for expired records.", fallback = "5s")
         Duration interval,
 
-        @Setting(doc = "Space of removed records is given back to the disk this long after.", fallback = "30s")
+        @Setting(
+                doc =
+                        "How long after records are removed the server looks for files that it can delete. Files that the log still needs, or that mostly hold other records, stay longer.",
+                fallback = "30s")
         Duration reclaimInterval) {
 
     public RetentionConfig {
