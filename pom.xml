@@ -24,24 +24,28 @@
   </developers>
 
   <modules>
-    <module>bom</module>
+    <module>libraries/bom</module>
     <module>proto</module>
-    <module>common</module>
-    <module>access</module>
-    <module>raft</module>
+    <module>libraries/common</module>
+    <module>libraries/access</module>
+    <module>libraries/raft</module>
+    <module>libraries/object-store</module>
+    <module>libraries/web</module>
+    <module>libraries/workers</module>
+    <module>libraries/query</module>
     <module>client-sdk</module>
-    <module>testkit</module>
-    <module>agent</module>
+    <module>testing/testkit</module>
+    <module>connectors/agent</module>
     <module>controller</module>
     <module>node</module>
-    <module>gateway</module>
-    <module>console</module>
-    <module>delivery</module>
+    <module>endpoints/gateway</module>
+    <module>endpoints/console</module>
+    <module>connectors/delivery</module>
     <module>server</module>
     <module>cli</module>
-    <module>simulations</module>
+    <module>testing/simulations</module>
     <module>chaos-tests</module>
-    <module>kinesis-libs</module>
+    <module>testing/kinesis-libs</module>
     <module>deploy</module>
   </modules>
 
@@ -53,7 +57,7 @@
   </scm>
 
   <properties>
-    <!-- The site of the group id. Who publishes under another one changes both, also in bom/pom.xml. -->
+    <!-- The site of the group id. Who publishes under another one changes both, also in libraries/bom/pom.xml. -->
     <project.home>https://millrace.io</project.home>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -184,6 +188,26 @@
   <dependencyManagement>
     <dependencies>
       <!-- Modules. -->
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-object-store</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-web</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-workers</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-query</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-proto</artifactId>
@@ -339,7 +363,7 @@
         <artifactId>armeria</artifactId>
         <version>${armeria.version}</version>
         <exclusions>
-          <!-- TLS is the JDK's, and bodies are never compressed. gateway/pom.xml adds epoll again, for two processors. -->
+          <!-- TLS is the JDK's, and bodies are never compressed. endpoints/gateway/pom.xml adds epoll again, for two processors. -->
           <exclusion>
             <groupId>io.netty</groupId>
             <artifactId>netty-tcnative-boringssl-static</artifactId>
@@ -844,8 +868,8 @@
     <profile>
       <id>chaos</id>
       <modules>
-        <module>kinesis-libs/kcl-1</module>
-        <module>kinesis-libs/kcl-2</module>
+        <module>testing/kinesis-libs/kcl-1</module>
+        <module>testing/kinesis-libs/kcl-2</module>
       </modules>
       <properties>
         <it.left-out />

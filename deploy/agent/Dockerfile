@@ -1,5 +1,5 @@
-# The agent. Build it from the archive of "./mvnw -Pdist -pl agent -am package":
-#   docker build -t millrace-agent:latest -f deploy/agent/Dockerfile agent/target
+# The agent. Build it from the archive of "./mvnw -Pdist -pl connectors/agent -am package":
+#   docker build -t millrace-agent:latest -f deploy/agent/Dockerfile connectors/agent/target
 # The base has to have a Java 17 runtime or newer. No step runs a command inside it.
 ARG BASE_IMAGE=eclipse-temurin:17-jre
 FROM ${BASE_IMAGE}

@@ -50,7 +50,7 @@ class ArchitectureTest {
         "io.millrace.common.error..",
         "io.millrace.common.limits..",
         "io.millrace.common.metadata",
-        "io.millrace.common.query",
+        "io.millrace.query",
         "io.millrace.client.internal.lease..",
         "io.millrace.node.audit.plan..",
         "io.millrace.node.shard..",

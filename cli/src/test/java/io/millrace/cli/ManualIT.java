@@ -158,7 +158,7 @@ class ManualIT {
     @MethodSource("pagesWithOtherClients")
     @Needs({Tool.AWS_CLI, Tool.BOTO3, Tool.NODE})
     void commandsWorkWithOtherClients(ManualPage page) throws Exception {
-        Path clients = ManualPage.ROOT.resolve("gateway/src/it/clients/node");
+        Path clients = ManualPage.ROOT.resolve("endpoints/gateway/src/it/clients/node");
         shell.run("npm", Map.of(), List.of("bash", clients.resolve("install.sh").toString()));
         shell.link("node_modules", clients.resolve("node_modules"));
         shell.type(page, cluster.login("n1"), places());

@@ -53,13 +53,13 @@ class GettingStartedTest {
         String version = value(pom("pom.xml"), "/project/version");
         Document project = xml(block("xml").getBytes(StandardCharsets.UTF_8));
         assertThat(value(project, "//dependencyManagement//version")).isEqualTo(version);
-        assertThat(value(pom("bom/pom.xml"), "/project/version")).isEqualTo(version);
+        assertThat(value(pom("libraries/bom/pom.xml"), "/project/version")).isEqualTo(version);
     }
 
     /** It has no parent, whose other versions would come along. */
     @Test
     void theBillOfMaterialsManagesOurLibrariesAlone() throws Exception {
-        Document bom = pom("bom/pom.xml");
+        Document bom = pom("libraries/bom/pom.xml");
         assertThat(value(bom, "count(/project/parent)")).isEqualTo("0");
         assertThat(value(bom, "count(//dependency)")).isEqualTo("3");
         assertThat(value(bom, "count(//dependency[groupId='io.millrace'])")).isEqualTo("3");
@@ -67,7 +67,7 @@ class GettingStartedTest {
 
     /** What Maven Central asks for; modules inherit it. */
     @ParameterizedTest
-    @ValueSource(strings = {"pom.xml", "bom/pom.xml"})
+    @ValueSource(strings = {"pom.xml", "libraries/bom/pom.xml"})
     void pomsSayWhatARepositoryWantsToKnow(String file) throws Exception {
         Document pom = pom(file);
         for (String element : List.of(

@@ -32,7 +32,7 @@ class ArchiveTest {
 
     private enum Archive {
         SERVER(Path.of("."), "bin/millrace"),
-        AGENT(Path.of("..", "agent"), "bin/millrace-agent");
+        AGENT(Path.of("..", "connectors/agent"), "bin/millrace-agent");
 
         private final Path module;
         private final String program;

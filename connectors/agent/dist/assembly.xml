@@ -1,0 +1,55 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 https://maven.apache.org/xsd/assembly-2.2.0.xsd">
+  <id>dist</id>
+  <formats>
+    <format>tar.gz</format>
+  </formats>
+  <baseDirectory>millrace-agent</baseDirectory>
+  <dependencySets>
+    <dependencySet>
+      <outputDirectory>lib</outputDirectory>
+      <scope>runtime</scope>
+      <!-- Jars of this build may be readable for their builder only. -->
+      <fileMode>0644</fileMode>
+    </dependencySet>
+  </dependencySets>
+  <files>
+    <file>
+      <source>../../deploy/agent/millrace-agent.sh</source>
+      <outputDirectory>bin</outputDirectory>
+      <destName>millrace-agent</destName>
+      <fileMode>0755</fileMode>
+    </file>
+    <file>
+      <source>../../deploy/agent/install.sh</source>
+      <fileMode>0755</fileMode>
+    </file>
+    <file>
+      <source>../../deploy/agent/millrace-agent.service</source>
+      <outputDirectory>systemd</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>../../deploy/agent/agent.json</source>
+      <outputDirectory>etc</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>../../deploy/agent/millrace-agent.default</source>
+      <outputDirectory>etc</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>../../deploy/agent/README.md</source>
+    </file>
+    <file>
+      <source>../../docs/agent.md</source>
+    </file>
+    <file>
+      <source>../../LICENSE</source>
+    </file>
+    <file>
+      <source>../../NOTICE</source>
+    </file>
+  </files>
+</assembly>

@@ -1,0 +1,110 @@
+package io.millrace.query;
+
+import io.millrace.common.error.QuotedText;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+
+/** A compiled query in the language of jq 1.6. Immutable; any thread. */
+public final class Query {
+
+    private static final int MAX_QUOTED_LENGTH = 200;
+
+    private final Filter filter;
+    private final boolean legacyNumbers;
+
+    private Query(Filter filter, boolean legacyNumbers) {
+        this.filter = filter;
+        this.legacyNumbers = legacyNumbers;
+    }
+
+    /**
+     * Reads a query that a user has just given.
+     *
+     * @throws IllegalArgumentException that quotes it and says what is wrong, such as an unknown function
+     */
+    public static Query parse(String text) {
+        try {
+            return new Query(new Parser(text, Functions.BUILT_IN, true).query(), false);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "'" + QuotedText.shortened(text, MAX_QUOTED_LENGTH)
+                            + "' is not a valid query of jq 1.6, such as {customer: .customer_id}: " + e.getMessage(),
+                    e);
+        }
+    }
+
+    /**
+     * Reads a query that was accepted before, perhaps by a version that checked less. What is wrong with it fails the runs that reach it.
+     *
+     * @param legacyNumbers whether binary fractions become text as in Java ({@code 12.0}, {@code 1.0E10}), not as in jq
+     */
+    public static Query stored(String text, boolean legacyNumbers) {
+        try {
+            return new Query(new Parser(text, Functions.BUILT_IN, false).query(), legacyNumbers);
+        } catch (IllegalArgumentException e) {
+            String problem = "the query is not valid: " + e.getMessage();
+            return new Query(
+                    new Filter((in, path, scope, out) -> {
+                        throw new RaisedException(problem);
+                    }),
+                    legacyNumbers);
+        }
+    }
+
+    /**
+     * The results, each as compact JSON.
+     *
+     * @param document JSON; what follows its first value is not read
+     * @param nowMillis what {@code now} gives, since 1970
+     * @throws QueryException if the document is not JSON, or the query fails or exceeds a limit
+     */
+    public List<String> results(String document, long nowMillis) {
+        return run(
+                document,
+                nowMillis,
+                (results, run) -> results.stream()
+                        .map(result -> JsonWriter.json(result, run))
+                        .toList());
+    }
+
+    /**
+     * The strings, numbers and booleans of the one object that the query gives, as texts by their names. Arguments as for {@link #results}.
+     *
+     * @throws QueryException also if the query gives anything else than one object
+     */
+    public Map<String, String> scalars(String document, long nowMillis) {
+        return run(document, nowMillis, (results, run) -> {
+            if (results.size() != 1 || !(results.get(0) instanceof Map)) {
+                String found = results.size() == 1 ? Values.excerpt(results.get(0)) : results.size() + " results";
+                throw new RaisedException(
+                        "it must give one object; it gives " + (results.isEmpty() ? "nothing" : found));
+            }
+            Map<String, String> scalars = new LinkedHashMap<>();
+            Values.object(results.get(0)).forEach((name, value) -> {
+                boolean isNumber = value instanceof Number number && !Double.isNaN(number.doubleValue());
+                if (isNumber || value instanceof String || value instanceof Boolean) {
+                    scalars.put(name, JsonWriter.field(value, run));
+                }
+            });
+            return scalars;
+        });
+    }
+
+    private <T> T run(String document, long nowMillis, BiFunction<List<Object>, Run, T> finish) {
+        Run run = new Run(new Budget(document.length()), nowMillis / 1000.0, legacyNumbers);
+        QueryException.Kind failure = QueryException.Kind.NOT_JSON;
+        try {
+            Object input = new JsonReader(document, run.budget).next();
+            failure = QueryException.Kind.ERROR;
+            return finish.apply(filter.collect(input, new Scope(run)), run);
+        } catch (RaisedException e) {
+            throw new QueryException(
+                    failure,
+                    e.value() instanceof String message
+                            ? QuotedText.shortened(message, MAX_QUOTED_LENGTH)
+                            : Values.excerpt(e.value()));
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.millrace.simulation.reshard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.testkit.SeedSearch;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * A cluster with its clients in one thread, from one seed that also draws its own mix of what happens: puts, splits, merges, scalings,
+ * retention; leader changes; servers that crash, stand still, are cut off in one direction or from each other, lose their disk or
+ * have a wrong clock; calls that are lost, late or doubled; lagging readers and maps. INV-1 to INV-6, INV-9 and the daily limit of
+ * scalings are checked after every event.
+ *
+ * <p>That the checks find something is shown by planting {@linkplain PlantedBug bugs}, each at a port or around a pure decision, none
+ * in the product.
+ *
+ * <p>{@code -Dreshard.seeds=N} runs N seeds, {@code -Dreshard.seed=S} only that one, {@code -Dreshard.skip=1,2,…} without these
+ * steps, {@code -Dreshard.first=S} begins at another seed. A failing seed is made shorter before it is reported.
+ */
+class ReshardSimTest {
+
+    private static final long FIRST = Long.getLong("reshard.first", 1);
+    private static final long SEEDS = Long.getLong("reshard.seeds", 500);
+    private static final long SEEDS_TO_FIND_A_BUG = 2_000;
+
+    /** Where to begin to look for bugs that show in one of hundreds of seeds. A change of the simulation moves those: then it takes longer. */
+    private static final Map<PlantedBug, Long> RARE = Map.of(
+            PlantedBug.SCALINGS_FORGOTTEN_AT_FAILOVER, 745L,
+            PlantedBug.LAGGING_REPLICA_ENDS_SHARD, 415L,
+            PlantedBug.ORPHANS_STAY, 360L,
+            PlantedBug.ROUND_ENDED_TWICE, 260L);
+
+    private static final long SEEDS_THAT_SHOW_EVERYTHING = 500;
+
+    private final Coverage coverage = new Coverage();
+
+    private record Failure(long seed, Throwable cause, String trace, int steps) {
+
+        /** Whether a checker says that this invariant is broken. */
+        boolean breaks(String invariant) {
+            return cause instanceof InvariantViolation
+                    && String.valueOf(cause.getMessage()).startsWith(invariant);
+        }
+
+        /** Which invariant is broken, without the particulars. */
+        String kind() {
+            String message = String.valueOf(cause.getMessage());
+            int colon = message.indexOf(':');
+            return cause.getClass().getName() + message.substring(0, Math.max(0, colon));
+        }
+    }
+
+    @Test
+    void invariantsHoldInEverySeed() {
+        Long only = Long.getLong("reshard.seed");
+        Optional<Failure> failure = only == null
+                ? SeedSearch.firstFailure(FIRST, SEEDS, seed -> run(seed, PlantedBug.NONE, Set.of()))
+                : run(only, PlantedBug.NONE, skipped());
+        failure.ifPresent(this::report);
+        if (only == null && SEEDS >= SEEDS_THAT_SHOW_EVERYTHING) {
+            coverage.checkEverythingHappened(SEEDS);
+        }
+    }
+
+    /**
+     * Beyond those of every build. In the first three a call that had been refused arrived once more, which the simulation no longer
+     * does; in the others a shard that retention had dropped was opened again by a late command, and was taken for one of the map.
+     */
+    @ParameterizedTest
+    @ValueSource(longs = {10_916, 26_390, 38_345, 745_307, 901_153})
+    void seedsThatFailedOnceHold(long seed) {
+        run(seed, PlantedBug.NONE, Set.of()).ifPresent(this::report);
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    void plantedBugIsFound(PlantedBug bug) {
+        Optional<Failure> found = SeedSearch.firstFailure(
+                RARE.getOrDefault(bug, 1L),
+                SEEDS_TO_FIND_A_BUG,
+                // What else the bug breaks first in some seeds, such as a reader that never ends, is not what is asked
+                // for.
+                seed -> run(seed, bug, Set.of()).filter(failure -> failure.breaks(bug.found())));
+        assertThat(found)
+                .as("%s is found as %s within %d seeds", bug, bug.found(), SEEDS_TO_FIND_A_BUG)
+                .isPresent();
+        System.out.println(bug + " is found by seed " + found.get().seed());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+    void oneSeedRunsTheSameTwice(long seed) {
+        assertThat(traceOf(seed)).isEqualTo(traceOf(seed)).contains("rest");
+    }
+
+    @Test
+    void aFailingSeedIsMadeShorter() {
+        PlantedBug bug = PlantedBug.RANGE_GAP_AFTER_MERGE;
+        long seed = 1;
+        while (run(seed, bug, Set.of()).isEmpty()) {
+            seed++;
+        }
+        Failure whole = run(seed, bug, Set.of()).orElseThrow();
+        Set<Integer> needless = needless(whole, bug);
+        Failure shorter = run(seed, bug, needless).orElseThrow();
+        assertThat(shorter.kind()).isEqualTo(whole.kind());
+        assertThat(whole.steps() - needless.size())
+                .as("steps of %d that are needed", whole.steps())
+                .isBetween(1, 5);
+    }
+
+    private Set<Integer> needless(Failure failure, PlantedBug bug) {
+        return Shrinker.needless(
+                failure.steps(),
+                without -> run(failure.seed(), bug, without)
+                        .filter(shorter -> shorter.kind().equals(failure.kind()))
+                        .isPresent());
+    }
+
+    private static Set<Integer> skipped() {
+        return Arrays.stream(System.getProperty("reshard.skip", "").split(","))
+                .filter(number -> !number.isBlank())
+                .map(Integer::valueOf)
+                .collect(Collectors.toSet());
+    }
+
+    private static String traceOf(long seed) {
+        ReshardWorld world = new ReshardWorld(seed, PlantedBug.NONE);
+        world.run();
+        return world.trace()
+                + world.events()
+                + world.history().newest()
+                + world.history().records();
+    }
+
+    private Optional<Failure> run(long seed, PlantedBug bug, Set<Integer> skipped) {
+        ReshardWorld world = null;
+        try {
+            world = new ReshardWorld(seed, bug, skipped);
+            world.run();
+            coverage.add(world.history());
+            return Optional.empty();
+        } catch (RuntimeException | AssertionError e) {
+            return Optional.of(
+                    new Failure(seed, e, world == null ? "" : world.trace(), world == null ? 0 : world.steps()));
+        }
+    }
+
+    private void report(Failure failure) {
+        Set<Integer> needless = new TreeSet<>(skipped());
+        needless.addAll(needless(failure, PlantedBug.NONE));
+        Failure shorter = run(failure.seed(), PlantedBug.NONE, needless).orElse(failure);
+        String steps = needless.stream().map(String::valueOf).collect(Collectors.joining(","));
+        throw new AssertionError(
+                "seed " + failure.seed() + ": " + failure.cause().getMessage()
+                        + "\nreplay: ./mvnw -pl testing/simulations -am test -Dtest=ReshardSimTest#invariantsHoldInEverySeed"
+                        + " -Dsurefire.failIfNoSpecifiedTests=false -Dreshard.seed=" + failure.seed() + "\nshorter: add"
+                        + " -Dreshard.skip=" + steps + "\n" + shorter.trace(),
+                failure.cause());
+    }
+}
