@@ -12,7 +12,7 @@ const STARTS = [
   ['sequence', 'From a sequence number on'],
 ];
 
-const MOST_FOLLOWED = 500;
+const MAX_FOLLOWED = 500;
 
 const ENDS = {
   ALL: 'That is all.',
@@ -51,17 +51,17 @@ function asCommand(stream, { start, time, sequence, shard }) {
 
 const asBytes = (base64) => Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
 
-const MOST_HEX = 4096;
+const MAX_HEX = 4096;
 
 function hexDump(data) {
   const lines = [];
-  for (let at = 0; at < Math.min(data.length, MOST_HEX); at += 16) {
+  for (let at = 0; at < Math.min(data.length, MAX_HEX); at += 16) {
     const row = [...data.slice(at, at + 16)];
     const hex = row.map((byte) => byte.toString(16).padStart(2, '0')).join(' ');
     const text = row.map((byte) => (byte >= 32 && byte < 127 ? String.fromCharCode(byte) : '·')).join('');
     lines.push(`${at.toString(16).padStart(6, '0')}  ${hex.padEnd(47)}  ${text}`);
   }
-  return lines.join('\n') + (data.length > MOST_HEX ? `\n… ${count(data.length - MOST_HEX)} more bytes` : '');
+  return lines.join('\n') + (data.length > MAX_HEX ? `\n… ${count(data.length - MAX_HEX)} more bytes` : '');
 }
 
 function RecordDetail({ stream, row }) {
@@ -227,7 +227,7 @@ export function Records({ stream, parameters }) {
         next = answer.positions;
         setFound((before) => ({
           end: 'LIVE',
-          records: [...answer.records.reverse(), ...(positions ? before.records : [])].slice(0, MOST_FOLLOWED),
+          records: [...answer.records.reverse(), ...(positions ? before.records : [])].slice(0, MAX_FOLLOWED),
         }));
         setError(undefined);
       } catch (refusal) {

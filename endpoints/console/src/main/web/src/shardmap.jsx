@@ -4,7 +4,7 @@ import { useWidth } from './ui.jsx';
 
 const OPEN = 96;
 const CLOSED = 14;
-const MOST_GENERATIONS = 6;
+const MAX_GENERATIONS = 6;
 
 /** A row of the map, see StreamPages.java. */
 export const asShard = ([number, start, end, parents, open, use, bytes, records, leader]) => ({
@@ -26,7 +26,7 @@ function generations(shards) {
     depth.set(shard.number, Math.max(0, ...shard.parents.map((parent) => (depth.get(parent) ?? -1) + 1)));
   }
   const deepest = Math.max(0, ...depth.values());
-  const first = Math.max(0, deepest - MOST_GENERATIONS);
+  const first = Math.max(0, deepest - MAX_GENERATIONS);
   const ends = new Map();
   for (const shard of shards) {
     for (const parent of shard.parents) {

@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class ConstantResharding implements AutoCloseable {
 
     private static final int FEWEST = 4;
-    private static final int MOST = 16;
+    private static final int MAX = 16;
 
     private final AdminClient admin;
     private final String stream;
@@ -89,10 +89,10 @@ public final class ConstantResharding implements AutoCloseable {
                 .toList();
         int kind = chance.nextInt(10);
         if (kind == 0) {
-            admin.updateShardCount(stream, FEWEST + chance.nextInt(MOST - FEWEST + 1));
+            admin.updateShardCount(stream, FEWEST + chance.nextInt(MAX - FEWEST + 1));
             return "scaled";
         }
-        if (open.size() <= FEWEST || (open.size() < MOST && kind % 2 == 0)) {
+        if (open.size() <= FEWEST || (open.size() < MAX && kind % 2 == 0)) {
             ShardDescription shard = open.get(chance.nextInt(open.size()));
             BigInteger part = shard.range().size().multiply(BigInteger.valueOf(2 + chance.nextInt(13)));
             BigInteger cut = shard.range().start().toBigInteger().add(part.shiftRight(4));

@@ -54,8 +54,8 @@ final class CountingReader implements AutoCloseable {
     }
 
     /** Waits until every key is read to its last number. */
-    void awaitCounters(long[] last, Duration patience) {
-        Await.until(name + " reader has read everything", patience, () -> hasAll(last), this::describe);
+    void awaitCounters(long[] last, Duration timeout) {
+        Await.until(name + " reader has read everything", timeout, () -> hasAll(last), this::describe);
         if (!mistakes.isEmpty()) {
             throw new AssertionError(describe());
         }

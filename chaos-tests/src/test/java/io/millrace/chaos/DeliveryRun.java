@@ -48,7 +48,7 @@ import java.util.zip.GZIPInputStream;
 final class DeliveryRun implements AutoCloseable {
 
     private static final String STREAM = "weblog";
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String LOG = "/io/millrace/examples/apache-access-10k.log";
     private static final String ROLES = "[controller, node, delivery]";
 
@@ -190,7 +190,7 @@ final class DeliveryRun implements AutoCloseable {
         HashKey middle = HashKey.of(
                 widest.range().start().toBigInteger().add(widest.range().size().shiftRight(1)));
         cluster.client().admin().splitShard(STREAM, widest.shardId(), middle);
-        cluster.client().admin().awaitActive(STREAM, PATIENCE);
+        cluster.client().admin().awaitActive(STREAM, TIMEOUT);
     }
 
     /** Merges the two lowest shards. */
@@ -199,7 +199,7 @@ final class DeliveryRun implements AutoCloseable {
         cluster.client()
                 .admin()
                 .mergeShards(STREAM, open.get(0).shardId(), open.get(1).shardId());
-        cluster.client().admin().awaitActive(STREAM, PATIENCE);
+        cluster.client().admin().awaitActive(STREAM, TIMEOUT);
     }
 
     private List<ShardDescription> open() {

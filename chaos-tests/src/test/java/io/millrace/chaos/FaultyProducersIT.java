@@ -31,7 +31,7 @@ class FaultyProducersIT {
     private static final long FIRST_SEED = Long.getLong("faulty.producers.seed", 1);
     private static final int AT_A_TIME = 10;
     private static final int STOPS_PER_WAVE = RUNS > AT_A_TIME ? 2 : 1;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final Steps steps = new Steps();
 
@@ -63,7 +63,7 @@ class FaultyProducersIT {
                 stopALeader(cluster, stop % ClusterUnderTest.SERVERS);
             }
             for (Future<?> run : writing) {
-                run.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                run.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
         } finally {
             threads.shutdownNow();
@@ -83,7 +83,7 @@ class FaultyProducersIT {
         int before = run.sent();
         Await.until(
                 run.stream() + " goes on",
-                PATIENCE,
+                TIMEOUT,
                 () -> writing.isDone() || run.sent() >= before + 4_000,
                 run::describe);
     }
@@ -93,7 +93,7 @@ class FaultyProducersIT {
         AtomicInteger found = new AtomicInteger(-1);
         Await.until(
                 "a server leads",
-                PATIENCE,
+                TIMEOUT,
                 () -> {
                     cluster.groupLeaders(asked).forEach(found::set);
                     return found.get() >= 0;
@@ -105,7 +105,7 @@ class FaultyProducersIT {
         try {
             Await.until(
                     "others lead instead of server " + victim,
-                    PATIENCE,
+                    TIMEOUT,
                     () -> {
                         Set<Integer> leaders = cluster.groupLeaders(witness);
                         return !leaders.isEmpty() && !leaders.contains(victim) && !leaders.contains(-1);

@@ -40,7 +40,7 @@ final class FaultyRun {
     /** Records without an answer at a time: the run must last longer than the faults. */
     private static final int UNANSWERED = 1_000;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     private final long seed;
     private final String stream;
@@ -86,7 +86,7 @@ final class FaultyRun {
 
     private ProducerOptions options() {
         return ProducerOptions.builder()
-                .timeouts(PATIENCE, Duration.ofSeconds(2))
+                .timeouts(TIMEOUT, Duration.ofSeconds(2))
                 .aggregation(seed % 2 == 0 ? Aggregation.kpl(2_000, 40) : Aggregation.none())
                 .compression(Compression.values()[(int) (seed % 3)])
                 .build();
@@ -100,8 +100,8 @@ final class FaultyRun {
             if (number == RECORDS - RECORDS / 10) {
                 awaitAReshard();
             }
-            assertThat(room.tryAcquire(PATIENCE.toSeconds(), TimeUnit.SECONDS))
-                    .as("an answer in %s, run %d at record %d", PATIENCE, seed, number)
+            assertThat(room.tryAcquire(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                    .as("an answer in %s, run %d at record %d", TIMEOUT, seed, number)
                     .isTrue();
             byte[] data = ByteBuffer.allocate(64).putInt(number).array();
             futures[i] = producer.send("key-" + number % KEYS, data).whenComplete((result, failure) -> {
@@ -110,7 +110,7 @@ final class FaultyRun {
             });
             sent.set(i + 1);
         }
-        CompletableFuture.allOf(futures).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        CompletableFuture.allOf(futures).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         for (PutResult result : results) {
             retried += result.attempts().size() > 1 ? 1 : 0;
         }
@@ -155,7 +155,7 @@ final class FaultyRun {
 
     /** A change that was asked of a server which then stood still takes as long as its caller waits: a fast run would be over before. */
     private void awaitAReshard() {
-        Await.until("a reshard in the middle of " + stream, PATIENCE, () -> reshards.get() > 0, this::describe);
+        Await.until("a reshard in the middle of " + stream, TIMEOUT, () -> reshards.get() > 0, this::describe);
     }
 
     private static void pause(int millis) {
@@ -183,7 +183,7 @@ final class FaultyRun {
                             open.get(lower).shardId(),
                             open.get(lower + 1).shardId());
                 }
-                admin.awaitActive(stream, PATIENCE);
+                admin.awaitActive(stream, TIMEOUT);
                 reshards.incrementAndGet();
             } catch (MillraceException notNow) {
                 // no controller leads, or a retried call finds itself done

@@ -27,7 +27,7 @@ final class GroupScenario implements AutoCloseable {
 
     private static final int KEYS = 300;
     private static final int EVERY_MILLIS = 20;
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final ClusterUnderTest cluster;
     private final String endpoints;
@@ -100,7 +100,7 @@ final class GroupScenario implements AutoCloseable {
     }
 
     void await(String what, BooleanSupplier condition) {
-        Await.until(what, PATIENCE, condition, () -> describe() + cluster.logs());
+        Await.until(what, TIMEOUT, condition, () -> describe() + cluster.logs());
     }
 
     /** Waits until the worker has processed that many more records. */
@@ -125,7 +125,7 @@ final class GroupScenario implements AutoCloseable {
         BigInteger half = widest.range().size().shiftRight(1);
         HashKey middle = HashKey.of(widest.range().start().toBigInteger().add(half));
         cluster.client().admin().splitShard(stream, widest.shardId(), middle);
-        cluster.client().admin().awaitActive(stream, PATIENCE);
+        cluster.client().admin().awaitActive(stream, TIMEOUT);
     }
 
     /** Merges the two lowest open shards. */
@@ -134,7 +134,7 @@ final class GroupScenario implements AutoCloseable {
         cluster.client()
                 .admin()
                 .mergeShards(stream, open.get(0).shardId(), open.get(1).shardId());
-        cluster.client().admin().awaitActive(stream, PATIENCE);
+        cluster.client().admin().awaitActive(stream, TIMEOUT);
     }
 
     private List<ShardDescription> open() {

@@ -42,7 +42,7 @@ class LeaseRaceIT {
     private static final int ROUNDS = Integer.getInteger("lease-race.rounds", 10_000);
     private static final int ROUNDS_PER_KILL = Integer.getInteger("lease-race.rounds-per-kill", 200);
     private static final int WRITERS = 100;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration TRY_AGAIN = Duration.ofMillis(50);
     private static final String TABLE = "race";
     private static final String ACCESS_KEY = "racer";
@@ -100,7 +100,7 @@ class LeaseRaceIT {
     private static List<Integer> winners(List<Future<Boolean>> calls) throws Exception {
         List<Integer> winners = new ArrayList<>();
         for (int writer = 0; writer < calls.size(); writer++) {
-            if (calls.get(writer).get(2 * PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+            if (calls.get(writer).get(2 * TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 winners.add(writer);
             }
         }
@@ -123,7 +123,7 @@ class LeaseRaceIT {
                 return hadWon;
             } catch (SdkException unknown) {
                 uncertain.incrementAndGet();
-                if (System.nanoTime() - start > PATIENCE.toNanos()) {
+                if (System.nanoTime() - start > TIMEOUT.toNanos()) {
                     throw unknown;
                 }
                 LockSupport.parkNanos(TRY_AGAIN.toNanos());
@@ -162,7 +162,7 @@ class LeaseRaceIT {
                 .endpointOverride(URI.create(url))
                 .region(Region.US_EAST_1)
                 .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(ACCESS_KEY, SECRET)))
-                .httpClientBuilder(UrlConnectionHttpClient.builder().socketTimeout(PATIENCE))
+                .httpClientBuilder(UrlConnectionHttpClient.builder().socketTimeout(TIMEOUT))
                 .overrideConfiguration(settings -> settings.retryStrategy(AwsRetryStrategy.doNotRetry()))
                 .build();
     }

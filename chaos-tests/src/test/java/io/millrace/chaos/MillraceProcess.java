@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  */
 record MillraceProcess(int exitCode, String output) {
 
-    private static final long PATIENCE_SECONDS = 120;
+    private static final long TIMEOUT_SECONDS = 120;
 
     /** Runs a command in a JVM of its own and waits for its end. */
     static MillraceProcess run(String... arguments) {
@@ -40,7 +40,7 @@ record MillraceProcess(int exitCode, String output) {
                         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
                 builder.environment().putAll(environment);
                 Process process = builder.start();
-                if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+                if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                     process.destroyForcibly();
                     throw new AssertionError(List.of(arguments) + " did not end: " + Files.readString(output));
                 }

@@ -33,7 +33,7 @@ class NodesComeAndGoIT {
     private static final int GROUPS = Integer.getInteger("nodes-come-and-go.groups", 1);
 
     private static final int RECORDS_PER_SECOND = 300;
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     private static final List<String> NEW = List.of("server-4", "server-5", "server-6");
 
@@ -103,7 +103,7 @@ class NodesComeAndGoIT {
                         && replicas(nodes).values().stream().allMatch(held -> held == GROUPS));
         // Children go to the groups on the new nodes.
         cluster.client().admin().updateShardCount("orders", 12);
-        cluster.client().admin().awaitActive("orders", PATIENCE);
+        cluster.client().admin().awaitActive("orders", TIMEOUT);
         await(
                 cluster,
                 "leaders are spread",
@@ -152,7 +152,7 @@ class NodesComeAndGoIT {
             String node = cluster.server(i).id();
             Await.until(
                     node + " can be stopped",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> claim(cluster, node).isEmpty(),
                     () -> objections(cluster, node) + cluster.logs());
             cluster.server(i).stop();
@@ -196,7 +196,7 @@ class NodesComeAndGoIT {
     private static void await(ClusterUnderTest cluster, String what, Predicate<NodesDescription> condition) {
         Await.until(
                 what,
-                PATIENCE,
+                TIMEOUT,
                 () -> {
                     try {
                         return condition.test(cluster.client().operations().nodes());
@@ -211,7 +211,7 @@ class NodesComeAndGoIT {
         int count = writer.acknowledgedCount() + more;
         Await.until(
                 more + " more acknowledged records",
-                PATIENCE,
+                TIMEOUT,
                 () -> writer.acknowledgedCount() >= count,
                 () -> writer.acknowledgedCount() + " acknowledged, refused "
                         + writer.refused().size() + cluster.logs());

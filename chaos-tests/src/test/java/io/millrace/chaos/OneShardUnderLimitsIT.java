@@ -33,7 +33,7 @@ class OneShardUnderLimitsIT {
     private static final int RECORDS = 30_000;
     private static final int BYTES = 100;
     private static final int KEYS = 50;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String STREAM = "one-shard";
 
     private final Steps steps = new Steps();
@@ -59,7 +59,7 @@ class OneShardUnderLimitsIT {
         PutResult[] results = new PutResult[RECORDS];
         ProducerOptions options = ProducerOptions.builder()
                 .aggregation(Aggregation.kpl())
-                .timeouts(PATIENCE, Duration.ofSeconds(6))
+                .timeouts(TIMEOUT, Duration.ofSeconds(6))
                 .build();
         CompletableFuture<?>[] futures = new CompletableFuture<?>[RECORDS];
         try (Producer producer = client.producer(STREAM, options)) {
@@ -68,7 +68,7 @@ class OneShardUnderLimitsIT {
                 byte[] data = ByteBuffer.allocate(BYTES).putInt(number).array();
                 futures[i] = producer.send("key-" + number % KEYS, data).thenAccept(result -> results[number] = result);
             }
-            CompletableFuture.allOf(futures).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            CompletableFuture.allOf(futures).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
         return Arrays.asList(results);
     }

@@ -62,7 +62,7 @@ class PutThenGetIT {
     private static final int MOVES = 3;
     private static final int SHARDS = 6;
     private static final String STREAM = "orders";
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final Random random = new Random(7);
     /** What was acknowledged, by shard. */
@@ -81,7 +81,7 @@ class PutThenGetIT {
     private record Page(List<String> data, List<String> numbers, long millisBehind, String next) {}
 
     /** One way into one server. */
-    private interface Door extends AutoCloseable {
+    private interface Endpoint extends AutoCloseable {
 
         Put put(String data);
 
@@ -112,25 +112,25 @@ class PutThenGetIT {
                     .build()) {
                 client.admin().createStream(STREAM, SHARDS);
                 client.admin().awaitActive(STREAM, Duration.ofSeconds(60));
-                List<Door> doors = doors(cluster);
-                putAndGet(cluster, doors);
+                List<Endpoint> frontEnds = frontEnds(cluster);
+                putAndGet(cluster, frontEnds);
                 steps.done(found + " records were there at once, " + later + " answers said that there is more");
                 // New connections: an old one may still wait before it tries a restarted server again.
-                doors.forEach(Door::close);
-                doors = doors(cluster);
-                for (Door door : doors) {
-                    acknowledged.keySet().forEach(shard -> assertCatchesUp(door, shard));
+                frontEnds.forEach(Endpoint::close);
+                frontEnds = frontEnds(cluster);
+                for (Endpoint frontEnd : frontEnds) {
+                    acknowledged.keySet().forEach(shard -> assertCatchesUp(frontEnd, shard));
                 }
                 steps.done("every server has told over both doors that this is all");
                 assertHasAll(client, ReaderOptions.polling().untilTip());
                 assertHasAll(client, ReaderOptions.subscribed().untilTip());
                 steps.done("readers that end at the tip have all");
-                doors.forEach(Door::close);
+                frontEnds.forEach(Endpoint::close);
             }
         }
     }
 
-    private void putAndGet(DevCluster cluster, List<Door> doors) throws Exception {
+    private void putAndGet(DevCluster cluster, List<Endpoint> frontEnds) throws Exception {
         AtomicBoolean stop = new AtomicBoolean();
         AtomicInteger moves = new AtomicInteger();
         CompletableFuture<Void> moving = CompletableFuture.runAsync(() -> {
@@ -145,15 +145,18 @@ class PutThenGetIT {
         try {
             for (int i = 0; i < ROUNDS || (moves.get() < MOVES && !moving.isDone()); i++) {
                 String data = "record " + i;
-                Put put = atAny(doors, door -> put(door, data));
+                Put put = atAny(frontEnds, frontEnd -> put(frontEnd, data));
                 acknowledged
                         .computeIfAbsent(put.shardId(), id -> new HashSet<>())
                         .add(data);
                 if (random.nextBoolean()) {
                     assertThereOrMore(
-                            data, atAny(doors, door -> door.get(door.iterator(put.shardId(), put.sequenceNumber()))));
+                            data,
+                            atAny(
+                                    frontEnds,
+                                    frontEnd -> frontEnd.get(frontEnd.iterator(put.shardId(), put.sequenceNumber()))));
                 } else {
-                    Page page = atAny(doors, door -> door.get(door.iterator(put.shardId(), "")));
+                    Page page = atAny(frontEnds, frontEnd -> frontEnd.get(frontEnd.iterator(put.shardId(), "")));
                     assertThereOrMore(data, page);
                     assertThat(page.millisBehind() > 0 || page.data().containsAll(acknowledged.get(put.shardId())))
                             .as("caught up with everything, after " + data)
@@ -166,9 +169,9 @@ class PutThenGetIT {
         }
     }
 
-    private Put put(Door door, String data) {
+    private Put put(Endpoint frontEnd, String data) {
         try {
-            return door.put(data);
+            return frontEnd.put(data);
         } catch (StatusRuntimeException | SdkException refusedOrUnknown) {
             repeated.add(data);
             throw refusedOrUnknown;
@@ -187,11 +190,11 @@ class PutThenGetIT {
     }
 
     /** A server that is stopping refuses, and does not answer while it is gone. */
-    private <T> T atAny(List<Door> doors, Function<Door, T> call) {
+    private <T> T atAny(List<Endpoint> frontEnds, Function<Endpoint, T> call) {
         List<T> answer = new ArrayList<>(1);
         Await.until("a server answers", () -> {
             try {
-                answer.add(call.apply(doors.get(random.nextInt(doors.size()))));
+                answer.add(call.apply(frontEnds.get(random.nextInt(frontEnds.size()))));
             } catch (StatusRuntimeException | SdkException refused) {
                 return false;
             }
@@ -200,12 +203,12 @@ class PutThenGetIT {
         return answer.get(0);
     }
 
-    private void assertCatchesUp(Door door, String shard) {
+    private void assertCatchesUp(Endpoint frontEnd, String shard) {
         List<String> read = new ArrayList<>();
         List<String> numbers = new ArrayList<>();
-        String[] next = {door.iterator(shard, "")};
+        String[] next = {frontEnd.iterator(shard, "")};
         Await.until("caught up with " + shard, () -> {
-            Page page = door.get(next[0]);
+            Page page = frontEnd.get(next[0]);
             read.addAll(page.data());
             numbers.addAll(page.numbers());
             next[0] = page.next();
@@ -225,25 +228,25 @@ class PutThenGetIT {
         acknowledged.values().forEach(shard -> assertThat(read).containsAll(shard));
     }
 
-    private static List<Door> doors(DevCluster cluster) {
-        List<Door> doors = new ArrayList<>();
+    private static List<Endpoint> frontEnds(DevCluster cluster) {
+        List<Endpoint> frontEnds = new ArrayList<>();
         for (int i = 0; i < cluster.endpoints().size(); i++) {
-            doors.add(new GrpcDoor(cluster.endpoints().get(i)));
-            doors.add(new KinesisDoor(cluster.config(i).gateway().port()));
+            frontEnds.add(new NativeEndpoint(cluster.endpoints().get(i)));
+            frontEnds.add(new KinesisEndpoint(cluster.config(i).gateway().port()));
         }
-        return doors;
+        return frontEnds;
     }
 
-    private static final class GrpcDoor implements Door {
+    private static final class NativeEndpoint implements Endpoint {
 
         private final ServerProbe probe;
 
-        GrpcDoor(String endpoint) {
+        NativeEndpoint(String endpoint) {
             probe = new ServerProbe(endpoint, "");
         }
 
         private StreamServiceBlockingStub calls() {
-            return probe.stub().withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            return probe.stub().withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
 
         @Override
@@ -296,16 +299,16 @@ class PutThenGetIT {
         }
     }
 
-    private static final class KinesisDoor implements Door {
+    private static final class KinesisEndpoint implements Endpoint {
 
         private final KinesisClient kinesis;
 
-        KinesisDoor(int port) {
+        KinesisEndpoint(int port) {
             kinesis = KinesisClient.builder()
                     .endpointOverride(URI.create("http://127.0.0.1:" + port))
                     .region(Region.US_EAST_1)
                     .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create("any", "any")))
-                    .httpClientBuilder(UrlConnectionHttpClient.builder().socketTimeout(PATIENCE))
+                    .httpClientBuilder(UrlConnectionHttpClient.builder().socketTimeout(TIMEOUT))
                     .overrideConfiguration(settings -> settings.retryStrategy(AwsRetryStrategy.doNotRetry()))
                     .build();
         }

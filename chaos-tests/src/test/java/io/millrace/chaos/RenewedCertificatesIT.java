@@ -60,7 +60,7 @@ class RenewedCertificatesIT {
 
     private static final String STREAM = "orders";
     private static final String DIRECT = "direct";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final TestAuthority authority = new TestAuthority("authority");
     private final Steps steps = new Steps();
@@ -97,8 +97,8 @@ class RenewedCertificatesIT {
                             .build()) {
                 client.admin().createStream(STREAM, 6);
                 client.admin().createStream(DIRECT, 3);
-                client.admin().awaitActive(STREAM, PATIENCE);
-                client.admin().awaitActive(DIRECT, PATIENCE);
+                client.admin().awaitActive(STREAM, TIMEOUT);
+                client.admin().awaitActive(DIRECT, TIMEOUT);
                 steps.done("certificates live for " + LIFE + ", connections for " + MAX_CONNECTION_AGE);
                 try (Direct direct = new Direct(cluster.endpoints(), servers)) {
                     everyKeyRisesByOne(client, () -> renewAgainAndAgain(cluster, servers, files));
@@ -126,8 +126,8 @@ class RenewedCertificatesIT {
             meanwhile.run();
             writer.finish();
             assertThat(writer.failures()).isEmpty();
-            polling.awaitCounters(writer.counters(), PATIENCE);
-            subscribed.awaitCounters(writer.counters(), PATIENCE);
+            polling.awaitCounters(writer.counters(), TIMEOUT);
+            subscribed.awaitCounters(writer.counters(), TIMEOUT);
             Await.until("the group has processed all", () -> processed.size() == writer.sent());
             assertThat(group.isRunning()).isTrue();
             steps.done(writer.sent() + " records were written, read twice and processed");
@@ -151,7 +151,7 @@ class RenewedCertificatesIT {
             for (String endpoint : cluster.endpoints()) {
                 // Refused when the files do not fit. A server that looked by itself a moment ago finds nothing new.
                 var unused = SettingsServiceGrpc.newBlockingStub(servers.to(endpoint))
-                        .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                        .withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                         .reloadSettings(ReloadSettingsRequest.getDefaultInstance());
             }
             renewals++;
@@ -199,7 +199,7 @@ class RenewedCertificatesIT {
                     int call = calls.getAndIncrement();
                     String key = "call-" + call;
                     var unused = StreamServiceGrpc.newBlockingStub(servers.to(endpoints.get(call % endpoints.size())))
-                            .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                            .withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                             .putRecord(PutRecordRequest.newBuilder()
                                     .setStreamName(DIRECT)
                                     .setPartitionKey(key)

@@ -25,10 +25,10 @@ class ReshardUnderFireIT {
 
     private static final String STREAM = "orders";
     private static final int SHARDS = 8;
-    private static final int LEAST_KILLS = 2;
+    private static final int MIN_KILLS = 2;
     private static final long SECONDS = Long.getLong("reshard.fire.seconds", 0);
     private static final long SEED = Long.getLong("reshard.fire.seed", 1);
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final Steps steps = new Steps();
 
@@ -45,7 +45,7 @@ class ReshardUnderFireIT {
             try (ConstantResharding resharding =
                     new ConstantResharding(cluster.client().admin(), STREAM, SEED)) {
                 resharding.start();
-                for (int kill = 0; kill < LEAST_KILLS || System.nanoTime() < end; kill++) {
+                for (int kill = 0; kill < MIN_KILLS || System.nanoTime() < end; kill++) {
                     int victim = kill % 2 == 0 ? cluster.leadingController() : chance.nextInt(ClusterUnderTest.SERVERS);
                     burn(cluster, resharding, writer, victim);
                 }
@@ -53,12 +53,12 @@ class ReshardUnderFireIT {
             }
             writer.finish();
             assertThat(writer.failures()).isEmpty();
-            polling.awaitCounters(writer.counters(), PATIENCE);
-            subscribed.awaitCounters(writer.counters(), PATIENCE);
+            polling.awaitCounters(writer.counters(), TIMEOUT);
+            subscribed.awaitCounters(writer.counters(), TIMEOUT);
             steps.done(writer.sent() + " records were read by both readers");
             polling.close();
             subscribed.close();
-            cluster.client().admin().awaitActive(STREAM, PATIENCE);
+            cluster.client().admin().awaitActive(STREAM, TIMEOUT);
             checkTiles(cluster.client().admin().listShards(STREAM));
             cluster.awaitEqualReplicas(STREAM);
         }
@@ -80,7 +80,7 @@ class ReshardUnderFireIT {
         long acknowledged = writer.acknowledged();
         Await.until(
                 "reshards and puts go on " + when,
-                PATIENCE,
+                TIMEOUT,
                 () -> resharding.done() >= done + 3 && writer.acknowledged() > acknowledged + 500,
                 () -> resharding.describe() + ", " + writer.acknowledged() + " acknowledged" + cluster.logs());
     }

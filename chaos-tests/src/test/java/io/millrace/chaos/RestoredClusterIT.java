@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class RestoredClusterIT {
 
     private static final String STREAM = "orders";
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     /** Every shard that is made is copied, restored and compared. */
     private static final Duration BETWEEN_RESHARDS = Duration.ofMillis(200);
 
@@ -88,7 +88,7 @@ class RestoredClusterIT {
             again.write(500).finish();
             // A server reads its own replica, which may apply what a majority has a moment later.
             Await.until(
-                    "server-1 has applied all", PATIENCE, () -> count(cluster.probe(0), "again") >= 500, cluster::logs);
+                    "server-1 has applied all", TIMEOUT, () -> count(cluster.probe(0), "again") >= 500, cluster::logs);
             new StreamCheck(again).asClient("again", cluster.probe(0)).everythingAcknowledgedIsThere();
             steps.done("consumers went on, the cluster takes records and new streams");
         }
@@ -118,7 +118,7 @@ class RestoredClusterIT {
             assertThat(polling.isRunning() && pushing.isRunning()).isTrue();
             Await.until(
                     "both groups have processed the first records",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> polled.size() >= FIRST && pushed.size() >= FIRST,
                     () -> polled.size() + " polled, " + pushed.size() + " pushed" + cluster.logs());
         }
@@ -129,7 +129,7 @@ class RestoredClusterIT {
             resharding.start();
             Await.until(
                     "reshards and more records",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> resharding.done() >= 3 && writer.acknowledgedCount() >= FIRST + FIRST / 2,
                     () -> resharding.describe() + cluster.logs());
             writer.allow(5 * FIRST);
@@ -206,7 +206,7 @@ class RestoredClusterIT {
     private void aServerThatWasForgottenIsRefused(LocalCluster fresh) throws IOException {
         LocalServer forgotten = fresh.server(2);
         fresh.servers().forEach(LocalServer::launch);
-        Await.until("the server without data ends itself", PATIENCE, () -> !forgotten.isAlive(), forgotten::logTail);
+        Await.until("the server without data ends itself", TIMEOUT, () -> !forgotten.isAlive(), forgotten::logTail);
         assertThat(forgotten.exitCode()).isEqualTo(EXIT_FATAL);
         assertThat(forgotten.logTail()).contains("millrace cluster restore");
         MillraceProcess notEmpty = tryToRestore(forgotten);
@@ -224,7 +224,7 @@ class RestoredClusterIT {
             assertThat(polling.isRunning() && pushing.isRunning()).isTrue();
             Await.until(
                     "both groups have processed what they had not",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> hasAll(before, polled, polledAgain) && hasAll(before, pushed, pushedAgain),
                     () -> polledAgain.size() + " polled, " + pushedAgain.size() + " pushed" + cluster.logs());
         }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 class StandstillIT {
 
     private static final Duration STANDSTILL = Duration.ofMinutes(5);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Test
     void serversThatAllStoodStillGoOn() throws Exception {
@@ -58,7 +58,7 @@ class StandstillIT {
         int before = writer.acknowledgedCount();
         Await.until(
                 "more records are stored",
-                PATIENCE,
+                TIMEOUT,
                 () -> writer.acknowledgedCount() >= before + 5_000,
                 () -> writer.acknowledgedCount() + " acknowledged" + cluster.logs());
     }

@@ -1,6 +1,6 @@
 package io.millrace.client;
 
-import io.millrace.client.internal.net.CallProof;
+import io.millrace.client.internal.net.CallerCredentials;
 import io.millrace.client.internal.net.ChannelSecurity;
 import io.millrace.client.internal.net.NettyChannels;
 import io.millrace.common.env.SystemEnvironment;
@@ -16,7 +16,7 @@ public final class DetouredClients {
     /** A client that connects to {@code detour(endpoint)} wherever it means {@code endpoint}. */
     public static MillraceClient client(List<String> endpoints, UnaryOperator<String> detour) {
         NettyChannels channels =
-                new NettyChannels(ChannelSecurity.PLAINTEXT, CallProof.none(), new SystemEnvironment().time());
+                new NettyChannels(ChannelSecurity.PLAINTEXT, CallerCredentials.none(), new SystemEnvironment().time());
         return MillraceClient.builder()
                 .endpoints(endpoints)
                 .requestTimeout(Duration.ofSeconds(2))

@@ -51,7 +51,7 @@ final class DeliveryBench implements Callable<Integer> {
     private static final int ITEMS = 10;
     private static final int DIFFERENT = 50_000;
     private static final long LOOK_MILLIS = 250;
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
@@ -106,7 +106,7 @@ final class DeliveryBench implements Callable<Integer> {
                 MillraceClient client =
                         MillraceClient.builder().endpoints(servers.endpoints()).build()) {
             client.admin().createStream(STREAM, shards);
-            client.admin().awaitActive(STREAM, PATIENCE);
+            client.admin().awaitActive(STREAM, TIMEOUT);
             client.schemas().put(STREAM, COLUMNS);
             progress.say("filling the stream");
             long begin = System.nanoTime();
@@ -210,14 +210,14 @@ final class DeliveryBench implements Callable<Integer> {
             throws IOException, InterruptedException {
         client.deliveries().create(wanted);
         HttpClient http = HttpClient.newHttpClient();
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         long begin = 0;
         long most = 0;
         String delivered = "millrace_delivery_records_total{delivery=\"" + wanted.name() + "\"";
         for (long written = 0; written < records; ) {
             if (System.nanoTime() - end > 0) {
                 throw new IllegalStateException(written + " of " + records + " records are delivered after "
-                        + PATIENCE.toMinutes() + " minutes");
+                        + TIMEOUT.toMinutes() + " minutes");
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
             written = 0;

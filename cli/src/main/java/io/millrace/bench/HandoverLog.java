@@ -12,7 +12,7 @@ import org.HdrHistogram.Histogram;
 /** What the workers of a group say of their shards and records: times of hand-overs, and whether each record came once and in order. */
 final class HandoverLog {
 
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long HIGHEST_NANOS = TimeUnit.MINUTES.toNanos(2);
     private static final int DIGITS = 3;
 
@@ -90,7 +90,7 @@ final class HandoverLog {
     /** Waits until as many records were processed; how many were not in the end. */
     long awaitMissing(long acknowledged) {
         long start = System.nanoTime();
-        while (processed() < acknowledged && System.nanoTime() - start < PATIENCE_NANOS) {
+        while (processed() < acknowledged && System.nanoTime() - start < TIMEOUT_NANOS) {
             LockSupport.parkNanos(Timing.LOOK_AGAIN_NANOS);
         }
         return Math.max(0, acknowledged - processed());

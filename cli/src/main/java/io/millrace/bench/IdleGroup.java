@@ -19,7 +19,7 @@ final class IdleGroup implements AutoCloseable {
 
     private static final String STREAM = "many";
     private static final String GROUP = "idle";
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int BEAT_SECONDS = 3;
 
     private final LocalCluster cluster;
@@ -39,7 +39,7 @@ final class IdleGroup implements AutoCloseable {
     static IdleGroup start(ClusterOptions options, int leases) {
         IdleGroup group = new IdleGroup(Target.start(options), leases);
         group.client.admin().createStream(STREAM, leases);
-        group.client.admin().awaitActive(STREAM, PATIENCE);
+        group.client.admin().awaitActive(STREAM, TIMEOUT);
         return group;
     }
 
@@ -78,8 +78,8 @@ final class IdleGroup implements AutoCloseable {
 
     private static void await(long start, java.util.function.BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
-            if (Timing.millisSince(start) > PATIENCE.toMillis()) {
-                throw new IllegalStateException("the leases are not spread after " + PATIENCE);
+            if (Timing.millisSince(start) > TIMEOUT.toMillis()) {
+                throw new IllegalStateException("the leases are not spread after " + TIMEOUT);
             }
             LockSupport.parkNanos(Timing.LOOK_AGAIN_NANOS);
         }

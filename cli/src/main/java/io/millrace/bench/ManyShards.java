@@ -19,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 /** A cluster of this machine with many shards, and what is measured on it. */
 final class ManyShards implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int BATCH = 500;
 
     private final LocalCluster cluster;
@@ -42,7 +42,7 @@ final class ManyShards implements AutoCloseable {
             String name = "many-" + i;
             streams.add(name);
             client.admin().createStream(name, shards);
-            client.admin().awaitActive(name, PATIENCE);
+            client.admin().awaitActive(name, TIMEOUT);
         }
         return Timing.millisSince(start);
     }
@@ -121,7 +121,7 @@ final class ManyShards implements AutoCloseable {
                     return;
                 }
             } catch (MillraceException e) {
-                if (Timing.millisSince(start) > PATIENCE.toMillis()) {
+                if (Timing.millisSince(start) > TIMEOUT.toMillis()) {
                     throw e;
                 }
             }

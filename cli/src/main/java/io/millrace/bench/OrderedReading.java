@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /** Reads a stream from its beginning, through all of its shards, until everything that was acknowledged is there. */
 final class OrderedReading {
 
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Target target;
     private final Mode mode;
@@ -30,7 +30,7 @@ final class OrderedReading {
         try (StreamReader reader =
                 target.client().reader(target.stream(), Reading.options(mode, StartPosition.trimHorizon()))) {
             while ((order.read() < enough || expected.notAmong(order.seen()) > 0)
-                    && System.nanoTime() - lastNews < PATIENCE_NANOS) {
+                    && System.nanoTime() - lastNews < TIMEOUT_NANOS) {
                 List<ReadRecord> records = reader.poll(Duration.ofMillis(200));
                 if (!records.isEmpty()) {
                     lastNews = System.nanoTime();

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 /** What benchmarks that read share. */
 final class Reading {
 
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private Reading() {}
 
@@ -28,7 +28,7 @@ final class Reading {
     /** Waits until as many records were read, or for half a minute. */
     static void awaitAll(Window reads, long records) {
         long start = System.nanoTime();
-        while (reads.allRecords() < records && System.nanoTime() - start < PATIENCE_NANOS) {
+        while (reads.allRecords() < records && System.nanoTime() - start < TIMEOUT_NANOS) {
             LockSupport.parkNanos(1_000_000);
         }
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 final class ReplacedWorkers implements AutoCloseable {
 
     private static final String GROUP = "handover";
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
     /** Between two changes, so that they are told apart. */
     private static final long SETTLING_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
@@ -77,7 +77,7 @@ final class ReplacedWorkers implements AutoCloseable {
     private void awaitSpread() {
         long start = System.nanoTime();
         while (!isSpread()) {
-            if (System.nanoTime() - start > PATIENCE_NANOS) {
+            if (System.nanoTime() - start > TIMEOUT_NANOS) {
                 throw new IllegalStateException("the shards are not evenly spread after a minute");
             }
             LockSupport.parkNanos(Timing.LOOK_AGAIN_NANOS);

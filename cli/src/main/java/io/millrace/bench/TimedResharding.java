@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 /** Changes the number of shards and takes the time. */
 final class TimedResharding {
 
-    private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
+    private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
     /** Of calm before each change; as long after it counts for what writers notice. */
     private static final long SETTLING_MILLIS = 1_000;
 
@@ -40,7 +40,7 @@ final class TimedResharding {
     /** Waits until every key was written. */
     static void awaitAllKeys(KeyedWriter writer) throws InterruptedException {
         long start = System.nanoTime();
-        while (!writer.reachedAllKeys() && System.nanoTime() - start < PATIENCE_NANOS) {
+        while (!writer.reachedAllKeys() && System.nanoTime() - start < TIMEOUT_NANOS) {
             Thread.sleep(20);
         }
     }

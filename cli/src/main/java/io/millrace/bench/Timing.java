@@ -11,7 +11,7 @@ final class Timing {
     /** Between two looks at a state; finer than what is measured. */
     static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
 
-    private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
+    private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private Timing() {}
 
@@ -23,7 +23,7 @@ final class Timing {
     static void awaitActive(AdminClient admin, String stream) {
         long start = System.nanoTime();
         while (admin.describeStream(stream).status() != StreamStatus.ACTIVE) {
-            if (System.nanoTime() - start > PATIENCE_NANOS) {
+            if (System.nanoTime() - start > TIMEOUT_NANOS) {
                 throw new IllegalStateException("stream " + stream + " is not ACTIVE after two minutes");
             }
             LockSupport.parkNanos(LOOK_AGAIN_NANOS);

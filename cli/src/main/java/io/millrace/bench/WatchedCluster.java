@@ -26,7 +26,7 @@ final class WatchedCluster implements AutoCloseable {
 
     private static final String STREAM = "many";
     private static final int CONSOLE = 5;
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final Duration BEAT = Duration.ofSeconds(3);
 
     /** What is asked for, by the name of its figures. */
@@ -63,7 +63,7 @@ final class WatchedCluster implements AutoCloseable {
         try (MillraceClient client =
                 MillraceClient.builder().endpoints(started.cluster.endpoints()).build()) {
             client.admin().createStream(STREAM, shards);
-            client.admin().awaitActive(STREAM, PATIENCE);
+            client.admin().awaitActive(STREAM, TIMEOUT);
             String leader = leader(client.admin().clusterStatus());
             for (int i = 0; i < groups; i++) {
                 IdleWorker worker = new IdleWorker(leader);
@@ -73,8 +73,8 @@ final class WatchedCluster implements AutoCloseable {
         }
         long start = System.nanoTime();
         while (started.workers.stream().anyMatch(worker -> worker.held() < shards)) {
-            if (Timing.millisSince(start) > PATIENCE.toMillis()) {
-                throw new IllegalStateException("the groups do not hold their shards after " + PATIENCE);
+            if (Timing.millisSince(start) > TIMEOUT.toMillis()) {
+                throw new IllegalStateException("the groups do not hold their shards after " + TIMEOUT);
             }
             LockSupport.parkNanos(Timing.LOOK_AGAIN_NANOS);
         }

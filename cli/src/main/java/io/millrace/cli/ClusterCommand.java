@@ -65,7 +65,7 @@ final class ClusterCommand {
                             converter = DurationConverter.class,
                             defaultValue = "2m",
                             description = "How long to wait; default ${DEFAULT-VALUE}.")
-                    Duration patience,
+                    Duration timeout,
             @Parameters(
                             paramLabel = "NODE",
                             defaultValue = "${env:MILLRACE_NODE_ID}",
@@ -76,7 +76,7 @@ final class ClusterCommand {
             List<String> objections = objections(cluster, node, claim);
             if (wait && !objections.isEmpty()) {
                 objections.forEach(connection::remark);
-                new Waiting(connection, patience)
+                new Waiting(connection, timeout)
                         .until(
                                 "waiting until " + node + " can be stopped",
                                 () -> Optional.of(true)

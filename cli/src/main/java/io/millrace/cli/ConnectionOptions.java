@@ -63,7 +63,7 @@ public final class ConnectionOptions {
     private boolean verbose;
 
     @Mixin
-    private final ProofOptions proof = new ProofOptions();
+    private final CredentialOptions credentials = new CredentialOptions();
 
     @ArgGroup(exclusive = false)
     private @Nullable TlsOptions tls;
@@ -77,7 +77,8 @@ public final class ConnectionOptions {
         CommandSpec spec = command;
         boolean isNamed = System.getenv().containsKey("MILLRACE_ENDPOINT")
                 || (spec != null && spec.commandLine().getParseResult().hasMatchedOption(ENDPOINT));
-        return proof.server(System.getenv())
+        return credentials
+                .server(System.getenv())
                 .filter(server -> !isNamed)
                 .map(server -> List.of(Endpoint.parse(server.advertisedEndpoint(), Endpoint.GRPC_PORT)))
                 .orElse(endpoints);
@@ -91,8 +92,8 @@ public final class ConnectionOptions {
         return Optional.ofNullable(tls).filter(TlsOptions::isEnabled);
     }
 
-    ProofOptions proof() {
-        return proof;
+    CredentialOptions credentials() {
+        return credentials;
     }
 
     CommandContext context() {
@@ -130,7 +131,8 @@ public final class ConnectionOptions {
     private String hint(MillraceException failure) {
         boolean hungUp = String.valueOf(failure.getMessage()).matches("(?s).*(reset by peer|losed).*");
         boolean speaksTls = tls().isPresent()
-                || proof.server(System.getenv())
+                || credentials
+                        .server(System.getenv())
                         .flatMap(server -> server.tls().trustedCertificates())
                         .isPresent();
         return hungUp && !speaksTls ? "\nDoes the server speak TLS? Then add --tls, and --tls-ca FILE." : "";

@@ -114,7 +114,7 @@ final class DevCommand implements Callable<Integer> {
     private String profile = "";
 
     /** Three servers begin at once, and Ratis warns of each timer that is late and of each leader that another one outran. */
-    static void logOnlyWhatAUserCanMend() {
+    static void logOnlyWhatAUserCanFix() {
         LogOutput.apply(new LogConfig(LogLevel.WARN, LogFormat.TEXT));
         LogOutput.level("org.apache.ratis", LogLevel.ERROR);
     }
@@ -124,7 +124,7 @@ final class DevCommand implements Callable<Integer> {
         if (replicas != 1 && replicas != 3) {
             throw new ParameterException(spec.commandLine(), "--replicas " + replicas + " does not work; use 1 or 3");
         }
-        logOnlyWhatAUserCanMend();
+        logOnlyWhatAUserCanFix();
         SystemEnvironment environment = new SystemEnvironment();
         Path given = data;
         DevDirectory directory = given == null ? DevDirectory.temporary() : DevDirectory.kept(given);

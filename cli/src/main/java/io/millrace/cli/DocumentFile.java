@@ -11,8 +11,8 @@ import java.util.Arrays;
 /** A short text that a command is given, as a file or on standard input. */
 final class DocumentFile {
 
-    private static final int MOST_BYTES = 1 << 20;
-    private static final int MOST_OF_SAMPLE = 8 << 20;
+    private static final int MAX_BYTES = 1 << 20;
+    private static final int MAX_OF_SAMPLE = 8 << 20;
 
     private DocumentFile() {}
 
@@ -23,8 +23,8 @@ final class DocumentFile {
      * @param in standard input
      */
     static String read(String file, InputStream in) throws IOException {
-        byte[] bytes = bytes(file, in, MOST_BYTES + 1);
-        if (bytes.length > MOST_BYTES) {
+        byte[] bytes = bytes(file, in, MAX_BYTES + 1);
+        if (bytes.length > MAX_BYTES) {
             throw CommandFailure.usage(file + " has more than 1 MiB; that is the wrong file");
         }
         return decode(file, bytes);
@@ -32,9 +32,9 @@ final class DocumentFile {
 
     /** The same for a file that may be large: whole lines of its first 8 MiB, or all that has no line ends. */
     static String beginning(String file, InputStream in) throws IOException {
-        byte[] bytes = bytes(file, in, MOST_OF_SAMPLE);
+        byte[] bytes = bytes(file, in, MAX_OF_SAMPLE);
         int end = bytes.length;
-        while (bytes.length == MOST_OF_SAMPLE && end > 0 && bytes[end - 1] != '\n') {
+        while (bytes.length == MAX_OF_SAMPLE && end > 0 && bytes[end - 1] != '\n') {
             end--;
         }
         return decode(file, end == 0 ? bytes : Arrays.copyOf(bytes, end));

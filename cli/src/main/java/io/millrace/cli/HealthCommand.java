@@ -57,9 +57,9 @@ final class HealthCommand implements Callable<Integer> {
             HttpURLConnection call =
                     (HttpURLConnection) URI.create(page).toURL().openConnection();
             // For the JDK, 0 is without end.
-            int patience = (int) Math.max(1, Math.min(Integer.MAX_VALUE, timeout.toMillis()));
-            call.setConnectTimeout(patience);
-            call.setReadTimeout(patience);
+            int maxWait = (int) Math.max(1, Math.min(Integer.MAX_VALUE, timeout.toMillis()));
+            call.setConnectTimeout(maxWait);
+            call.setReadTimeout(maxWait);
             boolean good = call.getResponseCode() == HttpURLConnection.HTTP_OK;
             try (InputStream body = good ? call.getInputStream() : call.getErrorStream()) {
                 terminal.out().println(new String(body.readAllBytes(), StandardCharsets.UTF_8).strip());

@@ -24,7 +24,7 @@ final class SchemaGuess {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     /** Less than schemas take. */
-    private static final int MOST_LEVELS = 8;
+    private static final int MAX_LEVELS = 8;
 
     private static final int MAX_DATE_LENGTH = "17/May/2026".length();
 
@@ -84,7 +84,7 @@ final class SchemaGuess {
             return;
         }
         kinds.add(kind(value));
-        if (level < MOST_LEVELS) {
+        if (level < MAX_LEVELS) {
             value.properties()
                     .forEach(member -> members.computeIfAbsent(
                                     Column.key(member.getKey()),

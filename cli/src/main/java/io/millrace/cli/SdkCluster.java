@@ -48,11 +48,11 @@ final class SdkCluster implements Cluster {
         options.tls()
                 .ifPresentOrElse(
                         tls -> secure(builder, tls),
-                        () -> options.proof()
+                        () -> options.credentials()
                                 .server(System.getenv())
                                 .flatMap(server -> server.tls().trustedCertificates())
                                 .ifPresent(builder::tls));
-        options.proof().prove(builder, System.getenv());
+        options.credentials().prove(builder, System.getenv());
         return new SdkCluster(builder.build());
     }
 
@@ -70,13 +70,13 @@ final class SdkCluster implements Cluster {
     }
 
     private static void requireListener(List<Endpoint> endpoints, Duration timeout) {
-        Duration patience = timeout.compareTo(LONGEST_CONNECT) < 0 ? timeout : LONGEST_CONNECT;
+        Duration maxWait = timeout.compareTo(LONGEST_CONNECT) < 0 ? timeout : LONGEST_CONNECT;
         Set<String> reasons = new LinkedHashSet<>();
         for (Endpoint endpoint : endpoints) {
             try (Socket socket = new Socket()) {
                 InetSocketAddress address = new InetSocketAddress(endpoint.host(), endpoint.port());
                 if (!address.isUnresolved()) {
-                    socket.connect(address, Math.max(1, (int) patience.toMillis()));
+                    socket.connect(address, Math.max(1, (int) maxWait.toMillis()));
                     return;
                 }
                 reasons.add("unknown host " + endpoint.host());

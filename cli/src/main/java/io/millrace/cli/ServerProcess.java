@@ -19,7 +19,7 @@ final class ServerProcess {
     private static final Logger LOG = LoggerFactory.getLogger(ServerProcess.class);
 
     /** A stop that takes longer hangs; whoever waits for the process should not. */
-    private static final Duration STOP_PATIENCE = Duration.ofSeconds(35);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(35);
 
     private static final int EXIT_STATUS_HUNG = 71;
 
@@ -51,8 +51,8 @@ final class ServerProcess {
 
     private static void stop(Server server, SystemEnvironment environment) {
         LOG.info("Stopping");
-        environment.timers().after(STOP_PATIENCE, () -> {
-            System.err.println("millrace: did not stop in " + STOP_PATIENCE.toSeconds() + " s; halted");
+        environment.timers().after(STOP_TIMEOUT, () -> {
+            System.err.println("millrace: did not stop in " + STOP_TIMEOUT.toSeconds() + " s; halted");
             Runtime.getRuntime().halt(EXIT_STATUS_HUNG);
         });
         server.close();

@@ -20,13 +20,13 @@ final class WaitOptions {
             converter = DurationConverter.class,
             defaultValue = "2m",
             description = "How long to wait; default ${DEFAULT-VALUE}.")
-    private Duration patience = Duration.ZERO;
+    private Duration timeout = Duration.ZERO;
 
     boolean isWanted() {
         return wait;
     }
 
     Waiting waiting(ConnectionOptions options) {
-        return new Waiting(options, patience);
+        return new Waiting(options, timeout);
     }
 }

@@ -18,11 +18,11 @@ final class Waiting {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     private final ConnectionOptions options;
-    private final Duration patience;
+    private final Duration timeout;
 
-    Waiting(ConnectionOptions options, Duration patience) {
+    Waiting(ConnectionOptions options, Duration timeout) {
         this.options = options;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /**
@@ -38,7 +38,7 @@ final class Waiting {
     /** As {@link #until(String, Supplier)}, for something whose progress can be seen. */
     <T> T until(String label, Measured<T> question) {
         Environment environment = options.context().environment();
-        long deadline = environment.time().monotonicNanos() + patience.toNanos();
+        long deadline = environment.time().monotonicNanos() + timeout.toNanos();
         try (ProgressDisplay progress = options.terminal()
                 .progress(label, ProgressDisplay.Unit.ITEMS, options.verbosity(), environment.time())) {
             Optional<T> answer = question.get();
@@ -62,12 +62,12 @@ final class Waiting {
      */
     void during(String label, Consumer<Duration> wait) {
         Environment environment = options.context().environment();
-        long deadline = environment.time().monotonicNanos() + patience.toNanos();
+        long deadline = environment.time().monotonicNanos() + timeout.toNanos();
         try (ProgressDisplay progress = options.terminal()
                 .progress(label, ProgressDisplay.Unit.ITEMS, options.verbosity(), environment.time())) {
             Timers.Timer redraw = environment.timers().every(PAUSE, () -> progress.update(0, 0, ""));
             try {
-                wait.accept(patience);
+                wait.accept(timeout);
             } catch (MillraceException e) {
                 boolean isOver = environment.time().monotonicNanos() - deadline >= 0;
                 throw e.code() == ErrorCode.TIMEOUT && isOver ? late(label) : e;
@@ -78,7 +78,7 @@ final class Waiting {
     }
 
     private CommandFailure late(String label) {
-        return CommandFailure.refused(label + ": not done after " + Human.duration(patience)
+        return CommandFailure.refused(label + ": not done after " + Human.duration(timeout)
                 + "; it goes on in the cluster. --wait-timeout waits longer.");
     }
 

@@ -40,7 +40,7 @@ import picocli.CommandLine.TypeConversionException;
         })
 public final class ExampleCommand implements Callable<Integer> {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** What can be run. */
     enum Name {
@@ -149,6 +149,6 @@ public final class ExampleCommand implements Callable<Integer> {
                             + " (delete it with \"millrace stream delete " + stream + "\")",
                     e);
         }
-        client.admin().awaitActive(stream, PATIENCE);
+        client.admin().awaitActive(stream, TIMEOUT);
     }
 }

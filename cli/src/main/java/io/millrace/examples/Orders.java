@@ -57,7 +57,7 @@ final class Orders implements Example {
             country   text
             """;
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration LOOK = Duration.ofMillis(200);
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -194,7 +194,7 @@ final class Orders implements Example {
             throws IOException {
         Path folder = folder(bucket, delivery);
         try (SystemEnvironment environment = new SystemEnvironment()) {
-            long end = environment.time().monotonicNanos() + PATIENCE.toNanos();
+            long end = environment.time().monotonicNanos() + TIMEOUT.toNanos();
             Found found = read(folder);
             while (found.lines().size() < expected) {
                 DeliveryDescription now = client.deliveries().describe(delivery.name());

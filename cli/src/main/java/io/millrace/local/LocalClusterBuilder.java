@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class LocalClusterBuilder {
 
     private static final String MAIN_CLASS = "io.millrace.server.MillraceMain";
-    private static final int MOST_CONTROLLERS = 3;
+    private static final int MAX_CONTROLLERS = 3;
 
     /** As the launcher gives a server; three of them share this machine. */
     private static final String HEAP = "-Xmx1g";
@@ -150,7 +150,7 @@ public final class LocalClusterBuilder {
         String id = id(index);
         Path home = root.resolve(id);
         Ports own = ports.get(index);
-        int controllers = servers < MOST_CONTROLLERS ? 1 : MOST_CONTROLLERS;
+        int controllers = servers < MAX_CONTROLLERS ? 1 : MAX_CONTROLLERS;
         Map<String, String> all = new LinkedHashMap<>();
         all.put("node.id", id);
         all.put("node.zone", "zone-" + (index % 3 + 1));

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalServer {
 
-    private static final Duration STOP_PATIENCE = Duration.ofSeconds(40);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(40);
     private static final int LOG_LINES_IN_ERRORS = 40;
 
     private final ServerSpec spec;
@@ -117,14 +117,14 @@ public final class LocalServer {
 
     /** Kills the process at once (SIGKILL), as a crash does, and waits until it is gone. */
     public void kill() {
-        awaitEnd(started().destroyForcibly(), STOP_PATIENCE);
+        awaitEnd(started().destroyForcibly(), STOP_TIMEOUT);
     }
 
     /** Asks the process to stop (SIGTERM) and waits; kills it when it does not. */
     public void stop() {
         Process running = started();
         running.destroy();
-        if (!awaitEnd(running, STOP_PATIENCE)) {
+        if (!awaitEnd(running, STOP_TIMEOUT)) {
             kill();
         }
     }

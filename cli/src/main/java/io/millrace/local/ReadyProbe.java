@@ -13,10 +13,10 @@ import java.util.concurrent.TimeUnit;
 final class ReadyProbe {
 
     private static final Duration PAUSE = Duration.ofMillis(25);
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(PATIENCE).build();
+            HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
     private final TimeSource time;
 
     ReadyProbe(TimeSource time) {
@@ -31,7 +31,7 @@ final class ReadyProbe {
     void await(Process process, URI readiness, Duration timeout) throws IOException, InterruptedException {
         long deadline = time.monotonicNanos() + timeout.toNanos();
         HttpRequest request =
-                HttpRequest.newBuilder(readiness).timeout(PATIENCE).GET().build();
+                HttpRequest.newBuilder(readiness).timeout(TIMEOUT).GET().build();
         String last = "nothing";
         while (time.monotonicNanos() < deadline) {
             try {

@@ -74,7 +74,7 @@ class ConsoleIT {
               {"Effect": "Allow", "Action": "kinesis:CreateStream", "Resource": "arn:aws:kinesis:*:*:stream/shop-*"}]}
             """;
 
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     private final SystemEnvironment environment = new SystemEnvironment();
     private final List<AutoCloseable> open = new ArrayList<>();
@@ -216,7 +216,7 @@ class ConsoleIT {
                 Path.of("target", "console.log"),
                 home,
                 List.of("node", "console.mjs", JSON.writeValueAsString(task())))) {
-            int exit = browser.exitCode(PATIENCE);
+            int exit = browser.exitCode(TIMEOUT);
             List<DynamicTest> tests = browser.output()
                     .lines()
                     .filter(line -> line.startsWith("{"))

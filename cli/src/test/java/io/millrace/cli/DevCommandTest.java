@@ -21,7 +21,7 @@ class DevCommandTest {
     /** Whether it warns at a start depends on how busy the machine is. */
     @Test
     void ratisDoesNotWarnANewcomer() {
-        DevCommand.logOnlyWhatAUserCanMend();
+        DevCommand.logOnlyWhatAUserCanFix();
         Logger ratis = LoggerFactory.getLogger("org.apache.ratis.server.RaftServer$Division");
         assertThat(ratis.isWarnEnabled()).as("warnings of Ratis").isFalse();
         assertThat(ratis.isErrorEnabled()).isTrue();

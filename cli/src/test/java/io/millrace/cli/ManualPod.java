@@ -17,7 +17,7 @@ import java.util.Map;
 final class ManualPod implements AutoCloseable {
 
     private static final String NAME = "pod";
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Path authority;
     private final Path token;
@@ -67,7 +67,7 @@ final class ManualPod implements AutoCloseable {
                         "--data",
                         "grant_type=client_credentials",
                         provider.issuer() + "/token"))) {
-            if (call.exitCode(PATIENCE) != 0) {
+            if (call.exitCode(TIMEOUT) != 0) {
                 throw new IllegalStateException("the provider gives no token" + call.logTail());
             }
             return call.output().replaceAll("(?s).*\"access_token\":\"([^\"]*).*", "$1");

@@ -2,7 +2,7 @@ package io.millrace.client;
 
 import io.grpc.ManagedChannel;
 import io.millrace.client.internal.ClientCore;
-import io.millrace.client.internal.net.CallProof;
+import io.millrace.client.internal.net.CallerCredentials;
 import io.millrace.client.internal.net.ChannelSecurity;
 import io.millrace.client.internal.net.NettyChannels;
 import io.millrace.client.metrics.ClientMetrics;
@@ -30,7 +30,7 @@ public final class MillraceClientBuilder {
 
     private final Set<String> endpoints = new LinkedHashSet<>();
     private ChannelSecurity security = ChannelSecurity.PLAINTEXT;
-    private @Nullable Function<TimeSource, CallProof> proof;
+    private @Nullable Function<TimeSource, CallerCredentials> credentials;
     private Duration requestTimeout = Duration.ofSeconds(6);
     private Duration adminTimeout = Duration.ofSeconds(30);
     private ClientMetrics metrics = ClientMetrics.NONE;
@@ -121,7 +121,7 @@ public final class MillraceClientBuilder {
      * @return this builder
      */
     public MillraceClientBuilder accessKey(String id, String secret) {
-        proof = time -> CallProof.accessKey(id, secret, time);
+        credentials = time -> CallerCredentials.accessKey(id, secret, time);
         return this;
     }
 
@@ -134,7 +134,7 @@ public final class MillraceClientBuilder {
      * @return this builder
      */
     public MillraceClientBuilder tokenFile(Path file) {
-        proof = time -> CallProof.token(file, time);
+        credentials = time -> CallerCredentials.token(file, time);
         return this;
     }
 
@@ -145,7 +145,7 @@ public final class MillraceClientBuilder {
      * @return this builder
      */
     public MillraceClientBuilder clusterSecret(String secret) {
-        proof = time -> CallProof.clusterSecret(secret);
+        credentials = time -> CallerCredentials.clusterSecret(secret);
         return this;
     }
 
@@ -211,20 +211,20 @@ public final class MillraceClientBuilder {
         return this;
     }
 
-    private CallProof proof(TimeSource time) {
-        CallProof chosen = proof == null ? proofOf(System.getenv(), time) : proof.apply(time);
+    private CallerCredentials credentials(TimeSource time) {
+        CallerCredentials chosen = credentials == null ? credentialsOf(System.getenv(), time) : credentials.apply(time);
         chosen.check(List.copyOf(endpoints), security);
         return chosen;
     }
 
-    static CallProof proofOf(Map<String, String> variables, TimeSource time) {
+    static CallerCredentials credentialsOf(Map<String, String> variables, TimeSource time) {
         String id = variables.get(ACCESS_KEY_ID);
         String secret = variables.get(SECRET_ACCESS_KEY);
         if (id != null && secret != null) {
-            return CallProof.accessKey(id, secret, time);
+            return CallerCredentials.accessKey(id, secret, time);
         }
         String file = variables.getOrDefault(TOKEN_FILE, "");
-        return file.isEmpty() ? CallProof.none() : CallProof.token(UserPath.of(file), time);
+        return file.isEmpty() ? CallerCredentials.none() : CallerCredentials.token(UserPath.of(file), time);
     }
 
     /**
@@ -241,7 +241,7 @@ public final class MillraceClientBuilder {
         @Nullable SystemEnvironment owned = environment == null ? new SystemEnvironment() : null;
         Environment used = environment == null ? Optional.ofNullable(owned).orElseThrow() : environment;
         Function<String, ManagedChannel> opener =
-                channels == null ? new NettyChannels(security, proof(used.time()), used.time()) : channels;
+                channels == null ? new NettyChannels(security, credentials(used.time()), used.time()) : channels;
         return new MillraceClient(new ClientCore(new ClientCore.Parts(
                 List.copyOf(endpoints),
                 opener,

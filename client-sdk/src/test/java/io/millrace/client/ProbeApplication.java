@@ -1,6 +1,6 @@
 package io.millrace.client;
 
-import io.millrace.client.internal.net.CallProof;
+import io.millrace.client.internal.net.CallerCredentials;
 import io.millrace.client.internal.net.ChannelSecurity;
 import io.millrace.client.internal.net.NettyChannels;
 import io.millrace.common.env.SystemEnvironment;
@@ -15,7 +15,7 @@ final class ProbeApplication {
 
     public static void main(String[] args) {
         NettyChannels connections =
-                new NettyChannels(ChannelSecurity.PLAINTEXT, CallProof.none(), new SystemEnvironment().time());
+                new NettyChannels(ChannelSecurity.PLAINTEXT, CallerCredentials.none(), new SystemEnvironment().time());
         try (MillraceClient client = MillraceClient.builder()
                 .endpoint("a:1")
                 .channels(endpoint -> connections.apply("127.0.0.1:" + args[0]))

@@ -137,9 +137,9 @@ class ProducerTest {
     /** It was also the server that tells this client of changes. */
     @Test
     void aLeaderThatVanishesWithoutAWordIsLeftForTheNextOne() throws Exception {
-        Duration patience = Duration.ofSeconds(90);
+        Duration timeout = Duration.ofSeconds(90);
         try (Producer producer = client.producer(
-                "orders", ProducerOptions.builder().timeouts(patience, patience).build())) {
+                "orders", ProducerOptions.builder().timeouts(timeout, timeout).build())) {
             producer.put("k", bytes("1"));
             cluster.silence("a:1");
             CompletableFuture<PutResult> second = producer.send("k", bytes("2"));

@@ -43,17 +43,17 @@ class TokenFileOptionTest {
     @Test
     void comesFromTheEnvironmentUnlessAnAccessKeyDoes() {
         String missing = file + "-that-is-not-there";
-        assertThatThrownBy(() -> proofOf(Map.of("MILLRACE_TOKEN_FILE", missing)))
+        assertThatThrownBy(() -> credentialsOf(Map.of("MILLRACE_TOKEN_FILE", missing)))
                 .hasMessage("there is no token file " + missing);
-        assertThat(proofOf(Map.of(
+        assertThat(credentialsOf(Map.of(
                         "MILLRACE_TOKEN_FILE", missing,
                         "MILLRACE_ACCESS_KEY_ID", "id",
                         "MILLRACE_SECRET_ACCESS_KEY", "secret")))
                 .isNotNull();
-        assertThat(proofOf(Map.of("MILLRACE_TOKEN_FILE", ""))).isNotNull();
+        assertThat(credentialsOf(Map.of("MILLRACE_TOKEN_FILE", ""))).isNotNull();
     }
 
-    private static Object proofOf(Map<String, String> variables) {
-        return MillraceClientBuilder.proofOf(variables, new SimulatedEnvironment(1).time());
+    private static Object credentialsOf(Map<String, String> variables) {
+        return MillraceClientBuilder.credentialsOf(variables, new SimulatedEnvironment(1).time());
     }
 }

@@ -43,7 +43,7 @@ final class LeaderDuties {
     private static final int CLUSTER_ID_BYTES = 16;
 
     /** A node that gets a replica may restart meanwhile; after this time it is not waited for. */
-    private static final Duration MOVE_PATIENCE = Duration.ofSeconds(60);
+    private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(60);
 
     private final Supplier<MetadataImage> image;
     private final NodeLiveness liveness;
@@ -127,7 +127,7 @@ final class LeaderDuties {
     private Optional<MetadataEntry> move(MetadataImage now, Liveness heard, long nanos) {
         Optional<MetadataEntry> hopeless = now.moves()
                 .filter(move -> move.phase() == MovePhase.JOINING
-                        && nanos - heard.lastHeardNanos(move.to()) > MOVE_PATIENCE.toNanos())
+                        && nanos - heard.lastHeardNanos(move.to()) > MOVE_TIMEOUT.toNanos())
                 .map(move -> MetadataCommands.abandonMove(move.id()))
                 .findFirst();
         return hopeless.isPresent()

@@ -141,12 +141,12 @@ final class TimeKeeper {
                     "The cluster's time has followed a majority of the servers' clocks, which were {} it for {} minutes."
                             + " What expires by this alone is kept for another day",
                     HeardClocks.describe(now.millis() - before.millis()),
-                    ClockRule.PATIENCE.toMinutes());
+                    ClockRule.TIMEOUT.toMinutes());
         } else if (now.isDoubted() && !before.isDoubted()) {
             LOG.warn(
                     "No majority of the servers' clocks shows the cluster's time, wrong are {}. Nothing expires until they do, or for {} minutes",
                     found.keySet(),
-                    ClockRule.PATIENCE.toMinutes());
+                    ClockRule.TIMEOUT.toMinutes());
         } else if (before.isDoubted() && !now.isDoubted()) {
             LOG.info("Records expire again");
         }

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ControllerSimTest {
 
     private static final Duration STEP = Duration.ofMillis(100);
-    private static final int MOST_STEPS = 20_000;
+    private static final int MAX_STEPS = 20_000;
 
     @TempDir
     private Path directory;
@@ -184,7 +184,7 @@ class ControllerSimTest {
     private void change(MetadataEntry command, Function<MetadataImage, Boolean> ended) {
         Optional<CompletableFuture<?>> answer = Optional.empty();
         for (int step = 0; !isDone(answer); step++) {
-            assertThat(step).as("steps for %s", command).isLessThan(MOST_STEPS);
+            assertThat(step).as("steps for %s", command).isLessThan(MAX_STEPS);
             if (answer.isEmpty() || answer.get().isDone()) {
                 answer = world.propose(command);
             }
@@ -212,7 +212,7 @@ class ControllerSimTest {
 
     private void until(String what, Function<MetadataImage, Boolean> condition) {
         for (int step = 0; world.leader().isEmpty() || !condition.apply(world.image()); step++) {
-            assertThat(step).as("steps until %s", what).isLessThan(MOST_STEPS);
+            assertThat(step).as("steps until %s", what).isLessThan(MAX_STEPS);
             step();
         }
     }

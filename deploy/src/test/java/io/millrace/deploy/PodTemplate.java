@@ -20,9 +20,9 @@ record PodTemplate(Manifest set, String name) {
     /**
      * A probe over HTTP.
      *
-     * @param patience how long it may fail before the kubelet acts
+     * @param timeout how long it may fail before the kubelet acts
      */
-    record Probe(int port, String path, Duration patience) {
+    record Probe(int port, String path, Duration timeout) {
         URI on(String address) {
             return URI.create("http://" + address + ":" + port + path);
         }

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 final class ServingThreads implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServingThreads.class);
-    private static final int LEAST = 2;
+    private static final int MIN = 2;
     private static final long GRACE_SECONDS = 2;
 
     private final ExecutorService replies;
@@ -25,7 +25,7 @@ final class ServingThreads implements AutoCloseable {
     private final ExecutorService audit;
 
     ServingThreads() {
-        int size = Math.max(LEAST, Runtime.getRuntime().availableProcessors() / 2);
+        int size = Math.max(MIN, Runtime.getRuntime().availableProcessors() / 2);
         replies = Executors.newFixedThreadPool(size, DaemonThreads.numbered("millrace-reply-"));
         push = Executors.newFixedThreadPool(size, DaemonThreads.numbered("millrace-push-"));
         catchUp = Executors.newFixedThreadPool(size, DaemonThreads.numbered("millrace-catchup-"));

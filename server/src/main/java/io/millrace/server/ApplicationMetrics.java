@@ -22,7 +22,7 @@ import java.util.function.ToDoubleFunction;
  */
 final class ApplicationMetrics extends MetricServiceImplBase {
 
-    static final int MOST_SERIES = 1000;
+    static final int MAX_SERIES = 1000;
 
     private static final Duration KEPT = Duration.ofMinutes(5);
     private static final String PREFIX = "millrace_application_metric_";
@@ -52,7 +52,7 @@ final class ApplicationMetrics extends MetricServiceImplBase {
         for (MetricValue value : request.getValuesList()) {
             Series series =
                     new Series(request.getNamespace(), value.getName(), new TreeMap<>(value.getDimensionsMap()));
-            if (latest.containsKey(series) || latest.size() < MOST_SERIES) {
+            if (latest.containsKey(series) || latest.size() < MAX_SERIES) {
                 latest.put(series, new Reported(value, now));
             } else {
                 dropped++;

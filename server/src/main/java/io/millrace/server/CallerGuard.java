@@ -14,7 +14,7 @@ import io.millrace.server.auth.BearerTokens;
 import io.millrace.server.auth.CallerAuthentication;
 import io.millrace.server.auth.CallerAuthorization;
 import io.millrace.server.auth.ConsoleGuard;
-import io.millrace.server.auth.FailedProofs;
+import io.millrace.server.auth.FailedAuthentications;
 import io.millrace.server.auth.GatewayCallers;
 import io.millrace.server.auth.ProviderSignIn;
 import io.millrace.server.auth.SessionSecret;
@@ -40,7 +40,7 @@ final class CallerGuard implements AutoCloseable {
     private final AccessLog log;
     private final @Nullable DataSums sums;
     private final AccessLogging logging;
-    private final FailedProofs failed;
+    private final FailedAuthentications failed;
     private final CallerAuthentication authentication;
     private final CallerAuthorization authorization;
     private final Environment environment;
@@ -67,7 +67,7 @@ final class CallerGuard implements AutoCloseable {
         logging = new AccessLogging(log, sums, environment.time());
         authorization = new CallerAuthorization(
                 config.gateway(), image, live::resourcePolicies, environment, context.metrics());
-        failed = new FailedProofs(environment.time());
+        failed = new FailedAuthentications(environment.time());
         authentication = new CallerAuthentication(
                 config,
                 new CallerAuthentication.Cluster(live::authentication, image, keys, tokens, authorization::knows),
@@ -85,7 +85,7 @@ final class CallerGuard implements AutoCloseable {
         return logging;
     }
 
-    FailedProofs failedProofs() {
+    FailedAuthentications failedAuthentications() {
         return failed;
     }
 

@@ -6,7 +6,7 @@ import io.millrace.console.Console;
 import io.millrace.console.ConsoleSettings;
 import io.millrace.console.Guard;
 import io.millrace.server.config.ServerConfig;
-import io.millrace.server.grpc.InProcessDoor;
+import io.millrace.server.grpc.InProcessEndpoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.concurrent.Executor;
 /** The part of a server that people look at in a browser, wired. */
 final class ConsoleRole implements AutoCloseable {
 
-    private final InProcessDoor door;
+    private final InProcessEndpoint endpoint;
     private final Console console;
 
     /**
@@ -35,7 +35,7 @@ final class ConsoleRole implements AutoCloseable {
             Executor executor)
             throws IOException {
         Guard visitors = guard.forConsole();
-        door = new InProcessDoor(
+        endpoint = new InProcessEndpoint(
                 config.node().id() + "@" + config.advertisedEndpoint() + "/console",
                 services,
                 guard.ofConsole(),
@@ -54,11 +54,11 @@ final class ConsoleRole implements AutoCloseable {
                             config.gateway().region(),
                             config.gateway().accountId(),
                             Version.current()),
-                    door.channel(),
+                    endpoint.channel(),
                     visitors,
                     context.environment());
         } catch (IOException e) {
-            door.close();
+            endpoint.close();
             throw new IOException(
                     "cannot listen on " + address.getHostString() + ":" + address.getPort() + " (console.port): "
                             + e.getMessage(),
@@ -69,6 +69,6 @@ final class ConsoleRole implements AutoCloseable {
     @Override
     public void close() {
         console.close();
-        door.close();
+        endpoint.close();
     }
 }

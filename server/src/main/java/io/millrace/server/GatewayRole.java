@@ -8,13 +8,13 @@ import io.millrace.gateway.GatewaySettings;
 import io.millrace.gateway.KinesisGateway;
 import io.millrace.gateway.auth.Authenticator;
 import io.millrace.gateway.auth.Credentials;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.KinesisOperations;
 import io.millrace.proto.api.v1.Caller;
 import io.millrace.server.auth.AccessKeys;
 import io.millrace.server.config.GatewayConfig;
 import io.millrace.server.config.ServerConfig;
-import io.millrace.server.grpc.InProcessDoor;
+import io.millrace.server.grpc.InProcessEndpoint;
 import io.millrace.server.live.LiveSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,7 +28,7 @@ final class GatewayRole implements AutoCloseable {
 
     private static final int INTERNAL_FAILURE = 500;
 
-    private final InProcessDoor door;
+    private final InProcessEndpoint endpoint;
     private final KinesisGateway gateway;
 
     /**
@@ -48,10 +48,10 @@ final class GatewayRole implements AutoCloseable {
             CallerGuard guard,
             Executor executor)
             throws IOException {
-        door = new InProcessDoor(
+        endpoint = new InProcessEndpoint(
                 config.node().id() + "@" + config.advertisedEndpoint(), services, guard.ofGateway(), executor);
         KinesisOperations operations = KinesisOperations.over(
-                door.channel(),
+                endpoint.channel(),
                 context.environment(),
                 () -> live.limits().callRates(),
                 config.gateway().subscriptionLife());
@@ -63,7 +63,7 @@ final class GatewayRole implements AutoCloseable {
                     context.environment(),
                     context.metrics());
         } catch (UncheckedIOException e) {
-            door.close();
+            endpoint.close();
             throw new IOException(
                     "cannot listen on the ports of the gateway (gateway.port "
                             + config.gateway().port() + ", gateway.tls-port "
@@ -75,7 +75,7 @@ final class GatewayRole implements AutoCloseable {
     @Override
     public void close() {
         gateway.close();
-        door.close();
+        endpoint.close();
     }
 
     private static GatewaySettings settings(ServerConfig config, Optional<TlsFiles> tls, Authenticator authenticator) {
@@ -98,7 +98,7 @@ final class GatewayRole implements AutoCloseable {
         try {
             return keys.secret(id);
         } catch (MillraceException notYet) {
-            throw new KinesisException(
+            throw new AwsException(
                     notYet.code().kinesisException(), INTERNAL_FAILURE, String.valueOf(notYet.getMessage()));
         }
     }
@@ -108,7 +108,7 @@ final class GatewayRole implements AutoCloseable {
         return request -> {
             try {
                 return authenticator.authenticate(request);
-            } catch (KinesisException refused) {
+            } catch (AwsException refused) {
                 Caller caller = Callers.ANONYMOUS.toBuilder()
                         .setSourceIp(request.address())
                         .setUserAgent(request.userAgent())
@@ -116,7 +116,7 @@ final class GatewayRole implements AutoCloseable {
                 guard.logging().refused(request.operation(), caller, refused.code());
                 throw refused.httpStatus() == INTERNAL_FAILURE
                         ? refused
-                        : refused.after(guard.failedProofs().pause(request.address()));
+                        : refused.after(guard.failedAuthentications().pause(request.address()));
             }
         };
     }

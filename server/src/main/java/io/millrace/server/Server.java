@@ -9,8 +9,8 @@ import io.millrace.server.config.ControllerAddress;
 import io.millrace.server.config.Role;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.data.DataDirectory;
+import io.millrace.server.grpc.GrpcEndpoint;
 import io.millrace.server.grpc.GrpcExecutor;
-import io.millrace.server.grpc.GrpcFrontDoor;
 import io.millrace.server.grpc.ServerChannels;
 import io.millrace.server.health.AdminHttp;
 import io.millrace.server.health.Readiness;
@@ -152,9 +152,9 @@ public final class Server implements AutoCloseable {
         open.add(deliveryErrors.bindService());
         CallerGuard guard = new CallerGuard(config, context, live, roles.image(cluster));
         closing.push(guard::close);
-        GrpcFrontDoor door =
-                new GrpcFrontDoor(config, certificates.ofServers(), open, guard.ofNetwork(), internal, executor);
-        closing.push(door::close);
+        GrpcEndpoint frontEnd =
+                new GrpcEndpoint(config, certificates.ofServers(), open, guard.ofNetwork(), internal, executor);
+        closing.push(frontEnd::close);
         roles.node().ifPresent(role -> closing.push(role::endServices));
         closing.push(raft::stop);
         roles.controller().ifPresent(role -> closing.push(role::close));

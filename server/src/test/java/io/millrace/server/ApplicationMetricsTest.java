@@ -71,7 +71,7 @@ class ApplicationMetricsTest {
 
     @Test
     void seriesAreBoundedAndWhatIsDroppedIsCounted() {
-        for (int i = 0; i < ApplicationMetrics.MOST_SERIES + 3; i++) {
+        for (int i = 0; i < ApplicationMetrics.MAX_SERIES + 3; i++) {
             put("s" + i, i);
         }
         assertThat(gauge("millrace_application_metric_sum", "s0")).isZero();

@@ -25,7 +25,7 @@ final class AlertScene implements AutoCloseable {
     private static final String HOT = "hot";
     private static final String SLOW = "slow";
 
-    private static final Duration PATIENCE = Duration.ofMinutes(12);
+    private static final Duration TIMEOUT = Duration.ofMinutes(12);
     private static final Duration POLL = Duration.ofMillis(500);
     private static final Duration SCRAPES = Duration.ofSeconds(1);
     private static final int HOT_WRITERS = 2;
@@ -57,8 +57,8 @@ final class AlertScene implements AutoCloseable {
                 .build());
         client.admin().createStream(HOT, 1);
         client.admin().createStream(SLOW, 1);
-        client.admin().awaitActive(HOT, PATIENCE);
-        client.admin().awaitActive(SLOW, PATIENCE);
+        client.admin().awaitActive(HOT, TIMEOUT);
+        client.admin().awaitActive(SLOW, TIMEOUT);
         owned(LightLoad.start(
                 client, cluster.nodes().stream().map(ChaosServer::kinesisUrl).toList()));
         prometheus = owned(PrometheusServer.start(
@@ -184,7 +184,7 @@ final class AlertScene implements AutoCloseable {
     }
 
     void await(String what, Supplier<Boolean> condition) {
-        Await.until(what, PATIENCE, POLL, condition::get, this::state);
+        Await.until(what, TIMEOUT, POLL, condition::get, this::state);
     }
 
     void awaitFiring(Set<String> alerts) {

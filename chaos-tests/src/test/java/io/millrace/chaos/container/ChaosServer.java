@@ -39,7 +39,7 @@ final class ChaosServer implements AutoCloseable {
 
     private static final DockerClient DOCKER = DockerClientFactory.instance().client();
     private static final long MEMORY = 1536L * 1024 * 1024;
-    private static final int PATIENCE_MILLIS = 2000;
+    private static final int TIMEOUT_MILLIS = 2000;
     private static final int STOP_SECONDS = 45;
     private static final Duration FREEZE = Duration.ofSeconds(20);
 
@@ -259,8 +259,8 @@ final class ChaosServer implements AutoCloseable {
     private HttpURLConnection admin(String path) throws IOException {
         HttpURLConnection call = (HttpURLConnection)
                 URI.create("http://" + adminAddress() + path).toURL().openConnection();
-        call.setConnectTimeout(PATIENCE_MILLIS);
-        call.setReadTimeout(PATIENCE_MILLIS);
+        call.setConnectTimeout(TIMEOUT_MILLIS);
+        call.setReadTimeout(TIMEOUT_MILLIS);
         return call;
     }
 

@@ -19,7 +19,7 @@ final class ControlWorkload implements Workload {
     private static final int SHARDS = 1;
     private static final int CLIENTS = 4;
     private static final long PAUSE_MILLIS = 40;
-    private static final Duration PATIENCE = Duration.ofSeconds(4);
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
     private static final Duration ACTIVE = Duration.ofSeconds(60);
 
     private final ContainerCluster cluster;
@@ -55,7 +55,7 @@ final class ControlWorkload implements Workload {
             Collections.rotate(endpoints, i);
             MillraceClient client = MillraceClient.builder()
                     .endpoints(endpoints)
-                    .adminTimeout(PATIENCE)
+                    .adminTimeout(TIMEOUT)
                     .plaintext()
                     .build();
             callers.add(new AdminCaller(process(i), client, recorder, new SplittableRandom(seed + i)));
@@ -90,7 +90,7 @@ final class ControlWorkload implements Workload {
     }
 
     @Override
-    public void finish(Duration patience) {
+    public void finish(Duration timeout) {
         for (AdminCaller caller : callers) {
             AdminCaller last = new AdminCaller(Op.FINAL + caller.process(), caller.client(), recorder, caller.chance());
             registers.forEach(register -> register.readAll(last));

@@ -225,13 +225,13 @@ enum Fault {
     ROLLING_RESTART {
         @Override
         String begin(ContainerCluster cluster, SplittableRandom chance) {
-            Duration patience = Duration.ofSeconds(60);
+            Duration timeout = Duration.ofSeconds(60);
             for (ChaosServer server : cluster.servers()) {
                 server.stop();
                 server.start();
                 Await.until(
                         server.id() + " is ready again",
-                        patience,
+                        timeout,
                         ContainerCluster.POLL,
                         server::isReady,
                         cluster::logs);

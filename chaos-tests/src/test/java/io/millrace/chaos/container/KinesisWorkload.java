@@ -26,7 +26,7 @@ final class KinesisWorkload extends StreamWorkload {
 
     private static final int THREADS = 4;
     private static final long PAUSE_MILLIS = 25;
-    private static final Duration PATIENCE = Duration.ofSeconds(4);
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     private final List<KinesisClient> clients;
     private final AtomicInteger turn = new AtomicInteger();
@@ -45,8 +45,8 @@ final class KinesisWorkload extends StreamWorkload {
                 .region(Region.US_EAST_1)
                 .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create("any", "any")))
                 .httpClientBuilder(UrlConnectionHttpClient.builder()
-                        .connectionTimeout(PATIENCE)
-                        .socketTimeout(PATIENCE))
+                        .connectionTimeout(TIMEOUT)
+                        .socketTimeout(TIMEOUT))
                 .overrideConfiguration(settings -> settings.retryStrategy(DefaultRetryStrategy.doNotRetry()))
                 .build();
     }

@@ -28,7 +28,7 @@ class LeaderKillsIT {
 
     private static final String STREAM = "leader-kills";
     private static final int SHARDS = 6;
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     @Test
     @EnabledIfSystemProperty(named = "chaos.leader-kills", matches = "[1-9][0-9]*")
@@ -42,7 +42,7 @@ class LeaderKillsIT {
                         .plaintext()
                         .build()) {
             client.admin().createStream(STREAM, SHARDS);
-            client.admin().awaitActive(STREAM, PATIENCE);
+            client.admin().awaitActive(STREAM, TIMEOUT);
             List<ShardPulse> pulses = new ArrayList<>();
             for (ShardDescription shard : client.admin().listShards(STREAM)) {
                 pulses.add(new ShardPulse(client, STREAM, shard));
@@ -75,12 +75,12 @@ class LeaderKillsIT {
         hit.forEach(ShardPulse::happened);
         Await.until(
                 "writes and reads of group " + group.getGroup() + " go on without " + leader.id(),
-                PATIENCE,
+                TIMEOUT,
                 () -> hit.stream().allMatch(ShardPulse::isBack),
                 cluster::logs);
         hit.forEach(ShardPulse::measured);
         leader.start();
-        Await.until("the cluster is whole again", PATIENCE, ContainerCluster.POLL, cluster::isWhole, cluster::logs);
+        Await.until("the cluster is whole again", TIMEOUT, ContainerCluster.POLL, cluster::isWhole, cluster::logs);
     }
 
     private static void report(Path directory, int kills, List<ShardPulse> pulses) throws IOException {

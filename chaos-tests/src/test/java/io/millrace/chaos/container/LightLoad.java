@@ -20,7 +20,7 @@ final class LightLoad implements AutoCloseable {
     private static final int SHARDS = 4;
     private static final long PUT_PAUSE_MILLIS = 50;
     private static final long KINESIS_PAUSE_MILLIS = 200;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL = Duration.ofMillis(200);
     private static final byte[] DATA = "a small record of a quiet day".getBytes(StandardCharsets.UTF_8);
 
@@ -37,7 +37,7 @@ final class LightLoad implements AutoCloseable {
      */
     static LightLoad start(MillraceClient client, List<String> kinesisUrls) {
         client.admin().createStream(STREAM, SHARDS);
-        client.admin().awaitActive(STREAM, PATIENCE);
+        client.admin().awaitActive(STREAM, TIMEOUT);
         client.admin().registerConsumer(STREAM, "steady");
         LightLoad load = new LightLoad();
         StreamReader reader =

@@ -21,7 +21,7 @@ import java.util.function.Predicate;
  */
 final class Operator implements Course {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final int HEALTHY_SECONDS = 10;
     /** A JVM that ends after SIGTERM. */
     private static final long TERMINATED = 143;
@@ -118,7 +118,7 @@ final class Operator implements Course {
         server.disk().wipe();
         server.start();
         awaitBack(server);
-        Await.until("its replicas are rebuilt", PATIENCE, ContainerCluster.POLL, cluster::isWhole, cluster::logs);
+        Await.until("its replicas are rebuilt", TIMEOUT, ContainerCluster.POLL, cluster::isWhole, cluster::logs);
     }
 
     void restartAll() {
@@ -152,7 +152,7 @@ final class Operator implements Course {
     private void awaitTurn(ChaosServer server) {
         Await.until(
                 server.id() + " can be stopped",
-                PATIENCE,
+                TIMEOUT,
                 ContainerCluster.POLL,
                 () -> client.operations().claimStop(server.id()).isEmpty(),
                 () -> client.operations().objectionsToStopping(server.id()) + cluster.logs());
@@ -172,13 +172,13 @@ final class Operator implements Course {
     }
 
     private void awaitBack(ChaosServer server) {
-        Await.until(server.id() + " is ready", PATIENCE, ContainerCluster.POLL, server::isReady, cluster::logs);
+        Await.until(server.id() + " is ready", TIMEOUT, ContainerCluster.POLL, server::isReady, cluster::logs);
     }
 
     private void await(String what, Predicate<NodesDescription> condition) {
         Await.until(
                 what,
-                PATIENCE,
+                TIMEOUT,
                 ContainerCluster.POLL,
                 () -> condition.test(client.operations().nodes()),
                 () -> client.operations().nodes() + cluster.logs());

@@ -13,7 +13,7 @@ import java.util.Map;
 /** Has the leaders compare the replicas of all groups, so that damage that nobody has read is mended. One thread. */
 final class ReplicaAudit {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     private final ContainerCluster cluster;
     private final Map<Integer, GroupAuditStatus> ended = new HashMap<>();
@@ -29,7 +29,7 @@ final class ReplicaAudit {
     void run() {
         Await.until(
                 "an audit of all replicas",
-                PATIENCE,
+                TIMEOUT,
                 ContainerCluster.POLL,
                 () -> {
                     audit();
@@ -43,7 +43,7 @@ final class ReplicaAudit {
         long id = System.nanoTime();
         int groups = cluster.status().getGroupsCount();
         ended.clear();
-        Await.until("the end of the audit", PATIENCE, ContainerCluster.POLL, () -> endedBy(id, groups), cluster::logs);
+        Await.until("the end of the audit", TIMEOUT, ContainerCluster.POLL, () -> endedBy(id, groups), cluster::logs);
     }
 
     /** Leaders that have not begun are asked to; those that take over go on. */

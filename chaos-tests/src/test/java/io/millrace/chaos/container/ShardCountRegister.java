@@ -16,9 +16,9 @@ import java.util.Optional;
 final class ShardCountRegister implements ControlRegisters {
 
     private static final String REGISTER = "shards";
-    private static final int MOST_SHARDS = 4;
+    private static final int MAX_SHARDS = 4;
     private static final long PAUSE_MICROS = 2_500_000;
-    private static final Duration PATIENCE = Duration.ofSeconds(4);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(4);
 
     private final String stream;
     private final String scaler;
@@ -37,7 +37,7 @@ final class ShardCountRegister implements ControlRegisters {
     @Override
     public void turn(AdminCaller caller) {
         if (caller.process().equals(scaler) && caller.recorder().now() >= next) {
-            scale(caller, 1 + caller.chance().nextInt(MOST_SHARDS));
+            scale(caller, 1 + caller.chance().nextInt(MAX_SHARDS));
             next = caller.recorder().now() + PAUSE_MICROS;
         } else {
             readAll(caller);
@@ -49,7 +49,7 @@ final class ShardCountRegister implements ControlRegisters {
         caller.write(REGISTER, String.valueOf(shards), () -> {
             caller.client().admin().updateShardCount(stream, shards);
             try {
-                caller.client().admin().awaitActive(stream, PATIENCE);
+                caller.client().admin().awaitActive(stream, MAX_WAIT);
             } catch (MillraceException notYet) {
                 throw new MillraceException(ErrorCode.TIMEOUT, "begun and not seen to end", notYet);
             }

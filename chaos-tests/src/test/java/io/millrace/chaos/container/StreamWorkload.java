@@ -97,11 +97,11 @@ abstract class StreamWorkload implements Workload {
     }
 
     @Override
-    public void finish(Duration patience) {
+    public void finish(Duration timeout) {
         try {
             Await.until(
                     "readers of " + label + " have got everything",
-                    patience,
+                    timeout,
                     ContainerCluster.POLL,
                     () -> followers.stream().allMatch(follower -> follower.hasSeen(writers.acknowledged())),
                     () -> "");

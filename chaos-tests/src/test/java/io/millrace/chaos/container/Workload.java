@@ -21,7 +21,7 @@ interface Workload extends AutoCloseable {
      * Waits until readers have got everything, stops them, and reads everything back from every server. The cluster is healthy
      * again.
      */
-    void finish(Duration patience);
+    void finish(Duration timeout);
 
     @Override
     void close();

@@ -27,7 +27,7 @@ class WrongClocksIT {
 
     private static final String STREAM = "clocks";
     private static final int SHARDS = 6;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration DAY = Duration.ofDays(1);
     private static final List<Duration> JUMPS = List.of(DAY.negated(), Duration.ofHours(1), DAY.multipliedBy(400));
 
@@ -44,7 +44,7 @@ class WrongClocksIT {
                         .plaintext()
                         .build()) {
             client.admin().createStream(STREAM, SHARDS);
-            client.admin().awaitActive(STREAM, PATIENCE);
+            client.admin().awaitActive(STREAM, TIMEOUT);
             putFor(client, Duration.ofSeconds(5));
             List<ChaosServer> all = cluster.servers();
             for (List<ChaosServer> whose : List.of(all.subList(0, 1), all)) {

@@ -65,7 +65,7 @@ public final class AuditCommand implements Callable<Integer> {
             converter = DurationConverter.class,
             defaultValue = "1d",
             description = "How long to wait; default ${DEFAULT-VALUE}.")
-    private Duration patience = Duration.ZERO;
+    private Duration timeout = Duration.ZERO;
 
     @Option(names = "--status", description = "Begin nothing; say how far audits are and what was found last.")
     private boolean status;
@@ -83,7 +83,7 @@ public final class AuditCommand implements Callable<Integer> {
         try (ServerChannels channels = ServerChannels.ofCommand(config, context.environment(), callbacks)) {
             Set<Integer> chosen = new TreeSet<>(groups);
             AuditServers servers = new AuditServers(new ServerList(config, cluster.endpoints(), channels), channels);
-            AuditReport report = new AuditRun(servers, context, cluster.verbosity(), patience)
+            AuditReport report = new AuditRun(servers, context, cluster.verbosity(), timeout)
                     .run(
                             stream,
                             chosen,

@@ -28,7 +28,7 @@ final class AuditRun {
     private final AuditServers servers;
     private final CommandContext context;
     private final Verbosity verbosity;
-    private final Duration patience;
+    private final Duration timeout;
 
     /** What to do. */
     enum Mode {
@@ -40,11 +40,11 @@ final class AuditRun {
         STATUS
     }
 
-    AuditRun(AuditServers servers, CommandContext context, Verbosity verbosity, Duration patience) {
+    AuditRun(AuditServers servers, CommandContext context, Verbosity verbosity, Duration timeout) {
         this.servers = servers;
         this.context = context;
         this.verbosity = verbosity;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /**
@@ -89,7 +89,7 @@ final class AuditRun {
     }
 
     private Map<Integer, Led> followed(Set<Integer> groups, String stream, long id) {
-        long deadline = now() + patience.toNanos();
+        long deadline = now() + timeout.toNanos();
         try (ProgressDisplay progress = context.terminal()
                 .progress(
                         "comparing replicas",
@@ -105,7 +105,7 @@ final class AuditRun {
                 show(progress, audits);
                 pauseUntil(
                         deadline,
-                        "the audit has not ended after " + Human.duration(patience)
+                        "the audit has not ended after " + Human.duration(timeout)
                                 + "; it goes on in the cluster, see --status. --wait-timeout waits longer");
                 audits = servers.describe();
             }

@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 /** The nodes, asked one after the other; those that do not answer are passed over, for another one may lead their groups now. */
 final class AuditServers {
 
-    private static final long PATIENCE_SECONDS = 10;
+    private static final long TIMEOUT_SECONDS = 10;
 
     private final ServerList list;
     private final ServerChannels channels;
@@ -54,7 +54,7 @@ final class AuditServers {
         }
         return list
                 .atOne(server -> AdminServiceGrpc.newBlockingStub(server)
-                        .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                        .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                         .clusterStatus(ClusterStatusRequest.getDefaultInstance())
                         .getGroupsList())
                 .stream()
@@ -82,7 +82,7 @@ final class AuditServers {
         return list.atOne(server -> {
             try {
                 return AdminServiceGrpc.newBlockingStub(server)
-                        .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                        .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                         .listShards(request);
             } catch (StatusRuntimeException e) {
                 throw refusal(e);
@@ -153,6 +153,6 @@ final class AuditServers {
 
     private AuditServiceBlockingStub stub(String endpoint) {
         return AuditServiceGrpc.newBlockingStub(channels.to(endpoint))
-                .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
+                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 }

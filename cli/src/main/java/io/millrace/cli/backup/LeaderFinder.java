@@ -21,7 +21,7 @@ import java.util.Set;
 /** Copies a group's checkpoint from whoever leads it, and tries again while there is no leader. */
 final class LeaderFinder {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(60);
     private static final Duration PAUSE = Duration.ofMillis(300);
 
     /** Another server, or the same one a moment later, may give the checkpoint. */
@@ -50,7 +50,7 @@ final class LeaderFinder {
      */
     Copied copy(GroupId group, List<String> endpoints, Path dir, Earlier earlier, CheckpointCopy.Progress progress)
             throws IOException {
-        long deadline = narrator.environment().time().monotonicNanos() + PATIENCE.toNanos();
+        long deadline = narrator.environment().time().monotonicNanos() + MAX_WAIT.toNanos();
         String last = "";
         do {
             Set<String> asked = new HashSet<>();
@@ -68,7 +68,7 @@ final class LeaderFinder {
             }
             Pause.of(PAUSE, narrator.environment());
         } while (narrator.environment().time().monotonicNanos() - deadline < 0);
-        throw CommandFailure.refused(group + ": no leader gave a checkpoint within " + PATIENCE.toSeconds()
+        throw CommandFailure.refused(group + ": no leader gave a checkpoint within " + MAX_WAIT.toSeconds()
                 + " s; at last " + last + ". 'millrace cluster status' shows what is wrong");
     }
 

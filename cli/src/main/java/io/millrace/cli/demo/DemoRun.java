@@ -22,9 +22,9 @@ final class DemoRun {
     private static final int SHARDS = 4;
     private static final double KILL_AT = 0.35;
     private static final double RESTART_AT = 0.65;
-    private static final Duration SETUP_PATIENCE = Duration.ofSeconds(30);
-    private static final Duration END_PATIENCE = Duration.ofSeconds(30);
-    private static final Duration ELECTION_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration SETUP_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration END_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(25);
 
     private final DemoCluster cluster;
@@ -49,7 +49,7 @@ final class DemoRun {
         List<SourceLine> lines = DemoLog.read();
         stage.step("Creating a stream of " + SHARDS + " shards and a registered consumer");
         client.admin().createStream(STREAM, SHARDS);
-        client.admin().awaitActive(STREAM, SETUP_PATIENCE);
+        client.admin().awaitActive(STREAM, SETUP_TIMEOUT);
         client.admin().registerConsumer(STREAM, CONSUMER);
         try (DemoReader subscribed =
                         reader("subscribed", ReaderOptions.subscribed().withConsumer(CONSUMER));
@@ -85,7 +85,7 @@ final class DemoRun {
         stage.event("starting " + victim.id() + " again");
         ServerReturn comeback = ServerReturn.of(victim, time);
         awaitShare(ingest, lines.size(), 1);
-        await(ingest::isOver, END_PATIENCE);
+        await(ingest::isOver, END_TIMEOUT);
         stage.endOfWriting();
 
         boolean caughtUp = awaitCatchUp(comeback);
@@ -128,7 +128,7 @@ final class DemoRun {
 
     /** The shards, once each of them has another leader; as they are when that takes too long. */
     private List<ShardDescription> shardsWithoutLeader(LocalServer lost) {
-        await(() -> led(shards()) == SHARDS && ledBy(lost, shards()) == 0, ELECTION_PATIENCE);
+        await(() -> led(shards()) == SHARDS && ledBy(lost, shards()) == 0, ELECTION_TIMEOUT);
         return shards();
     }
 
@@ -143,7 +143,7 @@ final class DemoRun {
                     stage.written(ingest.sent(), lines);
                     return ingest.sent() >= wanted;
                 },
-                length.plus(END_PATIENCE));
+                length.plus(END_TIMEOUT));
     }
 
     private void awaitReaders(List<DemoReader> readers, int lines) {
@@ -151,7 +151,7 @@ final class DemoRun {
         await(
                 () -> readers.stream()
                         .allMatch(reader -> reader.failure() != null || (reader.count() >= lines && reader.isIdle())),
-                END_PATIENCE);
+                END_TIMEOUT);
         for (DemoReader reader : readers) {
             RuntimeException failure = reader.failure();
             if (failure != null) {
@@ -163,15 +163,15 @@ final class DemoRun {
     /** Waits until every replica of every group has applied what the others have. */
     private boolean awaitCatchUp(ServerReturn comeback) {
         stage.step("Waiting for the restarted server to catch up");
-        boolean done = await(() -> comeback.isOver() && cluster.isCaughtUp(), END_PATIENCE);
+        boolean done = await(() -> comeback.isOver() && cluster.isCaughtUp(), END_TIMEOUT);
         if (!comeback.failure().isEmpty()) {
             stage.event("it did not start: " + comeback.failure());
         }
         return done;
     }
 
-    private boolean await(BooleanSupplier condition, Duration patience) {
-        long deadline = time.monotonicNanos() + patience.toNanos();
+    private boolean await(BooleanSupplier condition, Duration timeout) {
+        long deadline = time.monotonicNanos() + timeout.toNanos();
         boolean holds = condition.getAsBoolean();
         while (!holds && time.monotonicNanos() < deadline) {
             Pause.of(LOOK_AGAIN, environment);

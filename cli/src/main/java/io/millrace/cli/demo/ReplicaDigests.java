@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 /** Asks every server for hashes over the blocks and the state of its own replicas, as an audit does (INV-2). */
 final class ReplicaDigests {
 
-    private static final int PATIENCE_SECONDS = 40;
+    private static final int TIMEOUT_SECONDS = 40;
 
     private final List<LocalServer> servers;
     private final ClusterSecret secret;
@@ -67,7 +67,7 @@ final class ReplicaDigests {
             for (int group :
                     new TreeSet<>(shards.stream().map(ShardDescription::group).toList())) {
                 DigestShardsResponse response = NodeServiceGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                        .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                         .digestShards(request(group, shards, status));
                 response.getShardsList()
                         .forEach(digest -> hashes.put(

@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
  */
 public final class DevCluster implements AutoCloseable {
 
-    private static final Duration READY_PATIENCE = Duration.ofSeconds(60);
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration READY_POLL = Duration.ofMillis(10);
 
     private final DevSettings settings;
@@ -98,9 +98,9 @@ public final class DevCluster implements AutoCloseable {
             }
         });
         try {
-            ready.get(READY_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            ready.get(READY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw new IllegalStateException("not ready after " + READY_PATIENCE.toSeconds() + " s: " + reasons(), e);
+            throw new IllegalStateException("not ready after " + READY_TIMEOUT.toSeconds() + " s: " + reasons(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while the cluster was starting", e);

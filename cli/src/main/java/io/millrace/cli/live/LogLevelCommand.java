@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class LogLevelCommand implements Callable<Integer> {
 
-    private static final long PATIENCE_SECONDS = 10;
+    private static final long TIMEOUT_SECONDS = 10;
 
     private final CommandContext context;
 
@@ -62,7 +62,7 @@ public final class LogLevelCommand implements Callable<Integer> {
                         nodes,
                         server -> level + ", it was "
                                 + SettingsServiceGrpc.newBlockingStub(server)
-                                        .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                                        .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                                         .setLogLevel(request)
                                         .getBefore());
     }

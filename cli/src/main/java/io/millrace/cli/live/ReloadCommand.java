@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
         })
 public final class ReloadCommand implements Callable<Integer> {
 
-    private static final long PATIENCE_SECONDS = 10;
+    private static final long TIMEOUT_SECONDS = 10;
 
     private final CommandContext context;
 
@@ -49,7 +49,7 @@ public final class ReloadCommand implements Callable<Integer> {
                 .run(
                         nodes,
                         server -> words(SettingsServiceGrpc.newBlockingStub(server)
-                                .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                                 .reloadSettings(ReloadSettingsRequest.getDefaultInstance())));
     }
 

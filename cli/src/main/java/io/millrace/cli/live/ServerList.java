@@ -22,7 +22,7 @@ import java.util.function.Function;
 /** The servers of the cluster and where they are, for commands that act as one of them. */
 public final class ServerList {
 
-    private static final long PATIENCE_SECONDS = 10;
+    private static final long TIMEOUT_SECONDS = 10;
 
     private final List<ControllerAddress> controllers;
     private final List<String> asked;
@@ -44,7 +44,7 @@ public final class ServerList {
     /** gRPC endpoints by name. Of controllers that are no nodes only the settings know where they are. */
     public Map<String, String> all() {
         Set<String> known = Set.copyOf(atOne(server -> AdminServiceGrpc.newBlockingStub(server)
-                .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .clusterStatus(ClusterStatusRequest.getDefaultInstance())
                 .getControllersList()));
         Map<String, String> endpoints = new TreeMap<>();
@@ -59,7 +59,7 @@ public final class ServerList {
     public Map<String, String> nodes() {
         Map<String, String> endpoints = new TreeMap<>();
         atOne(server -> OperationsServiceGrpc.newBlockingStub(server)
-                        .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                        .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                         .listNodes(ListNodesRequest.getDefaultInstance())
                         .getNodesList())
                 .forEach((NodeStatus node) -> endpoints.put(node.getNodeId(), node.getEndpoint()));

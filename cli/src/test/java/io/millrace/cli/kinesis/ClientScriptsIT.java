@@ -47,7 +47,7 @@ import software.amazon.awssdk.services.firehose.model.Record;
 class ClientScriptsIT {
 
     private static final Path SCRIPTS = Path.of("..", "endpoints/gateway", "src", "it", "clients");
-    private static final int PATIENCE_MINUTES = 10;
+    private static final int TIMEOUT_MINUTES = 10;
 
     private KinesisCluster cluster;
     private Path delivered;
@@ -85,7 +85,7 @@ class ClientScriptsIT {
                         "POWERLESS_KEY", powerless.key().id() + ":" + powerless.secret(),
                         "DELIVERED", delivered.toString()));
         Process process = command.start();
-        boolean ended = process.waitFor(PATIENCE_MINUTES, TimeUnit.MINUTES);
+        boolean ended = process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES);
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
         assertThat(ended).as(Files.readString(output.toPath())).isTrue();

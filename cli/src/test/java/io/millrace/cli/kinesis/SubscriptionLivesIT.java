@@ -32,7 +32,7 @@ class SubscriptionLivesIT {
     private static final String HALF = "170141183460469231731687303715884105728";
     private static final String LIFE = System.getProperty("subscription.life", "1s");
     private static final int LIVES = Integer.getInteger("subscription.lives", 2);
-    private static final Duration PATIENCE = Duration.ofMinutes(15);
+    private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
     private KinesisCluster cluster;
     private KinesisClient kinesis;
@@ -96,7 +96,7 @@ class SubscriptionLivesIT {
         List<String> values = new ArrayList<>();
         Await.until(
                 "calls that follow calls",
-                PATIENCE,
+                TIMEOUT,
                 () -> {
                     String value = hashKey + "-" + values.size();
                     kinesis.putRecord(r -> r.streamName(STREAM)
@@ -111,7 +111,7 @@ class SubscriptionLivesIT {
     }
 
     private void awaitOnAll(String what, Predicate<StreamFollower> goal) {
-        Await.until(what, PATIENCE, () -> all(goal), () -> "" + failures());
+        Await.until(what, TIMEOUT, () -> all(goal), () -> "" + failures());
     }
 
     private boolean all(Predicate<StreamFollower> goal) {

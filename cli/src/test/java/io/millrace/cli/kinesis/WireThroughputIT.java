@@ -46,7 +46,7 @@ class WireThroughputIT {
     private static final int WRITERS = 6;
     private static final int RECORD = 1024;
     private static final int BATCH = 500;
-    private static final int LEAST_CALLS = 1;
+    private static final int MIN_CALLS = 1;
 
     private LocalCluster cluster;
     private List<KinesisConnections> connections;
@@ -122,7 +122,7 @@ class WireThroughputIT {
         for (int i = 0; i < workers; i++) {
             Worker worker = work.apply(i);
             done.add(threads.submit(() -> {
-                for (int calls = 0; calls < LEAST_CALLS || System.nanoTime() < end; calls++) {
+                for (int calls = 0; calls < MIN_CALLS || System.nanoTime() < end; calls++) {
                     bytes.add(worker.call());
                 }
                 worker.close();

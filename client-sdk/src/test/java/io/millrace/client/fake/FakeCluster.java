@@ -6,7 +6,7 @@ import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.millrace.client.internal.kpl.AggregateDecoder;
-import io.millrace.client.internal.net.CallProof;
+import io.millrace.client.internal.net.CallerCredentials;
 import io.millrace.client.internal.net.ChannelSecurity;
 import io.millrace.client.internal.net.NettyChannels;
 import io.millrace.common.env.SystemEnvironment;
@@ -68,7 +68,7 @@ public final class FakeCluster implements AutoCloseable {
     private final Map<String, Server> servers = new HashMap<>();
     private final Map<String, Integer> ports = new ConcurrentHashMap<>();
     private final NettyChannels connections =
-            new NettyChannels(ChannelSecurity.PLAINTEXT, CallProof.none(), new SystemEnvironment().time());
+            new NettyChannels(ChannelSecurity.PLAINTEXT, CallerCredentials.none(), new SystemEnvironment().time());
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "fake-server");
         thread.setDaemon(true);

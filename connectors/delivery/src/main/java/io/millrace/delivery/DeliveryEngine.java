@@ -8,7 +8,6 @@ import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.Timers.Timer;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
-import io.millrace.query.Query;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.RecordStep;
 import io.millrace.delivery.http.AllowedHost;
@@ -30,6 +29,7 @@ import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliveryStatus;
 import io.millrace.proto.api.v1.ReportDeliveryRequest;
 import io.millrace.proto.api.v1.SchemaSpec;
+import io.millrace.query.Query;
 import io.prometheus.client.CollectorRegistry;
 import java.time.Duration;
 import java.util.HashMap;
@@ -66,13 +66,13 @@ public final class DeliveryEngine implements AutoCloseable {
     /** A worker that has failed counts as stalled until it has run for so long, or one that fails at each start would seem to work. */
     private static final Duration PROBATION = Duration.ofSeconds(30);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final String NO_START = "the worker cannot start: ";
     private static final int WRITERS = 16;
     private static final int CALLERS = 64;
     private static final int SHARE_READ_AHEAD = 32;
     /** Three dots may follow. */
-    private static final int LONGEST_REASON = Deliveries.MOST_REASON - 3;
+    private static final int LONGEST_REASON = Deliveries.MAX_REASON - 3;
 
     /**
      * What a server tells it.
@@ -404,7 +404,7 @@ public final class DeliveryEngine implements AutoCloseable {
     private static void end(ExecutorService executor) {
         executor.shutdown();
         try {
-            if (!executor.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+            if (!executor.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 executor.shutdownNow();
             }
         } catch (InterruptedException e) {

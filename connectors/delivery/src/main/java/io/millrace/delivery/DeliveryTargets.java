@@ -46,7 +46,7 @@ final class DeliveryTargets {
     private static final List<Kind> ORDER = List.of(Kind.CALL_FUNCTION, Kind.EXTRACT_KEYS, Kind.APPEND_DELIMITER);
 
     private static final long MIB = 1 << 20;
-    private static final int MOST_MIB = 128;
+    private static final int MAX_MIB = 128;
 
     private DeliveryTargets() {}
 
@@ -149,7 +149,7 @@ final class DeliveryTargets {
                 format(spec),
                 compression(object),
                 Duration.ofSeconds(Math.max(1, object.getFreshnessSeconds())),
-                MIB * (object.getSizeMib() == 0 ? MOST_MIB : object.getSizeMib()),
+                MIB * (object.getSizeMib() == 0 ? MAX_MIB : object.getSizeMib()),
                 Optional.empty(),
                 Optional.empty(),
                 spec.hasBackup() ? Optional.of(backup(delivery, spec.getBackup())) : Optional.empty(),

@@ -35,7 +35,7 @@ final class StallReports {
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(5);
 
     /** Three dots may follow. */
-    private static final int MAX_REASON = Deliveries.MOST_REASON - 3;
+    private static final int MAX_REASON = Deliveries.MAX_REASON - 3;
 
     /** What was said of a delivery, and when. */
     private record Told(Delivery delivery, Stall stall, long loggedMillis, long reportedMillis) {}

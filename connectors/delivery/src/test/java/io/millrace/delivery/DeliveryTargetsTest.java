@@ -133,7 +133,7 @@ class DeliveryTargetsTest {
                 .containsEntry("X-Amz-Firehose-Access-Key", "secret")
                 .containsEntry("X-Amz-Firehose-Common-Attributes", "{\"commonAttributes\":{\"team\":\"ads\"}}");
         assertThat(endpoint.compression()).isEqualTo(Compression.GZIP);
-        assertThat(endpoint.patience()).isEqualTo(Duration.ofMinutes(1));
+        assertThat(endpoint.timeout()).isEqualTo(Duration.ofMinutes(1));
         assertThat(target).asString().doesNotContain("secret");
     }
 

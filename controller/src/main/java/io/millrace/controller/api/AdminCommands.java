@@ -41,10 +41,10 @@ final class AdminCommands {
     private static final int ON_DEMAND_SHARDS = 4;
 
     /** Far beyond any limit, and far below overflow. */
-    private static final long MOST_RETENTION_SECONDS = Duration.ofDays(365_000).toSeconds();
+    private static final long MAX_RETENTION_SECONDS = Duration.ofDays(365_000).toSeconds();
 
     /** Characters of a policy, as the real service has it. */
-    private static final int MOST_POLICY = 20_480;
+    private static final int MAX_POLICY = 20_480;
 
     private static final String HASH_KEY = "0|([1-9]\\d{0,38})";
 
@@ -138,10 +138,10 @@ final class AdminCommands {
     }
 
     static MetadataEntry putPolicy(PutResourcePolicyRequest request) {
-        if (request.getPolicy().isBlank() || request.getPolicy().length() > MOST_POLICY) {
+        if (request.getPolicy().isBlank() || request.getPolicy().length() > MAX_POLICY) {
             throw new MillraceException(
                     ErrorCode.INVALID_ARGUMENT,
-                    "The policy has " + request.getPolicy().length() + " characters; give 1 to " + MOST_POLICY + ".");
+                    "The policy has " + request.getPolicy().length() + " characters; give 1 to " + MAX_POLICY + ".");
         }
         PolicyDocument.checkNew(PolicyType.RESOURCE, request.getPolicy());
         return MetadataCommands.putPolicy(
@@ -201,7 +201,7 @@ final class AdminCommands {
     }
 
     private static Duration retention(long unsignedSeconds) {
-        boolean huge = unsignedSeconds < 0 || unsignedSeconds > MOST_RETENTION_SECONDS;
-        return Duration.ofSeconds(huge ? MOST_RETENTION_SECONDS : unsignedSeconds);
+        boolean huge = unsignedSeconds < 0 || unsignedSeconds > MAX_RETENTION_SECONDS;
+        return Duration.ofSeconds(huge ? MAX_RETENTION_SECONDS : unsignedSeconds);
     }
 }

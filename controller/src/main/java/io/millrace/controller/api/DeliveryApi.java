@@ -57,7 +57,7 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
 
     private static final int ID_BYTES = 8;
     private static final int LISTED = 100;
-    private static final int MOST_LISTED = 1000;
+    private static final int MAX_LISTED = 1000;
 
     private final AdminBackend backend;
     private final AdminCalls calls;
@@ -152,7 +152,7 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
     }
 
     private ListDeliveriesResponse list(ListDeliveriesRequest request) {
-        int limit = Queries.pageSize(request.getLimit(), LISTED, MOST_LISTED, "limit");
+        int limit = Queries.pageSize(request.getLimit(), LISTED, MAX_LISTED, "limit");
         List<DefinitionState> found = backend.image().definitions().of(Deliveries.KIND).stream()
                 .filter(it -> it.getName().compareTo(request.getExclusiveStartName()) > 0)
                 .filter(it -> request.getStreamNamesCount() == 0

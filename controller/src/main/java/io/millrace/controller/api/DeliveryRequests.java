@@ -10,7 +10,6 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
-import io.millrace.query.Query;
 import io.millrace.proto.api.v1.CreateDeliveryRequest;
 import io.millrace.proto.api.v1.CreateStreamRequest;
 import io.millrace.proto.api.v1.DeliverySpec;
@@ -32,6 +31,7 @@ import io.millrace.proto.storage.v1.DefinitionState;
 import io.millrace.proto.storage.v1.MoveDefinitionCommand;
 import io.millrace.proto.storage.v1.PutDefinitionCommand;
 import io.millrace.proto.storage.v1.TagDefinitionCommand;
+import io.millrace.query.Query;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,21 +44,21 @@ final class DeliveryRequests {
     private static final Pattern PREFIX = Pattern.compile("[A-Za-z0-9._/-]{0,512}");
     private static final Pattern ACCOUNT = Pattern.compile("|\\d{12}");
     private static final Pattern STORAGE_CLASS = Pattern.compile("[A-Z_]{0,64}");
-    private static final String USUAL_ERROR_PREFIX = "kinesis-channel-errors/";
-    static final int USUAL_FRESHNESS = 300;
-    static final int MOST_FRESHNESS = 900;
-    private static final int MOST_TEXT = 2048;
-    private static final int MOST_SIZE = 128;
-    private static final int MOST_THROUGHPUT = 100;
-    private static final int MOST_PROCESSORS = 10;
-    private static final int MOST_DELIMITER = 128;
+    private static final String DEFAULT_ERROR_PREFIX = "kinesis-channel-errors/";
+    static final int DEFAULT_FRESHNESS = 300;
+    static final int MAX_FRESHNESS = 900;
+    private static final int MAX_TEXT = 2048;
+    private static final int MAX_SIZE = 128;
+    private static final int MAX_THROUGHPUT = 100;
+    private static final int MAX_PROCESSORS = 10;
+    private static final int MAX_DELIMITER = 128;
     private static final Pattern FUNCTION = Pattern.compile("[a-zA-Z0-9_:$.-]{1,512}");
     private static final Pattern QUERY = Pattern.compile("(?s)(?!\\s*$).{1,1024}");
-    private static final int USUAL_FUNCTION_RETRIES = 3;
-    private static final int MOST_FUNCTION_RETRIES = 300;
-    private static final int USUAL_BATCH = 1 << 20;
-    private static final int LEAST_BATCH = 200 << 10;
-    private static final int MOST_BATCH = 3 << 20;
+    private static final int DEFAULT_FUNCTION_RETRIES = 3;
+    private static final int MAX_FUNCTION_RETRIES = 300;
+    private static final int DEFAULT_BATCH = 1 << 20;
+    private static final int MIN_BATCH = 200 << 10;
+    private static final int MAX_BATCH = 3 << 20;
     private static final Pattern EXTENSION = Pattern.compile("|\\.[0-9a-z!\\-_.*'()]{1,127}");
 
     private DeliveryRequests() {}
@@ -186,8 +186,8 @@ final class DeliveryRequests {
                 && request.getStatus() != DeliveryStatus.DELIVERY_FAILED) {
             throw invalid("status", request.getStatus(), "be DELIVERY_ACTIVE or DELIVERY_FAILED");
         }
-        if (request.getReason().length() > Deliveries.MOST_REASON) {
-            throw invalid("reason", request.getReason(), "have length less than or equal to " + Deliveries.MOST_REASON);
+        if (request.getReason().length() > Deliveries.MAX_REASON) {
+            throw invalid("reason", request.getReason(), "have length less than or equal to " + Deliveries.MAX_REASON);
         }
         if (request.getId().isEmpty() || request.getVersion() == 0) {
             throw invalid("id", request.getId(), "be that of the delivery that the report is about, with its version");
@@ -238,11 +238,11 @@ final class DeliveryRequests {
                 .clearProcessors()
                 .addAllProcessors(usual(spec.getProcessorsList()))
                 .build();
-        between("throughput_mibps", spec.getDeliveryStream().getThroughputMibps(), MOST_THROUGHPUT);
+        between("throughput_mibps", spec.getDeliveryStream().getThroughputMibps(), MAX_THROUGHPUT);
         between(
                 "partition_retry_seconds",
                 spec.getDeliveryStream().getPartitionRetrySeconds(),
-                EndpointChecks.MOST_RETRIES);
+                EndpointChecks.MAX_RETRIES);
         checkLength("role_arn", spec.getRoleArn());
         checkLength("backup.role_arn", spec.getBackup().getRoleArn());
         checkLength("backup.logging_configuration", spec.getBackup().getLoggingConfiguration());
@@ -284,8 +284,8 @@ final class DeliveryRequests {
                 .map(it -> it.getStep() != RecordStep.CALL_FUNCTION
                         ? it
                         : it.toBuilder()
-                                .setRetries(it.hasRetries() ? it.getRetries() : USUAL_FUNCTION_RETRIES)
-                                .setBatchBytes(it.getBatchBytes() == 0 ? USUAL_BATCH : it.getBatchBytes())
+                                .setRetries(it.hasRetries() ? it.getRetries() : DEFAULT_FUNCTION_RETRIES)
+                                .setBatchBytes(it.getBatchBytes() == 0 ? DEFAULT_BATCH : it.getBatchBytes())
                                 .build())
                 .toList();
     }
@@ -293,12 +293,12 @@ final class DeliveryRequests {
     private static void checkProcessor(RecordProcessor processor) {
         if (processor.getStep() == RecordStep.CALL_FUNCTION) {
             matching(FUNCTION, "processors.function", processor.getFunction());
-            between("processors.retries", processor.getRetries(), MOST_FUNCTION_RETRIES);
-            between("processors.interval_seconds", processor.getIntervalSeconds(), MOST_FRESHNESS);
+            between("processors.retries", processor.getRetries(), MAX_FUNCTION_RETRIES);
+            between("processors.interval_seconds", processor.getIntervalSeconds(), MAX_FRESHNESS);
             checkLength("processors.role_arn", processor.getRoleArn());
             int bytes = processor.getBatchBytes();
-            if (bytes != 0 && (bytes < LEAST_BATCH || bytes > MOST_BATCH)) {
-                throw invalid("processors.batch_bytes", bytes, "be from " + LEAST_BATCH + " to " + MOST_BATCH);
+            if (bytes != 0 && (bytes < MIN_BATCH || bytes > MAX_BATCH)) {
+                throw invalid("processors.batch_bytes", bytes, "be from " + MIN_BATCH + " to " + MAX_BATCH);
             }
         }
         if (processor.getStep() == RecordStep.EXTRACT_KEYS) {
@@ -351,8 +351,8 @@ final class DeliveryRequests {
     }
 
     private static void checkProcessors(List<RecordProcessor> processors) {
-        if (processors.size() > MOST_PROCESSORS) {
-            throw invalid("processors", processors.size(), "have at most " + MOST_PROCESSORS + " elements");
+        if (processors.size() > MAX_PROCESSORS) {
+            throw invalid("processors", processors.size(), "have at most " + MAX_PROCESSORS + " elements");
         }
         for (RecordProcessor processor : processors) {
             checkProcessor(processor);
@@ -361,12 +361,12 @@ final class DeliveryRequests {
                     || processor.getStep() == RecordStep.UNRECOGNIZED) {
                 throw invalid("processors.step", processor.getStepValue(), "be one that this version knows");
             }
-            if (processor.getDelimiter().size() > MOST_DELIMITER
+            if (processor.getDelimiter().size() > MAX_DELIMITER
                     || (needsDelimiter && processor.getDelimiter().isEmpty())) {
                 throw invalid(
                         "processors.delimiter",
                         processor.getDelimiter().size() + " bytes",
-                        "have 1 to " + MOST_DELIMITER + " bytes");
+                        "have 1 to " + MAX_DELIMITER + " bytes");
             }
         }
     }
@@ -388,17 +388,18 @@ final class DeliveryRequests {
         if (object.getCompression() == ObjectCompression.UNRECOGNIZED) {
             throw invalid("compression", object.getCompressionValue(), "be one that this version knows");
         }
-        between("size_mib", object.getSizeMib(), MOST_SIZE);
+        between("size_mib", object.getSizeMib(), MAX_SIZE);
         int freshness = object.getFreshnessSeconds();
-        between("freshness_seconds", freshness, MOST_FRESHNESS);
+        between("freshness_seconds", freshness, MAX_FRESHNESS);
         ObjectDestination.Builder usual =
-                object.toBuilder().setFreshnessSeconds(object.hasFreshnessSeconds() ? freshness : USUAL_FRESHNESS);
+                object.toBuilder().setFreshnessSeconds(object.hasFreshnessSeconds() ? freshness : DEFAULT_FRESHNESS);
         if (object.hasNames()) {
             checkNames(object);
             return usual.build();
         }
         return usual.setKeyTemplate(keyTemplate(object.getKeyTemplate()))
-                .setErrorPrefix(object.getErrorPrefix().isEmpty() ? USUAL_ERROR_PREFIX + name : object.getErrorPrefix())
+                .setErrorPrefix(
+                        object.getErrorPrefix().isEmpty() ? DEFAULT_ERROR_PREFIX + name : object.getErrorPrefix())
                 .build();
     }
 
@@ -437,8 +438,8 @@ final class DeliveryRequests {
     }
 
     static void checkLength(String member, String text) {
-        if (text.length() > MOST_TEXT) {
-            throw invalid(member, text, "have length less than or equal to " + MOST_TEXT);
+        if (text.length() > MAX_TEXT) {
+            throw invalid(member, text, "have length less than or equal to " + MAX_TEXT);
         }
     }
 

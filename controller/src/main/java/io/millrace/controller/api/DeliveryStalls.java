@@ -41,7 +41,7 @@ final class DeliveryStalls {
         Key key = new Key(deliveryId, QuotedText.shortened(progress.getServer(), MAX_SERVER));
         heard.remove(key);
         if (progress.getStalledSinceMillis() > 0 && heard.size() < MAX_REPORTS) {
-            String reason = QuotedText.shortened(progress.getReason(), Deliveries.MOST_REASON);
+            String reason = QuotedText.shortened(progress.getReason(), Deliveries.MAX_REASON);
             heard.put(key, new Heard(progress.getStalledSinceMillis(), reason, time.monotonicNanos()));
         }
     }

@@ -26,13 +26,13 @@ final class EndpointChecks {
     private static final Pattern ACCESS_KEY = Pattern.compile("[ -~]{0,4096}");
     private static final Pattern ATTRIBUTE_NAME = Pattern.compile("(?!\\s*$).{1,256}");
     private static final Pattern ATTRIBUTE_VALUE = Pattern.compile(".{0,1024}");
-    private static final int MOST_ATTRIBUTES = 50;
-    private static final int MOST_URL = 1000;
-    private static final int USUAL_SIZE = 5;
-    private static final int MOST_SIZE = 64;
-    private static final int MOST_SIZE_OF_DOCUMENTS = 100;
-    private static final int USUAL_RETRIES = 300;
-    static final int MOST_RETRIES = 7200;
+    private static final int MAX_ATTRIBUTES = 50;
+    private static final int MAX_URL = 1000;
+    private static final int DEFAULT_SIZE = 5;
+    private static final int MAX_SIZE = 64;
+    private static final int MAX_SIZE_OF_DOCUMENTS = 100;
+    private static final int DEFAULT_RETRIES = 300;
+    static final int MAX_RETRIES = 7200;
 
     /** OpenSearch documentation, "Create index", "Index naming restrictions"; the length is Amazon Data Firehose's. */
     private static final Pattern INDEX = Pattern.compile("(?![-_+.])[^\\p{Lu}\\s\\\\/*?\"<>|,#:]{1,80}");
@@ -65,27 +65,26 @@ final class EndpointChecks {
             throw invalid("http.access_key", EndpointKeys.HIDDEN, "have 0 to 4096 printable characters of ASCII");
         }
         checkAttributes(http);
-        between("http.size_mib", http.getSizeMib(), http.hasIndex() ? MOST_SIZE_OF_DOCUMENTS : MOST_SIZE);
-        between("http.freshness_seconds", http.getFreshnessSeconds(), DeliveryRequests.MOST_FRESHNESS);
-        between("http.retry_seconds", http.getRetrySeconds(), MOST_RETRIES);
+        between("http.size_mib", http.getSizeMib(), http.hasIndex() ? MAX_SIZE_OF_DOCUMENTS : MAX_SIZE);
+        between("http.freshness_seconds", http.getFreshnessSeconds(), DeliveryRequests.MAX_FRESHNESS);
+        between("http.retry_seconds", http.getRetrySeconds(), MAX_RETRIES);
         checkLength("http.role_arn", http.getRoleArn());
         checkLength("http.logging_configuration", http.getLoggingConfiguration());
         if (!http.getFailed().hasNames()) {
             throw invalid("http.failed", "", "be a bucket with names, for records that the endpoint does not take");
         }
         HttpDestination.Builder usual = http.toBuilder()
-                .setSizeMib(http.getSizeMib() == 0 ? USUAL_SIZE : http.getSizeMib())
+                .setSizeMib(http.getSizeMib() == 0 ? DEFAULT_SIZE : http.getSizeMib())
                 .setFreshnessSeconds(
-                        http.hasFreshnessSeconds() ? http.getFreshnessSeconds() : DeliveryRequests.USUAL_FRESHNESS)
-                .setRetrySeconds(http.hasRetrySeconds() ? http.getRetrySeconds() : USUAL_RETRIES)
+                        http.hasFreshnessSeconds() ? http.getFreshnessSeconds() : DeliveryRequests.DEFAULT_FRESHNESS)
+                .setRetrySeconds(http.hasRetrySeconds() ? http.getRetrySeconds() : DEFAULT_RETRIES)
                 .setFailed(DeliveryRequests.checked(name, http.getFailed()));
         return http.hasIndex() ? usual.setIndex(checked(http.getIndex())).build() : usual.build();
     }
 
     private static void checkAttributes(HttpDestination http) {
-        if (http.getAttributesCount() > MOST_ATTRIBUTES) {
-            throw invalid(
-                    "http.attributes", http.getAttributesCount(), "have at most " + MOST_ATTRIBUTES + " elements");
+        if (http.getAttributesCount() > MAX_ATTRIBUTES) {
+            throw invalid("http.attributes", http.getAttributesCount(), "have at most " + MAX_ATTRIBUTES + " elements");
         }
         Set<String> names = new HashSet<>();
         for (HttpAttribute attribute : http.getAttributesList()) {
@@ -127,7 +126,7 @@ final class EndpointChecks {
                     EndpointUrls.hidden(text),
                     "be the whole URL, not the one with *** that readers are shown");
         }
-        if (text.length() <= MOST_URL) {
+        if (text.length() <= MAX_URL) {
             try {
                 URI url = new URI(text);
                 boolean isWeb = "https".equalsIgnoreCase(url.getScheme()) || "http".equalsIgnoreCase(url.getScheme());
@@ -143,9 +142,9 @@ final class EndpointChecks {
                 "http.url",
                 EndpointUrls.hidden(text),
                 http.hasIndex()
-                        ? "be the URL of a cluster, like https://search.example.com:9200, of at most " + MOST_URL
+                        ? "be the URL of a cluster, like https://search.example.com:9200, of at most " + MAX_URL
                                 + " characters, without a user, a password, a '?' or a '#'"
-                        : "be a URL like https://hooks.example.com/records of at most " + MOST_URL
+                        : "be a URL like https://hooks.example.com/records of at most " + MAX_URL
                                 + " characters, without a user, a password or a '#'");
     }
 }

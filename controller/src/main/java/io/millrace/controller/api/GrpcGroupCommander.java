@@ -37,7 +37,7 @@ import java.util.function.Supplier;
 public final class GrpcGroupCommander implements GroupCommander {
 
     /** An entry of a thousand shards takes a tenth of it, also on a machine with much to do. */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(3);
 
     /** A new member copies the group's data first; a call that is cut off goes on where it was when it is repeated. */
     private static final Duration CATCH_UP = Duration.ofMinutes(10);
@@ -45,7 +45,7 @@ public final class GrpcGroupCommander implements GroupCommander {
     private final Channels channels;
     private final Supplier<MetadataImage> image;
     private final GroupEndpoints members;
-    private final Duration patience;
+    private final Duration timeout;
 
     /**
      * A commander.
@@ -55,7 +55,7 @@ public final class GrpcGroupCommander implements GroupCommander {
      */
     public GrpcGroupCommander(
             Channels channels, Supplier<MetadataImage> image, Function<GroupId, Optional<NodeId>> leaders) {
-        this(channels, image, leaders, PATIENCE);
+        this(channels, image, leaders, MAX_WAIT);
     }
 
     /** Waits for this long for an answer, but for that of {@link DataGroupCommand.SetMembers}. */
@@ -63,10 +63,10 @@ public final class GrpcGroupCommander implements GroupCommander {
             Channels channels,
             Supplier<MetadataImage> image,
             Function<GroupId, Optional<NodeId>> leaders,
-            Duration patience) {
+            Duration timeout) {
         this.channels = channels;
         this.image = image;
-        this.patience = patience;
+        this.timeout = timeout;
         members = new GroupEndpoints(image, leaders);
     }
 
@@ -90,7 +90,7 @@ public final class GrpcGroupCommander implements GroupCommander {
 
     private Call propose(ProposeRequest request) {
         return channel -> Reply.<ProposeResponse>to(reply -> NodeServiceGrpc.newStub(channel)
-                        .withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS)
+                        .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
                         .propose(request, reply))
                 .thenAccept(response -> checkAccepted(request, response));
     }

@@ -20,7 +20,7 @@ final class LimitsReport {
                 .setOnDemandStreamCount(image.onDemandStreamCount())
                 .setOnDemandStreamLimit(limits.onDemandStreams())
                 .setDeliveryCount(image.definitions().of(Deliveries.KIND).size())
-                .setDeliveryLimit(Definitions.MOST_OF_A_KIND)
+                .setDeliveryLimit(Definitions.MAX_OF_A_KIND)
                 .putLimits("shard-write-bytes", limits.shardWriteBytes())
                 .putLimits("shard-write-records", limits.shardWriteRecords())
                 .putLimits("shard-read-bytes", limits.shardReadBytes())

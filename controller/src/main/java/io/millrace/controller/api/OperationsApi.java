@@ -43,7 +43,7 @@ public final class OperationsApi extends OperationsServiceGrpc.OperationsService
     private static final Duration HEARD_JUST_NOW = Duration.ofMillis(2500);
 
     /** One sentence per group; the first ones tell what to do. */
-    private static final int MOST_SENTENCES = 5;
+    private static final int MAX_SENTENCES = 5;
 
     private final AdminBackend backend;
     private final AdminCalls calls;
@@ -206,8 +206,8 @@ public final class OperationsApi extends OperationsServiceGrpc.OperationsService
     }
 
     private static String first(List<String> sentences) {
-        String shown = String.join(" ", sentences.subList(0, Math.min(MOST_SENTENCES, sentences.size())));
-        int more = sentences.size() - MOST_SENTENCES;
+        String shown = String.join(" ", sentences.subList(0, Math.min(MAX_SENTENCES, sentences.size())));
+        int more = sentences.size() - MAX_SENTENCES;
         return more > 0 ? shown + " And " + more + " more." : shown;
     }
 }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class AutoscalePlanner {
 
     /** A split that leaves less than this part of the load on one side does not help. */
-    private static final double LEAST_SIDE = 0.1;
+    private static final double MIN_SIDE = 0.1;
 
     /** A shard that was not seen for so long is watched from the beginning. */
     private static final Duration LONGEST_GAP = Duration.ofSeconds(30);
@@ -112,7 +112,7 @@ public final class AutoscalePlanner {
         }
         Optional<SplitPoint> median = load.split();
         HashKey key = median.map(SplitPoint::key).orElseGet(shard.range()::middle);
-        boolean helps = median.map(point -> Math.min(point.lowerShare(), 1 - point.lowerShare()) >= LEAST_SIDE)
+        boolean helps = median.map(point -> Math.min(point.lowerShare(), 1 - point.lowerShare()) >= MIN_SIDE)
                 .orElse(true);
         return helps && isInside(key, shard.range()) ? Optional.of(new Split(shard.id(), key)) : Optional.empty();
     }

@@ -13,15 +13,15 @@ import java.util.Optional;
 final class AccessHandlers {
 
     /** Every server holds all of them in memory. */
-    private static final int MOST = 10_000;
+    private static final int MAX = 10_000;
 
     private AccessHandlers() {}
 
     static Outcome putIdentity(MetadataImage image, IdentityState identity) {
         AccessRules access = image.access();
-        if (access.identities().size() >= MOST
+        if (access.identities().size() >= MAX
                 && access.identity(identity.getName()).isEmpty()) {
-            return CommandRefusals.limit("There are " + MOST + " identities; delete some.");
+            return CommandRefusals.limit("There are " + MAX + " identities; delete some.");
         }
         Optional<String> unknown = identity.getGroupsList().stream()
                 .filter(group -> access.identity(Callers.GROUP + group).isEmpty())
@@ -48,9 +48,9 @@ final class AccessHandlers {
     }
 
     static Outcome putPolicy(MetadataImage image, PolicyState policy) {
-        if (image.access().policies().size() >= MOST
+        if (image.access().policies().size() >= MAX
                 && !image.access().policies().containsKey(policy.getName())) {
-            return CommandRefusals.limit("There are " + MOST + " policies; delete some.");
+            return CommandRefusals.limit("There are " + MAX + " policies; delete some.");
         }
         return Outcome.done(MetadataRecords.policy(policy.getName(), policy.getDocument()));
     }

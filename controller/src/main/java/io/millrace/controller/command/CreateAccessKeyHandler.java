@@ -13,7 +13,7 @@ import java.util.List;
 final class CreateAccessKeyHandler {
 
     /** Every server holds all keys in memory. */
-    private static final int MOST_KEYS = 10_000;
+    private static final int MAX_KEYS = 10_000;
 
     private static final int MAX_DESCRIPTION = 256;
 
@@ -24,8 +24,8 @@ final class CreateAccessKeyHandler {
             return CommandRefusals.constraint(
                     command.getDescription(), "description", "have length less than or equal to " + MAX_DESCRIPTION);
         }
-        if (image.accessKeys().size() >= MOST_KEYS) {
-            return CommandRefusals.limit("There are " + MOST_KEYS + " access keys; delete some.");
+        if (image.accessKeys().size() >= MAX_KEYS) {
+            return CommandRefusals.limit("There are " + MAX_KEYS + " access keys; delete some.");
         }
         if (image.accessKeys().containsKey(command.getId())) {
             return CommandRefusals.inUse("Access key " + command.getId() + " exists already.");

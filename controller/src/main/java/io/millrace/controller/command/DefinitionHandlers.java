@@ -23,16 +23,16 @@ import java.util.stream.Stream;
 final class DefinitionHandlers {
 
     /** Each reads the whole stream. */
-    private static final int MOST_OF_A_STREAM = 10;
+    private static final int MAX_OF_A_STREAM = 10;
 
-    private static final int MOST_SPEC_BYTES = 64 * 1024;
+    private static final int MAX_SPEC_BYTES = 64 * 1024;
 
     private DefinitionHandlers() {}
 
     static Outcome put(MetadataImage image, Stamp stamp, PutDefinitionCommand command) {
-        if (command.getSpec().size() > MOST_SPEC_BYTES) {
+        if (command.getSpec().size() > MAX_SPEC_BYTES) {
             return CommandRefusals.invalid("The specification of " + called(command.getKind(), command.getName())
-                    + " has " + command.getSpec().size() + " bytes; the limit is " + MOST_SPEC_BYTES + ".");
+                    + " has " + command.getSpec().size() + " bytes; the limit is " + MAX_SPEC_BYTES + ".");
         }
         Optional<DefinitionState> present = image.definitions().find(command.getKind(), command.getName());
         if (command.getSeenVersion() != 0) {
@@ -70,14 +70,14 @@ final class DefinitionHandlers {
 
     private static Optional<Refused> limits(Definitions all, PutDefinitionCommand command) {
         List<DefinitionState> ofKind = all.of(command.getKind());
-        if (ofKind.size() >= Definitions.MOST_OF_A_KIND) {
+        if (ofKind.size() >= Definitions.MAX_OF_A_KIND) {
             return Optional.of(CommandRefusals.limit(
                     "There are " + ofKind.size() + " definitions of kind " + command.getKind() + "; delete some."));
         }
         long ofStream = ofKind.stream()
                 .filter(it -> it.getStreamName().equals(command.getStreamName()))
                 .count();
-        return command.getStreamName().isEmpty() || ofStream < MOST_OF_A_STREAM
+        return command.getStreamName().isEmpty() || ofStream < MAX_OF_A_STREAM
                 ? Optional.empty()
                 : Optional.of(CommandRefusals.limit("Stream " + command.getStreamName() + " is read by " + ofStream
                         + " definitions of kind " + command.getKind() + "; that is the limit."));

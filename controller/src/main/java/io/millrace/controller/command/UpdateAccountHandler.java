@@ -10,7 +10,7 @@ import java.util.List;
 /** Asks for the throughput commitment of the account, or for its end; it lasts 24 hours at least. */
 final class UpdateAccountHandler {
 
-    private static final long LEAST_MILLIS = Duration.ofHours(24).toMillis();
+    private static final long MIN_MILLIS = Duration.ofHours(24).toMillis();
 
     private UpdateAccountHandler() {}
 
@@ -21,7 +21,7 @@ final class UpdateAccountHandler {
         }
         long now = stamp.nowMillis();
         AccountInfo after = command.getCommitted()
-                ? new AccountInfo(true, now, 0, now + LEAST_MILLIS)
+                ? new AccountInfo(true, now, 0, now + MIN_MILLIS)
                 : new AccountInfo(
                         false,
                         before.startedMillis(),

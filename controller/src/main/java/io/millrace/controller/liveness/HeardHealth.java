@@ -10,9 +10,9 @@ import java.time.Duration;
  *
  * @param heard what was heard
  * @param nowNanos monotonic time
- * @param patience a node is alive while it was heard within this time
+ * @param timeout a node is alive while it was heard within this time
  */
-public record HeardHealth(Liveness heard, long nowNanos, Duration patience) implements ReplicaHealth {
+public record HeardHealth(Liveness heard, long nowNanos, Duration timeout) implements ReplicaHealth {
 
     /** Heartbeats come every second and say what was applied then: under load a follower seems that far behind. */
     private static final long CAUGHT_UP_ENTRIES = 1000;
@@ -26,7 +26,7 @@ public record HeardHealth(Liveness heard, long nowNanos, Duration patience) impl
     public boolean isAlive(NodeId node) {
         return heard.nodes().containsKey(node)
                 && !heard.hasStopped(node)
-                && nowNanos - heard.lastHeardNanos(node) < patience.toNanos();
+                && nowNanos - heard.lastHeardNanos(node) < timeout.toNanos();
     }
 
     @Override

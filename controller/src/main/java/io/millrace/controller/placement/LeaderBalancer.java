@@ -13,9 +13,9 @@ import java.util.Optional;
  * {@code settle} of the end of the last one; one that does not happen in {@code patience} is given up.
  *
  * @param settle how long an imbalance must last
- * @param patience how long a transfer is asked for
+ * @param timeout how long a transfer is asked for
  */
-public record LeaderBalancer(Duration settle, Duration patience) {
+public record LeaderBalancer(Duration settle, Duration timeout) {
 
     /** What the controllers use. */
     public static final LeaderBalancer DEFAULT = new LeaderBalancer(Duration.ofSeconds(5), Duration.ofSeconds(15));
@@ -75,7 +75,7 @@ public record LeaderBalancer(Duration settle, Duration patience) {
     private State pending(State state, Transfer asked, Map<GroupId, NodeId> leaders, long nowNanos) {
         NodeId leader = leaders.get(asked.group());
         boolean moved = leader != null && !leader.equals(asked.from());
-        boolean tooLong = nowNanos - state.sinceNanos() >= patience.toNanos();
+        boolean tooLong = nowNanos - state.sinceNanos() >= timeout.toNanos();
         return moved || tooLong ? new State(Optional.empty(), nowNanos, false) : state;
     }
 }

@@ -18,7 +18,7 @@ import java.util.function.Function;
 /** Who may call, with which keys, and what policies say. */
 final class AccessPage {
 
-    private static final int MOST = 200;
+    private static final int MAX = 200;
 
     private AccessPage() {}
 
@@ -71,7 +71,7 @@ final class AccessPage {
         String wanted = text.toLowerCase(Locale.ROOT);
         return all.stream()
                 .filter(one -> names.apply(one).toLowerCase(Locale.ROOT).contains(wanted))
-                .limit(MOST)
+                .limit(MAX)
                 .toList();
     }
 

@@ -28,8 +28,8 @@ import java.util.stream.Stream;
 final class GroupPages {
 
     private static final Set<LeaseState> OVER = Set.of(LeaseState.LEASE_FINISHED, LeaseState.LEASE_BEFORE_START);
-    private static final int MOST_SHARDS = 200;
-    private static final int MOST_WORKERS = 200;
+    private static final int MAX_SHARDS = 200;
+    private static final int MAX_WORKERS = 200;
 
     private GroupPages() {}
 
@@ -102,10 +102,10 @@ final class GroupPages {
         json.set("reads", Json.array(group.getStreamsList(), GroupPages::start));
         json.set(
                 "workersList",
-                Json.array(group.getWorkersList().stream().limit(MOST_WORKERS).toList(), GroupPages::worker));
+                Json.array(group.getWorkersList().stream().limit(MAX_WORKERS).toList(), GroupPages::worker));
         List<Row> rows = rows(lag, why);
         json.put("allShards", rows.size());
-        json.set("shards", Json.array(rows.stream().limit(MOST_SHARDS).toList(), GroupPages::shard));
+        json.set("shards", Json.array(rows.stream().limit(MAX_SHARDS).toList(), GroupPages::shard));
         return json;
     }
 

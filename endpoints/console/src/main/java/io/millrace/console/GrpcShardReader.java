@@ -23,7 +23,7 @@ import java.util.List;
  */
 record GrpcShardReader(Viewer viewer, String stream) implements ShardReader {
 
-    private static final int MOST_BYTES = 4 << 20;
+    private static final int MAX_BYTES = 4 << 20;
 
     @Override
     public List<Long> offsets(List<SearchedShard> shards, SearchStart start) {
@@ -53,7 +53,7 @@ record GrpcShardReader(Viewer viewer, String stream) implements ShardReader {
                     .setShardIterator(iterators.get(i).getShardIterator())
                     .setStreamName(stream)
                     .setLimit(parts.get(i).mostRecords())
-                    .setMaxBytes(MOST_BYTES)
+                    .setMaxBytes(MAX_BYTES)
                     .setWaitMillis(1)
                     .build());
         }

@@ -31,13 +31,13 @@ import java.util.Optional;
 /** Looking for records, and one record whole. */
 final class RecordPages {
 
-    private static final int MOST_RECORDS = 100;
+    private static final int MAX_RECORDS = 100;
     private static final int PREVIEW_CHARACTERS = 400;
     private static final int PREVIEW_BYTES = 64;
     /** Of one record on a page; it can be downloaded whole. */
     private static final int SHOWN_BYTES = 96 * 1024;
     /** Following more shards than that would ask the servers for as much each second, mostly for nothing. */
-    private static final int MOST_FOLLOWED = 64;
+    private static final int MAX_FOLLOWED = 64;
 
     private RecordPages() {}
 
@@ -55,10 +55,10 @@ final class RecordPages {
                 : Direction.BACKWARD;
         RecordFilter filter = new RecordFilter(text(request, "key"), text(request, "text"));
         List<SearchedShard> shards = shards(visible, stream, request, sequence, filter);
-        if (request.path("follow").asBoolean() && shards.size() > MOST_FOLLOWED) {
+        if (request.path("follow").asBoolean() && shards.size() > MAX_FOLLOWED) {
             throw new MillraceException(
                     ErrorCode.INVALID_ARGUMENT,
-                    "these are " + shards.size() + " shards, and at most " + MOST_FOLLOWED
+                    "these are " + shards.size() + " shards, and at most " + MAX_FOLLOWED
                             + " can be followed at once: choose a shard or a key");
         }
         RecordSearch search = new RecordSearch(new GrpcShardReader(viewer, stream), time, RecordSearch.Budget.DEFAULT);
@@ -69,7 +69,7 @@ final class RecordPages {
                         : Map.of(
                                 shards.get(0).number(),
                                 SequenceNumber.parse(sequence).offset());
-        Found found = search.step(shards, direction, positions, filter, MOST_RECORDS);
+        Found found = search.step(shards, direction, positions, filter, MAX_RECORDS);
         ObjectNode json = Json.object();
         json.set("records", Json.array(found.records(), RecordPages::row));
         json.set("may", visible.rights().onRecords(stream));

@@ -28,7 +28,7 @@ final class Site {
 
     private static final String API = "/api/";
     private static final String CALL = API + "call/";
-    private static final int MOST_ROWS = 500;
+    private static final int MAX_ROWS = 500;
 
     private final ConsoleSettings settings;
     private final Channel services;
@@ -247,7 +247,7 @@ final class Site {
     }
 
     private static int number(Map<String, String> parameters) {
-        return Math.max(1, Math.min(MOST_ROWS, parse(parameters.getOrDefault("most", "100"))));
+        return Math.max(1, Math.min(MAX_ROWS, parse(parameters.getOrDefault("most", "100"))));
     }
 
     private static int sub(Map<String, String> parameters) {

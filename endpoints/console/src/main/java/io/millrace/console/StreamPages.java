@@ -38,12 +38,12 @@ final class StreamPages {
     private static final double SPACE =
             HashKey.MAX.toBigInteger().add(BigInteger.ONE).doubleValue();
     private static final double SIX_DIGITS = 1e6;
-    private static final int MOST_LOADS = 10_000;
+    private static final int MAX_LOADS = 10_000;
     private static final int HOTTEST = 12;
     private static final int CONSUMERS = 100;
     private static final int HISTORY = 30;
     /** A picture of more shards has nothing to see. */
-    private static final int MOST_SHARDS = 2500;
+    private static final int MAX_SHARDS = 2500;
 
     private StreamPages() {}
 
@@ -110,7 +110,7 @@ final class StreamPages {
                 AdminServiceGrpc.getDescribeStreamLoadMethod(),
                 DescribeStreamLoadRequest.newBuilder()
                         .setStreamName(name)
-                        .setLimit(MOST_LOADS)
+                        .setLimit(MAX_LOADS)
                         .build());
         ObjectNode json = summary(stream)
                 .put("createdMillis", stream.getCreatedMillis())
@@ -169,7 +169,7 @@ final class StreamPages {
         Map<String, ShardLoad> loads = load.map(DescribeStreamLoadResponse::getShardsList).orElse(List.of()).stream()
                 .collect(Collectors.toMap(ShardLoad::getShardId, Function.identity()));
         ArrayNode map = JsonNodeFactory.instance.arrayNode();
-        shards.subList(Math.max(0, shards.size() - MOST_SHARDS), shards.size()).forEach(shard -> {
+        shards.subList(Math.max(0, shards.size() - MAX_SHARDS), shards.size()).forEach(shard -> {
             ShardLoad measured = loads.getOrDefault(shard.getShardId(), ShardLoad.getDefaultInstance());
             ArrayNode row = map.addArray();
             row.add(ShardId.parse(shard.getShardId()).number());

@@ -22,7 +22,7 @@ class BuiltFilesIT {
 
     private static final Path SOURCES = Path.of("src", "main", "web");
     private static final Path BUILT = Path.of("src", "main", "resources", "io", "millrace", "console", "web");
-    private static final int MOST_SCRIPT_BYTES = 60_000;
+    private static final int MAX_SCRIPT_BYTES = 60_000;
 
     @Test
     @Needs(Tool.NODE)
@@ -50,7 +50,7 @@ class BuiltFilesIT {
         try (GZIPOutputStream gzip = new GZIPOutputStream(sent)) {
             gzip.write(Files.readAllBytes(BUILT.resolve("console.js")));
         }
-        assertThat(sent.size()).isLessThan(MOST_SCRIPT_BYTES);
+        assertThat(sent.size()).isLessThan(MAX_SCRIPT_BYTES);
     }
 
     private static void copySources(Path home) throws IOException {

@@ -32,11 +32,11 @@ final class KnownKeys implements Guard {
 
     @Override
     public String accessKeyId(String signature, String signed) {
-        CallSignature proof = CallSignature.parse(signature);
-        if (!proof.isOf(secret(proof.accessKeyId()), signed)) {
+        CallSignature credentials = CallSignature.parse(signature);
+        if (!credentials.isOf(secret(credentials.accessKeyId()), signed)) {
             throw new MillraceException(ErrorCode.UNAUTHENTICATED, "wrong secret");
         }
-        return proof.accessKeyId();
+        return credentials.accessKeyId();
     }
 
     @Override

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import java.net.Socket;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -110,7 +110,7 @@ class KinesisGatewayTest {
     @Test
     void namesTheFailureOfAnOperation() throws Exception {
         PUT.answeringBy(asked -> CompletableFuture.failedFuture(
-                new KinesisException("ResourceNotFoundException", 400, "Stream s under account 0 not found.")));
+                new AwsException("ResourceNotFoundException", 400, "Stream s under account 0 not found.")));
 
         HttpResponse<byte[]> response =
                 gateway.send(gateway.json("PutRecord", "{\"StreamName\":\"s\",\"PartitionKey\":\"k\",\"Data\":\"\"}"));

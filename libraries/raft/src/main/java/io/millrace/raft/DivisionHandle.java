@@ -70,7 +70,8 @@ final class DivisionHandle implements LogReader {
         division = null;
     }
 
-    @Nullable Division division() {
+    @Nullable
+    Division division() {
         return division;
     }
 

@@ -180,7 +180,7 @@ final class LeadershipCheck {
     final class Member {
 
         /** More than Ratis has under way; of a member that does not answer the oldest are forgotten. */
-        private static final int MOST_SENT = 64;
+        private static final int MAX_SENT = 64;
 
         private volatile Runnable ask = () -> {};
         private final Deque<Sent> sent = new ArrayDeque<>();
@@ -203,7 +203,7 @@ final class LeadershipCheck {
         /** An append is being made; {@code call} grows. */
         void sends(long call) {
             synchronized (LeadershipCheck.this) {
-                if (sent.size() == MOST_SENT) {
+                if (sent.size() == MAX_SENT) {
                     sent.remove();
                 }
                 sent.add(new Sent(call, time.monotonicNanos()));

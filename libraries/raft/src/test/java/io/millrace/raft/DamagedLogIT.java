@@ -96,7 +96,7 @@ class DamagedLogIT {
     }
 
     @Test
-    void garbageAtTheEndOfTheOpenFileIsMovedAsideAndMended() throws IOException {
+    void garbageAtTheEndOfTheOpenFileIsMovedAsideAndRepaired() throws IOException {
         cluster.crash(victim);
         byte[] garbage = new byte[5000];
         java.util.Arrays.fill(garbage, (byte) 0x5a);
@@ -106,7 +106,7 @@ class DamagedLogIT {
     }
 
     @Test
-    void aFlippedByteInAClosedFileIsMovedAsideAndMended() throws IOException {
+    void aFlippedByteInAClosedFileIsMovedAsideAndRepaired() throws IOException {
         cluster.machine(victim, DAMAGED).flush();
         cluster.crash(victim);
         flipByteInTheMiddle(segment("log_\\d+-\\d+"));

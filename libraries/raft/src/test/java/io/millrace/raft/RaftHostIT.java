@@ -163,9 +163,9 @@ class RaftHostIT {
     void takesTheLargestCommand() {
         RaftTuning.Timeouts first = RaftCluster.TUNING.timeouts();
         // So much at once may keep a busy machine from hearing the leader for a while.
-        Duration patience = Duration.ofSeconds(10);
+        Duration timeout = Duration.ofSeconds(10);
         RaftTuning tuning = RaftTuning.DEFAULT.withTimeouts(new RaftTuning.Timeouts(
-                patience, patience.multipliedBy(2), first.firstMin(), first.firstMax(), patience, first.stuckCommit()));
+                timeout, timeout.multipliedBy(2), first.firstMin(), first.firstMax(), timeout, first.stuckCommit()));
         cluster = new RaftCluster(dir, tuning, List.of(RaftCluster.GROUP));
         NodeId leader = leader();
         int max = cluster.log(leader).maxCommandBytes();

@@ -16,7 +16,7 @@ import java.util.concurrent.Executor;
 /** Hashes shards of a replica once it has applied a log index. Waits with a timer, hashes on the slow executor. */
 final class Digests {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
     private static final Duration PAUSE = Duration.ofMillis(20);
 
     private final Environment env;
@@ -30,7 +30,7 @@ final class Digests {
     /** Hashes of the given shards, or of all; fails with TIMEOUT when the index is not applied in time. */
     CompletableFuture<DigestShardsResponse> digest(GroupReplica replica, List<Long> shardUids, long minIndex) {
         CompletableFuture<DigestShardsResponse> answer = new CompletableFuture<>();
-        long deadline = env.time().monotonicNanos() + PATIENCE.toNanos();
+        long deadline = env.time().monotonicNanos() + MAX_WAIT.toNanos();
         look(replica, List.copyOf(shardUids), minIndex, deadline, answer);
         return answer;
     }

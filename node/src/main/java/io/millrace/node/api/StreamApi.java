@@ -102,13 +102,13 @@ public final class StreamApi extends StreamServiceGrpc.StreamServiceImplBase {
     @Override
     public void putRecord(PutRecordRequest request, StreamObserver<PutRecordResponse> observer) {
         Origin origin = OriginInterceptor.origin();
-        Duration patience = CallPatience.ofPut();
+        Duration timeout = CallTimeout.ofPut();
         Replies.send(observer, timed(request.getStreamName(), () -> {
             WriteRequests.Put<PlainRecord> put = writes.read(request, origin);
             if (request.getDryRun()) {
                 return CompletableFuture.completedFuture(PutRecordResponse.getDefaultInstance());
             }
-            return router.put(put.stream(), put.appends(), origin, patience)
+            return router.put(put.stream(), put.appends(), origin, timeout)
                     .thenApply(outcomes -> WriteMessages.of(outcomes.get(0)).toBuilder()
                             .setEncryption(Encryptions.of(put.stream()))
                             .build());
@@ -118,13 +118,13 @@ public final class StreamApi extends StreamServiceGrpc.StreamServiceImplBase {
     @Override
     public void putRecords(PutRecordsRequest request, StreamObserver<PutRecordsResponse> observer) {
         Origin origin = OriginInterceptor.origin();
-        Duration patience = CallPatience.ofPut();
+        Duration timeout = CallTimeout.ofPut();
         Replies.send(observer, timed(request.getStreamName(), () -> {
             WriteRequests.Put<PlainRecord> put = writes.read(request, origin);
             if (request.getDryRun()) {
                 return CompletableFuture.completedFuture(PutRecordsResponse.getDefaultInstance());
             }
-            return router.put(put.stream(), put.appends(), origin, patience)
+            return router.put(put.stream(), put.appends(), origin, timeout)
                     .thenApply(outcomes -> WriteMessages.ofRecords(outcomes).toBuilder()
                             .setEncryption(Encryptions.of(put.stream()))
                             .build());
@@ -134,10 +134,10 @@ public final class StreamApi extends StreamServiceGrpc.StreamServiceImplBase {
     @Override
     public void putToDelivery(PutToDeliveryRequest request, StreamObserver<PutRecordsResponse> observer) {
         Origin origin = OriginInterceptor.origin();
-        Duration patience = CallPatience.ofPut();
+        Duration timeout = CallTimeout.ofPut();
         Replies.send(observer, timed(Deliveries.ownStream(request.getDeliveryName()), () -> {
             WriteRequests.Put<PlainRecord> put = writes.read(deliveries.read(request), origin);
-            return router.put(put.stream(), put.appends(), origin, patience).thenApply(WriteMessages::ofRecords);
+            return router.put(put.stream(), put.appends(), origin, timeout).thenApply(WriteMessages::ofRecords);
         }));
     }
 

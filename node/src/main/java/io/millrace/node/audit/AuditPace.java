@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class AuditPace {
 
     /** A small block costs a disk and a processor as much as one of this size. */
-    private static final long LEAST_PER_BLOCK = 4096;
+    private static final long MIN_PER_BLOCK = 4096;
 
     private final TimeSource time;
     private long rate;
@@ -28,7 +28,7 @@ final class AuditPace {
             bucket = present;
         }
         present.debtNanos(time.monotonicNanos());
-        present.take(Math.max(bytes, blocks * LEAST_PER_BLOCK));
+        present.take(Math.max(bytes, blocks * MIN_PER_BLOCK));
     }
 
     /** How long to wait before the next range. */

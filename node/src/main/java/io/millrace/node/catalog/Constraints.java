@@ -18,7 +18,7 @@ public final class Constraints {
     private static final int REPORTED = 10;
 
     /** Characters of a bad value. */
-    private static final int MOST_SHOWN = 300;
+    private static final int MAX_SHOWN = 300;
 
     private static final String NAME_PATTERN = "[a-zA-Z0-9_.-]+";
     private static final Pattern NAME = Pattern.compile(NAME_PATTERN);
@@ -82,7 +82,7 @@ public final class Constraints {
 
     /** Any other rule: "Member must RULE". */
     public Constraints violated(String path, String value, String rule) {
-        return add("'" + QuotedText.shortened(value, MOST_SHOWN) + "'", path, rule);
+        return add("'" + QuotedText.shortened(value, MAX_SHOWN) + "'", path, rule);
     }
 
     private Constraints add(String shown, String path, String rule) {

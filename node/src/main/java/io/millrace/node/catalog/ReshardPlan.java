@@ -16,7 +16,7 @@ import java.util.Optional;
 final class ReshardPlan {
 
     /** Of one group, as the protocol says: about 250 KB in an answer. */
-    private static final int MOST_TOGETHER = 4_096;
+    private static final int MAX_TOGETHER = 4_096;
 
     private final ProcessInfo.Resharding process;
     private final Map<Long, ShardInfo> byUid = new HashMap<>();
@@ -39,7 +39,7 @@ final class ReshardPlan {
         step.children().forEach(child -> byUid.put(child.uid(), child));
         step.onlyGroup(stream).ifPresent(group -> {
             List<ShardInfo> all = byGroup.computeIfAbsent(group, any -> new ArrayList<>());
-            if (all.size() + step.children().size() <= MOST_TOGETHER) {
+            if (all.size() + step.children().size() <= MAX_TOGETHER) {
                 all.addAll(step.children());
             }
             step.parents().forEach(parent -> together.put(parent, all));

@@ -70,12 +70,12 @@ public final class ControllerCalls {
      *
      * @param method starts the call on a channel, for example {@code (channel, observer) -> newStub(channel).m(request, observer)};
      *     it must set a deadline of its own
-     * @param patience how long to look for a leader
+     * @param timeout how long to look for a leader
      * @return the answer, or the MillraceException of the last attempt
      */
-    public <T> CompletableFuture<T> call(BiConsumer<Channel, StreamObserver<T>> method, Duration patience) {
+    public <T> CompletableFuture<T> call(BiConsumer<Channel, StreamObserver<T>> method, Duration timeout) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        new Attempt<>(method, result, env.time().monotonicNanos() + patience.toNanos()).run();
+        new Attempt<>(method, result, env.time().monotonicNanos() + timeout.toNanos()).run();
         return result;
     }
 

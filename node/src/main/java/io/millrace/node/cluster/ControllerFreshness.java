@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ControllerFreshness implements MetadataFreshness {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final ControllerCalls controllers;
     private final ClusterView view;
@@ -56,7 +56,7 @@ public final class ControllerFreshness implements MetadataFreshness {
     private CompletableFuture<Long> ask(CompletableFuture<Long> answer) {
         asked = answer;
         var unused = controllers
-                .call(ControllerFreshness::metadataVersion, PATIENCE)
+                .call(ControllerFreshness::metadataVersion, TIMEOUT)
                 .whenComplete((response, failure) -> {
                     answered();
                     if (failure == null) {
@@ -79,7 +79,7 @@ public final class ControllerFreshness implements MetadataFreshness {
 
     private static void metadataVersion(Channel channel, StreamObserver<MetadataVersionResponse> observer) {
         ControllerServiceGrpc.newStub(channel)
-                .withDeadlineAfter(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                .withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .metadataVersion(MetadataVersionRequest.getDefaultInstance(), observer);
     }
 
@@ -94,7 +94,7 @@ public final class ControllerFreshness implements MetadataFreshness {
         if (version() >= version) {
             done.complete(true);
         }
-        Timers.Timer timer = timers.after(PATIENCE, () -> done.complete(false));
+        Timers.Timer timer = timers.after(TIMEOUT, () -> done.complete(false));
         return done.whenComplete((arrived, failure) -> {
             timer.cancel();
             Listening.stop(listening);

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 public final class DrainedShards implements ShardReporter {
 
     private static final Logger LOG = LoggerFactory.getLogger(DrainedShards.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final NodeId self;
     private final ControllerCalls controllers;
@@ -38,9 +38,9 @@ public final class DrainedShards implements ShardReporter {
         var unused = controllers
                 .<ReportShardsResponse>call(
                         (channel, observer) -> ControllerServiceGrpc.newStub(channel)
-                                .withDeadlineAfter(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                                .withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                                 .reportShards(request, observer),
-                        PATIENCE)
+                        TIMEOUT)
                 .whenComplete((response, failure) -> {
                     if (failure != null) {
                         LOG.debug("Shards that may go were not reported: {}", failure.getMessage());

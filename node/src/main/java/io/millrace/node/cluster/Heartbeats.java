@@ -50,8 +50,8 @@ public final class Heartbeats implements AutoCloseable {
     /** Until the cluster has taken the node in, its start waits for us. */
     private static final Duration EAGER_INTERVAL = Duration.ofMillis(50);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
-    private static final Duration STOP_PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
     private final Membership self;
     private final ClusterIdentity identity;
@@ -109,7 +109,7 @@ public final class Heartbeats implements AutoCloseable {
     public CompletableFuture<Void> announceStop() {
         stopping = true;
         return registered
-                ? send(report().build(), STOP_PATIENCE).thenApply(answer -> null)
+                ? send(report().build(), STOP_TIMEOUT).thenApply(answer -> null)
                 : CompletableFuture.completedFuture(null);
     }
 
@@ -151,9 +151,9 @@ public final class Heartbeats implements AutoCloseable {
         var unused = controllers
                 .<RegisterNodeResponse>call(
                         (channel, observer) -> ControllerServiceGrpc.newStub(channel)
-                                .withDeadlineAfter(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                                .withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                                 .registerNode(request, observer),
-                        PATIENCE)
+                        TIMEOUT)
                 .whenComplete((response, failure) -> {
                     if (failure == null) {
                         takenIn(response);
@@ -182,7 +182,7 @@ public final class Heartbeats implements AutoCloseable {
         HeartbeatRequest.Builder request = report();
         addLoad(request);
         long sentNanos = clock.monotonicNanos();
-        var unused = send(request.build(), PATIENCE).whenComplete((response, failure) -> {
+        var unused = send(request.build(), TIMEOUT).whenComplete((response, failure) -> {
             if (failure == null) {
                 takeTime(response, clock.monotonicNanos() - sentNanos);
                 heard(response);
@@ -193,12 +193,12 @@ public final class Heartbeats implements AutoCloseable {
         });
     }
 
-    private CompletableFuture<HeartbeatResponse> send(HeartbeatRequest request, Duration patience) {
+    private CompletableFuture<HeartbeatResponse> send(HeartbeatRequest request, Duration timeout) {
         return controllers.call(
                 (channel, observer) -> ControllerServiceGrpc.newStub(channel)
-                        .withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS)
+                        .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
                         .heartbeat(request, observer),
-                patience);
+                timeout);
     }
 
     private HeartbeatRequest.Builder report() {

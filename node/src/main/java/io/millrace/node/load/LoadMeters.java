@@ -24,8 +24,8 @@ public final class LoadMeters implements AutoCloseable {
     /** How long is measured until there is a new {@link #latest}. */
     public static final Duration INTERVAL = Duration.ofSeconds(5);
 
-    private static final int MOST_REPORTED = 4096;
-    private static final int MOST_SAMPLERS = 1024;
+    private static final int MAX_REPORTED = 4096;
+    private static final int MAX_SAMPLERS = 1024;
     private static final int FORGOTTEN_AFTER = 12;
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -80,13 +80,13 @@ public final class LoadMeters implements AutoCloseable {
         meters.values().removeIf(meter -> meter.isIdleFor(FORGOTTEN_AFTER));
         long samplers =
                 meters.values().stream().filter(ShardLoadMeter::hasSampler).count();
-        SamplerBudget budget = new SamplerBudget((int) (MOST_SAMPLERS - samplers));
+        SamplerBudget budget = new SamplerBudget((int) (MAX_SAMPLERS - samplers));
         ShardCapacity full = capacity.get();
         List<ShardLoad> loads = new ArrayList<>(meters.size());
         meters.values().forEach(meter -> loads.add(meter.roll(seconds, full, budget)));
         loads.removeIf(load -> load.use() == 0);
         loads.sort(Comparator.comparingDouble(ShardLoad::use).reversed());
-        boolean complete = loads.size() <= MOST_REPORTED;
-        latest = new LoadSnapshot(latest.number() + 1, complete ? loads : loads.subList(0, MOST_REPORTED), complete);
+        boolean complete = loads.size() <= MAX_REPORTED;
+        latest = new LoadSnapshot(latest.number() + 1, complete ? loads : loads.subList(0, MAX_REPORTED), complete);
     }
 }

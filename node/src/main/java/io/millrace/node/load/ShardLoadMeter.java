@@ -24,7 +24,7 @@ final class ShardLoadMeter {
     private static final int SAMPLES_KEPT = 256;
     private static final int KEYS_COUNTED = 32;
     private static final int KEYS_SHOWN = 5;
-    private static final double LEAST_SHARE_SHOWN = 0.05;
+    private static final double MIN_SHARE_SHOWN = 0.05;
 
     /** A key that was met once or twice is chance. */
     private static final int FEWEST_SIGHTINGS = 4;
@@ -137,7 +137,7 @@ final class ShardLoadMeter {
         try {
             Sampler current = sampler;
             if (current == null) {
-                sampler = load.use() >= SamplerBudget.LEAST_USE && budget.take() ? sampler(weight) : null;
+                sampler = load.use() >= SamplerBudget.MIN_USE && budget.take() ? sampler(weight) : null;
                 return load;
             }
             ShardLoad known = new ShardLoad(
@@ -148,7 +148,7 @@ final class ShardLoadMeter {
                     load.refusedPerSecond(),
                     load.use(),
                     current.hashKeys.median(shard.range()),
-                    current.partitionKeys.heaviest(KEYS_SHOWN, LEAST_SHARE_SHOWN).stream()
+                    current.partitionKeys.heaviest(KEYS_SHOWN, MIN_SHARE_SHOWN).stream()
                             .filter(key -> key.sightings() >= FEWEST_SIGHTINGS)
                             .toList());
             current.hashKeys.decay(DECAY);
@@ -182,7 +182,7 @@ final class ShardLoadMeter {
     static final class SamplerBudget {
 
         /** Below a twentieth of its capacity nobody asks for a shard's keys. */
-        static final double LEAST_USE = 0.05;
+        static final double MIN_USE = 0.05;
 
         private int left;
 

@@ -44,7 +44,7 @@ import java.util.concurrent.TimeUnit;
 public final class Peers {
 
     /** A repair makes calls of its own. */
-    private static final int REPAIR_PATIENCE = 6;
+    private static final int REPAIR_TIMEOUT = 6;
 
     private final Channels channels;
     private final Duration timeout;
@@ -87,19 +87,19 @@ public final class Peers {
 
     /** Blocks as another replica has them, for somebody who waits no longer than that. */
     public CompletableFuture<FetchBlocksResponse> blocks(
-            String endpoint, FetchBlocksRequest request, Duration patience) {
-        return read(Reply.to(call -> nodes(endpoint, patience).fetchBlocks(request, call)));
+            String endpoint, FetchBlocksRequest request, Duration maxWait) {
+        return read(Reply.to(call -> nodes(endpoint, maxWait).fetchBlocks(request, call)));
     }
 
     /** Asks another replica where its shards end. */
     public CompletableFuture<MeasureShardsResponse> measure(
-            String endpoint, MeasureShardsRequest request, Duration patience) {
-        return read(Reply.to(call -> nodes(endpoint, patience).measureShards(request, call)));
+            String endpoint, MeasureShardsRequest request, Duration maxWait) {
+        return read(Reply.to(call -> nodes(endpoint, maxWait).measureShards(request, call)));
     }
 
-    private NodeServiceStub nodes(String endpoint, Duration patience) {
+    private NodeServiceStub nodes(String endpoint, Duration maxWait) {
         return NodeServiceGrpc.newStub(channels.to(endpoint))
-                .withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS);
+                .withDeadlineAfter(maxWait.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Has another replica read a range for an audit. */
@@ -110,14 +110,14 @@ public final class Peers {
     /** Has another replica replace blocks, which it fetches first and syncs then. */
     public CompletableFuture<RepairBlocksResponse> repairBlocks(String endpoint, RepairBlocksRequest request) {
         return read(Reply.to(
-                call -> audits(endpoint, timeout.multipliedBy(REPAIR_PATIENCE)).repairBlocks(request, call)));
+                call -> audits(endpoint, timeout.multipliedBy(REPAIR_TIMEOUT)).repairBlocks(request, call)));
     }
 
-    private AuditServiceStub audits(String endpoint, Duration patience) {
+    private AuditServiceStub audits(String endpoint, Duration maxWait) {
         // A server that has just started is there, although the connection to it is not yet.
         return AuditServiceGrpc.newStub(channels.to(endpoint))
                 .withWaitForReady()
-                .withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS);
+                .withDeadlineAfter(maxWait.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Forwards a subscription; the observer paces it. */

@@ -30,7 +30,7 @@ import java.util.concurrent.Executor;
 public final class Tips {
 
     /** How long a question may take: a poll without a wait is held up by it when nobody leads. */
-    private static final Duration PATIENCE = Duration.ofMillis(200);
+    private static final Duration TIMEOUT = Duration.ofMillis(200);
 
     /** A leader that was asked gets longer: without its answer a poll may miss records that it has acknowledged. */
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(1);
@@ -123,7 +123,7 @@ public final class Tips {
             }
             CompletableFuture<Map<Long, Tip>> answer = new CompletableFuture<>();
             leaderCall = CompletableFuture.completedFuture(Map.of());
-            Timers.Timer timer = timers.after(PATIENCE, () -> {
+            Timers.Timer timer = timers.after(TIMEOUT, () -> {
                 var unused =
                         leaderCall.whenComplete((tips, failure) -> answer.complete(failure == null ? tips : Map.of()));
             });

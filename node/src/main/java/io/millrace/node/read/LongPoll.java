@@ -32,8 +32,8 @@ final class LongPoll<T> {
     }
 
     /** Listens, looks once more (the change may have come just before), and waits. */
-    CompletableFuture<T> start(LocalPoll poll, Timers timers, Duration patience) {
-        Timers.Timer timer = timers.after(patience, () -> wakeUps.execute(this::end));
+    CompletableFuture<T> start(LocalPoll poll, Timers timers, Duration timeout) {
+        Timers.Timer timer = timers.after(timeout, () -> wakeUps.execute(this::end));
         AutoCloseable listening = poll.replica().listen(poll.shard().uid(), view -> signal());
         signal();
         return answer.whenComplete((batch, failure) -> {

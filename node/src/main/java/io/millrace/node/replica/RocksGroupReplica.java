@@ -55,7 +55,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
     private static final Logger LOG = LoggerFactory.getLogger(RocksGroupReplica.class);
 
     /** Of a flush, for the log to write what is applied: one sync, mostly none. */
-    private static final Duration LOG_PATIENCE = Duration.ofSeconds(1);
+    private static final Duration LOG_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration LOG_PAUSE = Duration.ofNanos(200_000);
 
@@ -210,9 +210,9 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
     private void awaitOwnLog() {
         LogReader reader = entries;
         TimeSource time = storage.rocks().environment().time();
-        long patience = time.monotonicNanos() + LOG_PATIENCE.toNanos();
+        long timeout = time.monotonicNanos() + LOG_TIMEOUT.toNanos();
         try {
-            while (reader != null && reader.flushedIndex() < applied.index() && time.monotonicNanos() < patience) {
+            while (reader != null && reader.flushedIndex() < applied.index() && time.monotonicNanos() < timeout) {
                 LockSupport.parkNanos(LOG_PAUSE.toNanos());
             }
         } catch (MillraceException stopped) {

@@ -23,12 +23,12 @@ final class EntryReclaimer {
     private static final Logger LOG = LoggerFactory.getLogger(EntryReclaimer.class);
 
     /** Moved in one run, so that the disk is not busy for long; the next run goes on. */
-    private static final long MOST_MOVED_BYTES = 256L << 20;
+    private static final long MAX_MOVED_BYTES = 256L << 20;
 
     /** Looked at in one run: of each it reads how much of which shard it has. */
-    private static final int MOST_FILES = 1000;
+    private static final int MAX_FILES = 1000;
 
-    private static final long PATIENCE_MILLIS = 200;
+    private static final long TIMEOUT_MILLIS = 200;
 
     private final GroupStore store;
     private final LongUnaryOperator firstOffsets;
@@ -68,7 +68,7 @@ final class EntryReclaimer {
             FileContents contents = FileContents.of(db, file);
             long living = contents.livingBytes(firstOffsets);
             boolean allLive = contents.parts().stream().allMatch(part -> part.lives(firstOffsets));
-            if (living > 0 && (allLive || 2 * living > file.bytes() || moved + living > MOST_MOVED_BYTES)) {
+            if (living > 0 && (allLive || 2 * living > file.bytes() || moved + living > MAX_MOVED_BYTES)) {
                 continue;
             }
             if (living == 0 || move(db, file, contents)) {
@@ -91,10 +91,10 @@ final class EntryReclaimer {
     /** In turn, from behind the last one that was looked at. */
     private List<EntryFiles.Kept> next(List<EntryFiles.Kept> all) {
         List<EntryFiles.Kept> next = new ArrayList<>();
-        all.stream().filter(file -> file.first() > seen).limit(MOST_FILES).forEach(next::add);
+        all.stream().filter(file -> file.first() > seen).limit(MAX_FILES).forEach(next::add);
         all.stream()
                 .filter(file -> file.first() <= seen)
-                .limit(MOST_FILES - next.size())
+                .limit(MAX_FILES - next.size())
                 .forEach(next::add);
         if (!next.isEmpty()) {
             seen = next.get(next.size() - 1).first();
@@ -180,7 +180,7 @@ final class EntryReclaimer {
     /** Who replaces the store holds this lock and waits for us. */
     private boolean lockApplying() {
         try {
-            return applying.tryLock(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+            return applying.tryLock(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 final class PlacedBytes {
 
     /** Of more and smaller entries a file is read instead, which costs less memory. */
-    private static final int MOST_ENTRIES = 4096;
+    private static final int MAX_ENTRIES = 4096;
 
     private final NavigableMap<Long, Map<Long, Long>> entries = new TreeMap<>();
     private long unknownUpTo = Long.MAX_VALUE;
@@ -29,7 +29,7 @@ final class PlacedBytes {
             return;
         }
         entries.put(index, bytesByShard);
-        if (entries.size() > MOST_ENTRIES) {
+        if (entries.size() > MAX_ENTRIES) {
             beginAfter(index);
         }
     }

@@ -62,12 +62,12 @@ public final class ShardRouter {
      * meanwhile is tried again for a moment when it came from a client: such a refusal is definite.
      *
      * @param records valid and not too large for the stream
-     * @param patience how long a put of a client follows shards that close and leaders that move
+     * @param timeout how long a put of a client follows shards that close and leaders that move
      * @return one outcome per record, in order; the future itself never fails
      */
     public CompletableFuture<List<AppendOutcome>> put(
-            StreamInfo stream, List<PlainRecord> records, Origin origin, Duration patience) {
-        long deadline = env.time().monotonicNanos() + patience.toNanos();
+            StreamInfo stream, List<PlainRecord> records, Origin origin, Duration timeout) {
+        long deadline = env.time().monotonicNanos() + timeout.toNanos();
         PutCall call = new PutCall(stream.name(), records, origin, env, executor, deadline, this::attempt);
         call.start();
         return call.future();

@@ -73,7 +73,7 @@ class AuditorTest {
     }
 
     @Test
-    void damageThatNobodyHasReadIsMended() {
+    void damageThatNobodyHasReadIsRepaired() {
         trio.damage(0, 1, 0);
         trio.damage(1, 1, 57);
         AuditState state = trio.audited(0);

@@ -142,7 +142,7 @@ class BlocksInTheLogTest {
     }
 
     @Test
-    void anEntryThatIsNowhereIsDamageThatAPeerMends() throws IOException {
+    void anEntryThatIsNowhereIsDamageThatAPeerRepairs() throws IOException {
         byte[] block = Commands.records("a");
         try (ReplicaRig rig = new ReplicaRig(directory, 0)) {
             rig.apply(Commands.open(1));

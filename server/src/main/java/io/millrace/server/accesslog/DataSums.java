@@ -19,7 +19,7 @@ public final class DataSums implements AutoCloseable {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     /** Further ones of a minute are summed as one. */
-    private static final int MOST = 10_000;
+    private static final int MAX = 10_000;
 
     private static final Key OTHERS = new Key("others", "", "");
 
@@ -43,7 +43,7 @@ public final class DataSums implements AutoCloseable {
         Map<Key, Count> now = counts;
         Key key = new Key(principal, method.substring(method.lastIndexOf('/') + 1), stream(request));
         Count count = now.computeIfAbsent(
-                now.size() < MOST || now.containsKey(key) ? key : OTHERS,
+                now.size() < MAX || now.containsKey(key) ? key : OTHERS,
                 it -> new Count(new LongAdder(), new LongAdder()));
         count.calls().increment();
         if (failed) {

@@ -13,7 +13,7 @@ import java.util.List;
 final class RequestJson {
 
     private static final int LONGEST_TEXT = 512;
-    private static final int MOST_ELEMENTS = 20;
+    private static final int MAX_ELEMENTS = 20;
 
     private static final String PRIVATE = "***";
 
@@ -32,7 +32,7 @@ final class RequestJson {
                         SafeFields.isDestinationUrl(field) ? cut(EndpointUrls.hidden((String) value)) : PRIVATE);
             } else if (field.isRepeated()) {
                 ArrayNode array = json.putArray(field.getJsonName());
-                ((List<?>) value).stream().limit(MOST_ELEMENTS).forEach(element -> array.add(value(field, element)));
+                ((List<?>) value).stream().limit(MAX_ELEMENTS).forEach(element -> array.add(value(field, element)));
             } else {
                 json.set(field.getJsonName(), value(field, value));
             }

@@ -17,7 +17,7 @@ final class AnonymousCalls {
     private static final Logger LOG = LoggerFactory.getLogger(AnonymousCalls.class);
 
     /** Of so many addresses a line is logged; the metric counts on. */
-    private static final int MOST_ADDRESSES = 1_000;
+    private static final int MAX_ADDRESSES = 1_000;
 
     private final ClusterView cluster;
     private final Counter served;
@@ -83,7 +83,7 @@ final class AnonymousCalls {
 
     private void report(String method, String address) {
         served.inc();
-        if (logged.size() < MOST_ADDRESSES && logged.add(address)) {
+        if (logged.size() < MAX_ADDRESSES && logged.add(address)) {
             LOG.warn(
                     "{} calls {} without proof of who it is; security.authentication: required refuses that",
                     address,

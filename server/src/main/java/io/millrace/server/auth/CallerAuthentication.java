@@ -55,7 +55,7 @@ public final class CallerAuthentication implements ServerInterceptor {
     private final CallerCheck check;
     private final AnonymousCalls anonymous;
     private final AccessLogging log;
-    private final FailedProofs failed;
+    private final FailedAuthentications failed;
     private final Timers timers;
 
     /**
@@ -83,7 +83,7 @@ public final class CallerAuthentication implements ServerInterceptor {
             ServerConfig config,
             Cluster cluster,
             AccessLogging log,
-            FailedProofs failed,
+            FailedAuthentications failed,
             Environment environment,
             CollectorRegistry metrics) {
         this.cluster = cluster;
@@ -113,7 +113,7 @@ public final class CallerAuthentication implements ServerInterceptor {
             log.refused(method, caller.build(), refused.code().name());
             return refuse(call, refused, caller.getSourceIp());
         }
-        Context context = Callers.contextOf(known).withValue(PROOF, () -> requireProof(known, method, headers));
+        Context context = Callers.contextOf(known).withValue(PROOF, () -> requireCredentials(known, method, headers));
         return Contexts.interceptCall(context, call, headers, next);
     }
 
@@ -139,7 +139,7 @@ public final class CallerAuthentication implements ServerInterceptor {
     }
 
     /** Certificates are not looked at again: {@code tls.max-connection-age} ends their connections. */
-    private void requireProof(Caller caller, String method, Metadata headers) {
+    private void requireCredentials(Caller caller, String method, Metadata headers) {
         if (!caller.getAccessKeyId().isEmpty()) {
             var unused = check.secret(caller.getAccessKeyId());
         } else if (Callers.isKnown(caller)) {

@@ -98,10 +98,10 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
         if (call.getMethodDescriptor().getType().serverSendsOneMessage()) {
             return new Checked<>(next.startCall(call, headers), check);
         }
-        Runnable proof = CallerAuthentication.PROOF.get();
+        Runnable credentials = CallerAuthentication.PROOF.get();
         return new Checked<>(
                 lasting.start(call, headers, next, message -> {
-                    proof.run();
+                    credentials.run();
                     check.accept(message);
                 }),
                 check);

@@ -24,7 +24,7 @@ public final class ConsoleGuard implements Guard {
     private final CallerCheck check;
     private final CallerAuthentication authentication;
     private final CallerAuthorization authorization;
-    private final FailedProofs failed;
+    private final FailedAuthentications failed;
     private final Optional<IdentityProvider> provider;
     private final String ownSecret;
 
@@ -39,7 +39,7 @@ public final class ConsoleGuard implements Guard {
             Supplier<MetadataImage> image,
             CallerAuthentication authentication,
             CallerAuthorization authorization,
-            FailedProofs failed,
+            FailedAuthentications failed,
             Optional<IdentityProvider> provider,
             String ownSecret,
             TimeSource time) {

@@ -33,7 +33,7 @@ final class ProviderKeys implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProviderKeys.class);
     private static final int CONNECT_MILLIS = 3_000;
     private static final int READ_MILLIS = 5_000;
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
 
     private final OidcConfig config;
     private final ResourceRetriever http;
@@ -61,7 +61,7 @@ final class ProviderKeys implements AutoCloseable {
         http = new DefaultResourceRetriever(
                 CONNECT_MILLIS,
                 READ_MILLIS,
-                MOST_BYTES,
+                MAX_BYTES,
                 true,
                 TrustedAuthorities.of(config.trustedCertificates(), time)
                         .map(SSLContext::getSocketFactory)

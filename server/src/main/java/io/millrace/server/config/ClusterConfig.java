@@ -30,7 +30,7 @@ public record ClusterConfig(
 
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9_.-]{1,64}");
     static final int SHORTEST_SECRET = 16;
-    private static final int MOST_GROUPS = 300;
+    private static final int MAX_GROUPS = 300;
 
     public ClusterConfig {
         controllers = List.copyOf(controllers);
@@ -59,7 +59,7 @@ public record ClusterConfig(
                 replicationFactor == 1 || replicationFactor == 3,
                 "replication-factor",
                 replicationFactor + " is not supported; use 1 or 3");
-        Check.between(1, MOST_GROUPS, "groups-per-three-nodes", groupsPerThreeNodes);
+        Check.between(1, MAX_GROUPS, "groups-per-three-nodes", groupsPerThreeNodes);
     }
 
     ClusterConfig withControllers(List<ControllerAddress> others) {

@@ -35,14 +35,14 @@ public record DeliveryConfig(
         DataSize memory) {
 
     /** Room for the largest record, and for it as a dead letter. */
-    private static final DataSize LEAST = DataSize.mib(32);
+    private static final DataSize MIN = DataSize.mib(32);
 
-    private static final DataSize MOST = DataSize.mib(1024 * 1024);
+    private static final DataSize MAX = DataSize.mib(1024 * 1024);
 
     public DeliveryConfig {
         places = List.copyOf(places);
         allowedHosts = List.copyOf(allowedHosts);
         functions = List.copyOf(functions);
-        Check.between(LEAST, MOST, "memory", memory);
+        Check.between(MIN, MAX, "memory", memory);
     }
 }

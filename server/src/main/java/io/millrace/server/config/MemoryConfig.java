@@ -17,13 +17,13 @@ public record MemoryConfig(
                 fallback = "128MiB")
         DataSize tailCache) {
 
-    private static final DataSize LEAST = DataSize.mib(1);
-    private static final DataSize MOST = DataSize.mib(1024 * 1024);
+    private static final DataSize MIN = DataSize.mib(1);
+    private static final DataSize MAX = DataSize.mib(1024 * 1024);
 
     public MemoryConfig {
-        Check.between(LEAST, MOST, "block-cache", blockCache);
-        Check.between(LEAST, MOST, "write-buffers", writeBuffers);
-        Check.between(LEAST, writeBuffers, "group-write-buffer", groupWriteBuffer);
-        Check.between(LEAST, MOST, "tail-cache", tailCache);
+        Check.between(MIN, MAX, "block-cache", blockCache);
+        Check.between(MIN, MAX, "write-buffers", writeBuffers);
+        Check.between(MIN, writeBuffers, "group-write-buffer", groupWriteBuffer);
+        Check.between(MIN, MAX, "tail-cache", tailCache);
     }
 }

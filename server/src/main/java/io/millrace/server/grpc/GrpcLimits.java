@@ -16,7 +16,7 @@ final class GrpcLimits {
 
     static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(5);
     /** Clients may probe this often. */
-    static final Duration LEAST_KEEP_ALIVE_OF_CLIENTS = Duration.ofSeconds(5);
+    static final Duration MIN_KEEP_ALIVE_OF_CLIENTS = Duration.ofSeconds(5);
 
     static final int CALLS_PER_CONNECTION = 4096;
     /** Of those that are no streams. */

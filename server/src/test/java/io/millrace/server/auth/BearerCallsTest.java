@@ -25,7 +25,7 @@ import io.millrace.proto.api.v1.ListPoliciesResponse;
 import io.millrace.proto.storage.v1.IdentityState;
 import io.millrace.server.config.Authentication;
 import io.millrace.server.config.ConfigLoader;
-import io.millrace.server.grpc.GrpcFrontDoor;
+import io.millrace.server.grpc.GrpcEndpoint;
 import java.io.IOException;
 import java.util.Date;
 import java.util.List;
@@ -45,7 +45,7 @@ class BearerCallsTest {
 
     private GuardedPort port = new GuardedPort();
     private TestProvider provider;
-    private GrpcFrontDoor door;
+    private GrpcEndpoint endpoint;
 
     @BeforeAll
     static void makeKey() throws JOSEException {
@@ -61,7 +61,7 @@ class BearerCallsTest {
                         .oidc(),
                 port.env,
                 Runnable::run));
-        door = port.open(List.of(new Access().bindService()), List.of());
+        endpoint = port.open(List.of(new Access().bindService()), List.of());
     }
 
     @AfterEach
@@ -91,7 +91,7 @@ class BearerCallsTest {
     }
 
     @Test
-    void areAnonymousWhereNobodyNeedsAProofUntilSomebodySaysWhatTheyMay() throws JOSEException {
+    void areAnonymousWhereNobodyNeedsACredentialsUntilSomebodySaysWhatTheyMay() throws JOSEException {
         port.setting = Authentication.OPTIONAL;
         String token = token(List.of("shops"));
         assertThat(caller(token)).returns("anonymous", Caller::getPrincipal).returns(0, Caller::getGroupsCount);
@@ -117,7 +117,7 @@ class BearerCallsTest {
     void mayHaveAnyTokenWhereNoProviderIsSet() throws IOException {
         port.close();
         port = new GuardedPort();
-        door = port.open(List.of(new Access().bindService()), List.of());
+        endpoint = port.open(List.of(new Access().bindService()), List.of());
         port.setting = Authentication.OPTIONAL;
         assertThat(caller("secret").getPrincipal()).isEqualTo("anonymous");
     }
@@ -156,7 +156,8 @@ class BearerCallsTest {
     private Channel with(String token) {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "bearer " + token);
-        return ClientInterceptors.intercept(port.strangers(door), MetadataUtils.newAttachHeadersInterceptor(headers));
+        return ClientInterceptors.intercept(
+                port.strangers(endpoint), MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     private static ErrorCode codeOf(ThrowingCallable call) {

@@ -22,7 +22,7 @@ import io.millrace.proto.api.v1.PutRecordsRequest;
 import io.millrace.proto.api.v1.PutRecordsResponse;
 import io.millrace.proto.api.v1.StreamServiceGrpc;
 import io.millrace.server.config.Authentication;
-import io.millrace.server.grpc.GrpcFrontDoor;
+import io.millrace.server.grpc.GrpcEndpoint;
 import io.millrace.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,11 +42,11 @@ class CallerAuthenticationTest {
 
     private final GuardedPort port = new GuardedPort();
     private final AtomicReference<Caller> callerOfPut = new AtomicReference<>();
-    private GrpcFrontDoor door;
+    private GrpcEndpoint endpoint;
 
     @BeforeEach
     void open() throws IOException {
-        door = port.open(List.of(new WhoAmI().bindService(), new Records().bindService()), List.of());
+        endpoint = port.open(List.of(new WhoAmI().bindService(), new Records().bindService()), List.of());
     }
 
     @AfterEach
@@ -56,16 +56,16 @@ class CallerAuthenticationTest {
 
     @Test
     void takesASignatureOfAKeyOfTheClusterOrOfTheSettings() {
-        assertThat(call(port.strangers(door), signed("ADMIN", "secret")))
+        assertThat(call(port.strangers(endpoint), signed("ADMIN", "secret")))
                 .returns("user/admin", Caller::getPrincipal)
                 .returns("ADMIN", Caller::getAccessKeyId)
                 .returns("127.0.0.1", Caller::getSourceIp);
-        assertThat(call(port.strangers(door), signed("OWN", "own secret")).getPrincipal())
+        assertThat(call(port.strangers(endpoint), signed("OWN", "own secret")).getPrincipal())
                 .isEqualTo("user/admin");
     }
 
     @Test
-    void refusesWrongProofsWhateverTheRule() {
+    void refusesWrongCredentialssWhateverTheRule() {
         for (Authentication rule : List.of(Authentication.REQUIRED, Authentication.REPORT, Authentication.OPTIONAL)) {
             port.setting = rule;
             assertRefused(signed("ADMIN", "other"), "not signed with the secret of access key ADMIN");
@@ -76,13 +76,13 @@ class CallerAuthenticationTest {
     /** Who has the right key is served at once, from the same address too, and each guess is in the log. */
     @Test
     void letsThoseWaitWhoGuess() throws IOException {
-        for (int i = 0; i < FailedProofs.AT_ONCE; i++) {
+        for (int i = 0; i < FailedAuthentications.AT_ONCE; i++) {
             assertRefused(signed("ADMIN", "guess " + i), "not signed with the secret");
         }
         CompletableFuture<Throwable> refusal = CompletableFuture.supplyAsync(
-                () -> catchThrowable(() -> call(port.strangers(door), signed("ADMIN", "x"))));
+                () -> catchThrowable(() -> call(port.strangers(endpoint), signed("ADMIN", "x"))));
         Await.until("a refusal waits", () -> !port.waiting.isEmpty());
-        assertThat(call(port.strangers(door), signed("ADMIN", "secret")).getPrincipal())
+        assertThat(call(port.strangers(endpoint), signed("ADMIN", "secret")).getPrincipal())
                 .isEqualTo("user/admin");
         assertThat(refusal).isNotDone();
         port.waiting.remove().run();
@@ -90,26 +90,28 @@ class CallerAuthenticationTest {
         port.close();
         assertThat(Files.readAllLines(port.logs.resolve("access.log")))
                 .filteredOn(line -> line.contains("\"errorCode\":\"UNAUTHENTICATED\""))
-                .hasSize(FailedProofs.AT_ONCE + 1);
+                .hasSize(FailedAuthentications.AT_ONCE + 1);
     }
 
     @Test
     void refusesSignaturesOfAnotherTime() {
         Metadata signed = signed("ADMIN", "secret");
         port.env.runFor(Duration.ofSeconds(299));
-        assertThat(call(port.strangers(door), signed).getPrincipal()).isEqualTo("user/admin");
+        assertThat(call(port.strangers(endpoint), signed).getPrincipal()).isEqualTo("user/admin");
         port.env.runFor(Duration.ofSeconds(2));
         assertRefused(signed, "set the client's clock");
     }
 
     @Test
-    void servesCallsWithoutProofAsTheSettingSays() {
+    void servesCallsWithoutCredentialsAsTheSettingSays() {
         assertRefused(new Metadata(), "security.authentication: report");
         port.setting = Authentication.REPORT;
-        assertThat(call(port.strangers(door), new Metadata()).getPrincipal()).isEqualTo("anonymous");
+        assertThat(call(port.strangers(endpoint), new Metadata()).getPrincipal())
+                .isEqualTo("anonymous");
         assertThat(counted()).isEqualTo(1);
         port.setting = Authentication.OPTIONAL;
-        assertThat(call(port.strangers(door), new Metadata()).getPrincipal()).isEqualTo("anonymous");
+        assertThat(call(port.strangers(endpoint), new Metadata()).getPrincipal())
+                .isEqualTo("anonymous");
         assertThat(counted()).isEqualTo(1);
     }
 
@@ -119,10 +121,10 @@ class CallerAuthenticationTest {
         passedOn.put(Callers.FORWARDED, "1");
         passedOn.put(
                 Callers.HEADER, Caller.newBuilder().setPrincipal("user/alice").build());
-        assertThat(call(port.servers(door), passedOn).getPrincipal()).isEqualTo("user/alice");
+        assertThat(call(port.servers(endpoint), passedOn).getPrincipal()).isEqualTo("user/alice");
         assertRefused(passedOn, "who it is");
         port.setting = Authentication.OPTIONAL;
-        assertThat(call(port.strangers(door), passedOn).getPrincipal()).isEqualTo("anonymous");
+        assertThat(call(port.strangers(endpoint), passedOn).getPrincipal()).isEqualTo("anonymous");
     }
 
     /** A client may put at any server; the one that leads the shard must take it from there. */
@@ -130,7 +132,7 @@ class CallerAuthenticationTest {
     void servesRecordsThatANodePassesOn() throws Exception {
         Peers peers = new Peers(port.ofServers(), Duration.ofSeconds(10));
         Callable<PutRecordsResponse> put =
-                () -> peers.put("127.0.0.1:" + door.port(), PutRecordsRequest.getDefaultInstance())
+                () -> peers.put("127.0.0.1:" + endpoint.port(), PutRecordsRequest.getDefaultInstance())
                         .join();
         Caller alice = Caller.newBuilder().setPrincipal("user/alice").build();
         assertThat(Callers.contextOf(alice).call(put).getFailedCount()).isEqualTo(7);
@@ -143,20 +145,20 @@ class CallerAuthenticationTest {
         Metadata passedOn = new Metadata();
         passedOn.put(Callers.FORWARDED, "1");
         port.image = GuardedPort.cluster(FeatureLevels.RAISED);
-        assertThat(call(port.servers(door), passedOn).getPrincipal()).isEqualTo("anonymous");
+        assertThat(call(port.servers(endpoint), passedOn).getPrincipal()).isEqualTo("anonymous");
         port.image = GuardedPort.cluster(FeatureLevels.KNOWN);
-        assertThat(codeOf(() -> call(port.servers(door), passedOn))).isEqualTo(ErrorCode.UNAUTHENTICATED);
+        assertThat(codeOf(() -> call(port.servers(endpoint), passedOn))).isEqualTo(ErrorCode.UNAUTHENTICATED);
     }
 
     @Test
     void knowsServersThatCallForThemselves() {
-        assertThat(call(port.servers(door), new Metadata()).getPrincipal()).isEqualTo("server");
+        assertThat(call(port.servers(endpoint), new Metadata()).getPrincipal()).isEqualTo("server");
     }
 
     @Test
     void sendsCallersToAnotherServerWhileItKnowsNothing() {
         port.image = MetadataImage.EMPTY;
-        assertThat(codeOf(() -> call(port.strangers(door), signed("ADMIN", "secret"))))
+        assertThat(codeOf(() -> call(port.strangers(endpoint), signed("ADMIN", "secret"))))
                 .isEqualTo(ErrorCode.NO_LEADER);
     }
 
@@ -180,7 +182,8 @@ class CallerAuthenticationTest {
     }
 
     private void assertRefused(Metadata headers, String why) {
-        MillraceException refusal = GrpcErrors.fromStatus(catchThrowable(() -> call(port.strangers(door), headers)));
+        MillraceException refusal =
+                GrpcErrors.fromStatus(catchThrowable(() -> call(port.strangers(endpoint), headers)));
         assertThat(refusal.code()).isEqualTo(ErrorCode.UNAUTHENTICATED);
         assertThat(refusal).hasMessageContaining(why);
     }

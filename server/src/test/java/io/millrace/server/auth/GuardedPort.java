@@ -24,8 +24,8 @@ import io.millrace.server.config.Authentication;
 import io.millrace.server.config.ConfigLoader;
 import io.millrace.server.config.ResourcePolicyRule;
 import io.millrace.server.config.ServerConfig;
+import io.millrace.server.grpc.GrpcEndpoint;
 import io.millrace.server.grpc.GrpcExecutor;
-import io.millrace.server.grpc.GrpcFrontDoor;
 import io.millrace.server.grpc.ServerChannels;
 import io.millrace.testkit.SimulatedEnvironment;
 import io.millrace.testkit.TestPorts;
@@ -69,7 +69,7 @@ final class GuardedPort implements AutoCloseable {
     private final ServerChannels servers = new ServerChannels(config, Optional.empty(), executor);
     private final List<AutoCloseable> open = new ArrayList<>();
 
-    GrpcFrontDoor open(List<ServerServiceDefinition> services, List<ServerServiceDefinition> internal)
+    GrpcEndpoint open(List<ServerServiceDefinition> services, List<ServerServiceDefinition> internal)
             throws IOException {
         AccessLog log = new AccessLog(logs, config.accessLog(), metrics);
         AccessLogging logging = new AccessLogging(log, null, env.time());
@@ -84,20 +84,20 @@ final class GuardedPort implements AutoCloseable {
                         tokens,
                         authorization::knows),
                 logging,
-                new FailedProofs(env.time()),
+                new FailedAuthentications(env.time()),
                 withWaiting(),
                 metrics);
-        GrpcFrontDoor door = new GrpcFrontDoor(
+        GrpcEndpoint endpoint = new GrpcEndpoint(
                 config,
                 Optional.empty(),
                 services,
                 List.of(authentication, logging, authorization),
                 internal,
                 executor);
-        open.add(door);
+        open.add(endpoint);
         open.add(authorization);
         open.add(log);
-        return door;
+        return endpoint;
     }
 
     private static Path directory() {
@@ -140,8 +140,8 @@ final class GuardedPort implements AutoCloseable {
     }
 
     /** Channel of somebody without the cluster's secret. */
-    Channel strangers(GrpcFrontDoor door) {
-        return strangers.to("127.0.0.1:" + door.port());
+    Channel strangers(GrpcEndpoint endpoint) {
+        return strangers.to("127.0.0.1:" + endpoint.port());
     }
 
     /** As a server of the cluster calls others. */
@@ -150,8 +150,8 @@ final class GuardedPort implements AutoCloseable {
     }
 
     /** Channel of a server of the cluster. */
-    Channel servers(GrpcFrontDoor door) {
-        return servers.to("127.0.0.1:" + door.port());
+    Channel servers(GrpcEndpoint endpoint) {
+        return servers.to("127.0.0.1:" + endpoint.port());
     }
 
     long nowSeconds() {

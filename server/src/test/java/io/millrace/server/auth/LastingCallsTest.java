@@ -23,7 +23,7 @@ import io.millrace.proto.api.v1.SubscribeRequest;
 import io.millrace.proto.storage.v1.IdentityState;
 import io.millrace.server.config.Authentication;
 import io.millrace.server.config.ConfigLoader;
-import io.millrace.server.grpc.GrpcFrontDoor;
+import io.millrace.server.grpc.GrpcEndpoint;
 import io.millrace.testkit.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -44,11 +44,11 @@ class LastingCallsTest {
 
     private final GuardedPort port = new GuardedPort();
     private final Pushes pushes = new Pushes();
-    private GrpcFrontDoor door;
+    private GrpcEndpoint endpoint;
 
     @BeforeEach
     void open() throws IOException {
-        door = port.open(List.of(pushes.bindService()), List.of());
+        endpoint = port.open(List.of(pushes.bindService()), List.of());
         allow("user/nobody", "Consumer");
     }
 
@@ -91,7 +91,7 @@ class LastingCallsTest {
     }
 
     @Test
-    void endWhenCallsWithoutProofAreNotServedAnyMore() {
+    void endWhenCallsWithoutCredentialsAreNotServedAnyMore() {
         port.setting = Authentication.REPORT;
         Iterator<SubscribeEvent> events = subscribe(new Metadata());
         port.env.runFor(LastingCalls.PAUSE);
@@ -113,7 +113,7 @@ class LastingCallsTest {
                     withTokens.env,
                     Runnable::run));
             withTokens.learn(identity("group/shops", "Consumer"));
-            GrpcFrontDoor opened = withTokens.open(List.of(pushes.bindService()), List.of());
+            GrpcEndpoint opened = withTokens.open(List.of(pushes.bindService()), List.of());
             String token = TestProvider.token(
                     key,
                     new JWTClaimsSet.Builder()
@@ -159,7 +159,7 @@ class LastingCallsTest {
     }
 
     private Iterator<SubscribeEvent> subscribe(Metadata headers) {
-        return subscribe(port.strangers(door), headers);
+        return subscribe(port.strangers(endpoint), headers);
     }
 
     /** Returns when the first event is there. */

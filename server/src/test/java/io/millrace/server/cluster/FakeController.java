@@ -14,7 +14,7 @@ import io.millrace.proto.internal.v1.RegisterNodeResponse;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.server.config.ConfigLoader;
 import io.millrace.server.config.ServerConfig;
-import io.millrace.server.grpc.GrpcFrontDoor;
+import io.millrace.server.grpc.GrpcEndpoint;
 import io.millrace.testkit.TestPorts;
 import java.io.IOException;
 import java.util.List;
@@ -26,18 +26,18 @@ import java.util.concurrent.ExecutorService;
 /** A controller that does as the test says, behind a real port. */
 final class FakeController extends ControllerServiceGrpc.ControllerServiceImplBase implements AutoCloseable {
 
-    private final GrpcFrontDoor door;
+    private final GrpcEndpoint frontEnd;
     private final List<ServerCallStreamObserver<ImageUpdate>> followers = new CopyOnWriteArrayList<>();
     final List<Long> askedFrom = new CopyOnWriteArrayList<>();
     volatile String leader = "";
 
     FakeController(ExecutorService executor) throws IOException {
         ServerConfig config = ConfigLoader.of(Map.of("listen.grpc-port", String.valueOf(TestPorts.next())));
-        door = new GrpcFrontDoor(config, Optional.empty(), List.of(), List.of(), List.of(bindService()), executor);
+        frontEnd = new GrpcEndpoint(config, Optional.empty(), List.of(), List.of(), List.of(bindService()), executor);
     }
 
     String endpoint() {
-        return "127.0.0.1:" + door.port();
+        return "127.0.0.1:" + frontEnd.port();
     }
 
     int followers() {
@@ -90,6 +90,6 @@ final class FakeController extends ControllerServiceGrpc.ControllerServiceImplBa
 
     @Override
     public void close() {
-        door.close();
+        frontEnd.close();
     }
 }

@@ -52,7 +52,7 @@ class RenewedCertificatesTest {
     private final ExecutorService executor = GrpcExecutor.create();
     private TlsFiles called;
     private TlsFiles calling;
-    private GrpcFrontDoor door;
+    private GrpcEndpoint endpoint;
     private ServerChannels channels;
     private volatile Seen last = new Seen("", "");
 
@@ -65,7 +65,7 @@ class RenewedCertificatesTest {
         calling = files("client");
         ServerConfig config = ConfigLoader.of(
                 Map.of("listen.grpc-port", String.valueOf(TestPorts.next()), "tls.max-connection-age", "1s"));
-        door = new GrpcFrontDoor(
+        endpoint = new GrpcEndpoint(
                 config,
                 Optional.of(called),
                 List.of(ServerInterceptors.intercept(new NoStreams(), new Witness())),
@@ -78,7 +78,7 @@ class RenewedCertificatesTest {
     @AfterEach
     void close() {
         channels.close();
-        door.close();
+        endpoint.close();
         executor.shutdownNow();
         environment.close();
     }
@@ -118,7 +118,7 @@ class RenewedCertificatesTest {
     }
 
     private void call() {
-        var unused = AdminServiceGrpc.newBlockingStub(channels.to("127.0.0.1:" + door.port()))
+        var unused = AdminServiceGrpc.newBlockingStub(channels.to("127.0.0.1:" + endpoint.port()))
                 .listStreams(ListStreamsRequest.getDefaultInstance());
     }
 

@@ -28,12 +28,12 @@ public final class KplApplication {
     private static final Logger log = LoggerFactory.getLogger(KplApplication.class);
 
     /** The KPL itself bounds nothing. */
-    private static final int MOST_OUTSTANDING = 20_000;
+    private static final int MAX_OUTSTANDING = 20_000;
 
-    private static final int MOST_WARM_UPS = 500;
+    private static final int MAX_WARM_UPS = 500;
 
     private final Options options;
-    private final Semaphore room = new Semaphore(MOST_OUTSTANDING);
+    private final Semaphore room = new Semaphore(MAX_OUTSTANDING);
     private final AtomicInteger failures = new AtomicInteger();
 
     private KplApplication(Options options) {
@@ -64,21 +64,21 @@ public final class KplApplication {
                     MoreExecutors.directExecutor());
         }
         producer.flushSync();
-        room.acquire(MOST_OUTSTANDING);
+        room.acquire(MAX_OUTSTANDING);
         producer.destroy();
         return failures.get();
     }
 
     /** Returns when the daemon aggregates, for which it needs the shard map; it sends records alone until then. */
     private void warmUp(KinesisProducer producer) throws InterruptedException, ExecutionException {
-        for (int i = 0; i < MOST_WARM_UPS; i++) {
+        for (int i = 0; i < MAX_WARM_UPS; i++) {
             Future<UserRecordResult> one = warmUpRecord(producer, 2 * i);
             Future<UserRecordResult> other = warmUpRecord(producer, 2 * i + 1);
             if (one.get().getSequenceNumber().equals(other.get().getSequenceNumber())) {
                 return;
             }
         }
-        throw new IllegalStateException("the KPL does not aggregate after " + MOST_WARM_UPS + " pairs of records");
+        throw new IllegalStateException("the KPL does not aggregate after " + MAX_WARM_UPS + " pairs of records");
     }
 
     private Future<UserRecordResult> warmUpRecord(KinesisProducer producer, int number) {

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KclIT {
 
     private static final int SHARDS = 8;
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final String FIRST = "first";
     private static final String SECOND = "second";
 
@@ -56,7 +56,7 @@ class KclIT {
             String name, Collector collector, Deliveries deliveries, NumberedPuts puts, Map<String, String> options) {
 
         void await(String what, BooleanSupplier condition, Program... workers) {
-            Await.until(what, PATIENCE, () -> condition.getAsBoolean() || isBroken(workers), () -> state(workers));
+            Await.until(what, TIMEOUT, () -> condition.getAsBoolean() || isBroken(workers), () -> state(workers));
             assertThat(isBroken(workers)).as(() -> state(workers)).isFalse();
         }
 

@@ -38,7 +38,7 @@ class KplIT {
     private static final String STREAM = "kpl";
     private static final String MAGIC = "f3899ac2";
     private static final Duration PUT = Duration.ofSeconds(120);
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final Duration POLL = Duration.ofSeconds(1);
 
     private final KinesisServers servers = KinesisServers.shared();
@@ -96,7 +96,7 @@ class KplIT {
             int all = byOurs.count();
             Await.until(
                     "the KCL has read all " + all,
-                    PATIENCE,
+                    TIMEOUT,
                     () -> byKcl.count() >= all || !reader.isAlive(),
                     () -> byKcl + reader.logTail());
             Await.until(
@@ -124,7 +124,7 @@ class KplIT {
             assertThat(writer.output()).contains("AccessDeniedException").contains("kinesis:PutRecords");
             Await.until(
                     "the KCL is refused",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> reader.output().contains("is not authorized to perform: dynamodb:DescribeTable"),
                     reader::logTail);
         }

@@ -41,10 +41,10 @@ public final class Program implements AutoCloseable {
     }
 
     /** Waits for the end; its exit code. */
-    public int exitCode(Duration patience) {
+    public int exitCode(Duration timeout) {
         try {
-            if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new AssertionError("not over after " + patience.toSeconds() + " s" + logTail());
+            if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw new AssertionError("not over after " + timeout.toSeconds() + " s" + logTail());
             }
             return process.exitValue();
         } catch (InterruptedException e) {

@@ -24,13 +24,13 @@ final class StoreRules implements AutoCloseable {
     private static final String CONTINUE = "HTTP/1.1 100 Continue\r\n\r\n";
 
     private final URI store;
-    private final ServerSocket door;
+    private final ServerSocket endpoint;
     private volatile String archived = "";
 
     StoreRules(String store) {
         this.store = URI.create(store);
         try {
-            door = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+            endpoint = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -38,7 +38,7 @@ final class StoreRules implements AutoCloseable {
     }
 
     String url() {
-        return "http://127.0.0.1:" + door.getLocalPort();
+        return "http://127.0.0.1:" + endpoint.getLocalPort();
     }
 
     /** Objects with this in their names lie in an archive now; empty for none. */
@@ -47,9 +47,9 @@ final class StoreRules implements AutoCloseable {
     }
 
     private void accept() {
-        while (!door.isClosed()) {
+        while (!endpoint.isClosed()) {
             try {
-                Socket client = door.accept();
+                Socket client = endpoint.accept();
                 start(() -> serve(client));
             } catch (IOException closed) {
                 return;
@@ -146,6 +146,6 @@ final class StoreRules implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        door.close();
+        endpoint.close();
     }
 }

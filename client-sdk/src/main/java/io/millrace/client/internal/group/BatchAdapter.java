@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Gives batches to a {@link ShardProcessor}; its calls come one at a time. */
 final class BatchAdapter implements ProcessorAdapter {
 
-    private static final int MOST_STATE = 4096;
+    private static final int MAX_STATE = 4096;
 
     private final ShardProcessor.Factory factory;
     private final Lease lease;
@@ -98,9 +98,9 @@ final class BatchAdapter implements ProcessorAdapter {
 
         @Override
         public void prepare(ConsumerRecord record, byte[] state) {
-            if (state.length > MOST_STATE) {
+            if (state.length > MAX_STATE) {
                 throw new IllegalArgumentException(
-                        "the state has " + state.length + " bytes; " + MOST_STATE + " is the most");
+                        "the state has " + state.length + " bytes; " + MAX_STATE + " is the most");
             }
             pendingCheckpoints.prepare(lease.token(), new Prepared(position(record), ByteString.copyFrom(state)));
         }

@@ -37,7 +37,7 @@ public final class GroupWorker implements ConsumerGroup {
     private static final Duration TICK = Duration.ofMillis(50);
     private static final Duration PREPARATION = Duration.ofSeconds(2);
     private static final Duration SERVER_CHECK = Duration.ofSeconds(5);
-    private static final Duration PATIENCE_AFTER_CLOSE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT_AFTER_CLOSE = Duration.ofSeconds(5);
 
     private final WorkerSettings settings;
     private final WorkerIdentity identity;
@@ -96,14 +96,14 @@ public final class GroupWorker implements ConsumerGroup {
     /**
      * Joins the group.
      *
-     * @param patience how long to wait for the coordinator
+     * @param timeout how long to wait for the coordinator
      * @throws MillraceException when it does not take the worker in
      */
-    public void start(Duration patience) {
+    public void start(Duration timeout) {
         parts.feeds().prepare(settings.streams().keySet(), PREPARATION);
         thread.start();
         try {
-            CompletableFuture.anyOf(joined, ended).get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            CompletableFuture.anyOf(joined, ended).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             close();
             throw cause(e);
@@ -281,14 +281,14 @@ public final class GroupWorker implements ConsumerGroup {
         if (!awaitEnded(settings.closeTimeout())) {
             LOG.warn("Group {} is closed although processors still run", settings.application());
             events.add(new WorkerEvent.CloseOverdue());
-            awaitEnded(PATIENCE_AFTER_CLOSE);
+            awaitEnded(TIMEOUT_AFTER_CLOSE);
             parts.pool().shutdownNow();
         }
     }
 
-    private boolean awaitEnded(Duration patience) {
+    private boolean awaitEnded(Duration timeout) {
         try {
-            ended.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            ended.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             return true;
         } catch (ExecutionException e) {
             return true; // awaitEnd() tells

@@ -21,14 +21,14 @@ import java.util.function.LongFunction;
 final class PendingCheckpoints {
 
     private final Consumer<WorkerEvent> events;
-    private final Duration patience;
+    private final Duration timeout;
     private final AtomicLong numbers = new AtomicLong();
     private final Map<Long, CompletableFuture<Void>> waiting = new ConcurrentHashMap<>();
 
     /** A pendingCheckpoints; {@code patience} is how long anybody waits. */
-    PendingCheckpoints(Consumer<WorkerEvent> events, Duration patience) {
+    PendingCheckpoints(Consumer<WorkerEvent> events, Duration timeout) {
         this.events = events;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /** Stores a position and waits until it is stored. */
@@ -47,14 +47,14 @@ final class PendingCheckpoints {
         waiting.put(ticket, stored);
         events.accept(wanted.apply(ticket));
         try {
-            stored.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            stored.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof MillraceException refused
                     ? refused
                     : new MillraceException(ErrorCode.INTERNAL, "the checkpoint failed", e);
         } catch (TimeoutException e) {
             throw new MillraceException(
-                    ErrorCode.TIMEOUT, "the checkpoint was not stored within " + patience.toMillis() + " ms", e);
+                    ErrorCode.TIMEOUT, "the checkpoint was not stored within " + timeout.toMillis() + " ms", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new MillraceException(ErrorCode.TIMEOUT, "interrupted while waiting for a checkpoint", e);

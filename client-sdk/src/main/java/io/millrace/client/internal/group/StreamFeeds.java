@@ -58,12 +58,12 @@ public final class StreamFeeds implements ShardParts.Feeds, AutoCloseable {
      * Gets maps and connections before the worker joins: others give shards up for it from then on, and nobody shall have them
      * while it is still looking for servers. A stream or server that is not there delays it by the patience at most.
      */
-    void prepare(Collection<String> streams, Duration patience) {
+    void prepare(Collection<String> streams, Duration timeout) {
         List<CompletableFuture<?>> first = new ArrayList<>();
         streams.forEach(stream -> first.add(maps(stream).first()));
         try {
             CompletableFuture.allOf(first.toArray(CompletableFuture[]::new))
-                    .get(patience.toMillis(), TimeUnit.MILLISECONDS);
+                    .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             channels.connect();
         } catch (ExecutionException | TimeoutException later) {
             LOG.debug("Joining without all maps: {}", later.toString());

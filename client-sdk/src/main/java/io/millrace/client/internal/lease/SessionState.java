@@ -9,7 +9,7 @@ import java.util.Optional;
 final class SessionState {
 
     /** A coordinator that does not answer for so long is given up. */
-    private static final long PATIENCE_NANOS = Duration.ofSeconds(3).toNanos();
+    private static final long TIMEOUT_NANOS = Duration.ofSeconds(3).toNanos();
 
     /** How often that time doubles for joining: a busy coordinator must not begin anew each time. */
     private static final int DOUBLINGS = 2;
@@ -120,9 +120,9 @@ final class SessionState {
     /** The coordinator says nothing although it should have. */
     boolean isSilent(long now) {
         if (connecting) {
-            return now - connectedAt > PATIENCE_NANOS << Math.min(silences, DOUBLINGS);
+            return now - connectedAt > TIMEOUT_NANOS << Math.min(silences, DOUBLINGS);
         }
-        return joined && !unanswered.isEmpty() && now - unanswered.getFirst().atNanos > PATIENCE_NANOS;
+        return joined && !unanswered.isEmpty() && now - unanswered.getFirst().atNanos > TIMEOUT_NANOS;
     }
 
     private void extend(long sentAt) {

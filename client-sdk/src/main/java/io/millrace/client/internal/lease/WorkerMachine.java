@@ -22,9 +22,9 @@ import java.util.function.Predicate;
 public final class WorkerMachine {
 
     private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
-    private static final long LEAVE_PATIENCE_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final int MOST_ENTRIES = 1000;
-    private static final int MOST_CALLS = 4;
+    private static final long LEAVE_TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final int MAX_ENTRIES = 1000;
+    private static final int MAX_CALLS = 4;
 
     private final long checkpointNanos;
     private final SessionState session = new SessionState();
@@ -363,13 +363,13 @@ public final class WorkerMachine {
 
     /** Stores ranges that the application waits for, but for those that are on their way. */
     private void prepare(long now) {
-        if (preparing.size() >= MOST_CALLS || now < callAt) {
+        if (preparing.size() >= MAX_CALLS || now < callAt) {
             return;
         }
         Map<FencingToken, Prepared> ranges = new LinkedHashMap<>();
         for (HeldLease held : leases.values()) {
             boolean sent = preparing.values().stream().anyMatch(call -> call.containsKey(held.token()));
-            if (!sent && ranges.size() < MOST_ENTRIES) {
+            if (!sent && ranges.size() < MAX_ENTRIES) {
                 held.unprepared().ifPresent(range -> ranges.put(held.token(), range));
             }
         }
@@ -386,7 +386,7 @@ public final class WorkerMachine {
         }
         Map<FencingToken, Optional<Position>> leaving = new LinkedHashMap<>();
         for (HeldLease held : leases.values()) {
-            if (held.phase == Phase.LEAVING && leaving.size() < MOST_ENTRIES) {
+            if (held.phase == Phase.LEAVING && leaving.size() < MAX_ENTRIES) {
                 held.phase = Phase.RELEASED;
                 refusePreparing(held, "the lease was given back");
                 leaving.put(held.token(), held.unstored());
@@ -400,12 +400,12 @@ public final class WorkerMachine {
     /** Stores what is not on its way yet, when there is something of that kind. */
     private void store(long now, Predicate<HeldLease> kind) {
         boolean wanted = leases.values().stream().anyMatch(held -> kind.test(held) && isUnsent(held));
-        if (!wanted || inFlight.size() >= MOST_CALLS || now < callAt) {
+        if (!wanted || inFlight.size() >= MAX_CALLS || now < callAt) {
             return;
         }
         Map<FencingToken, Position> positions = new LinkedHashMap<>();
         for (HeldLease held : leases.values()) {
-            if (positions.size() < MOST_ENTRIES && isUnsent(held)) {
+            if (positions.size() < MAX_ENTRIES && isUnsent(held)) {
                 held.unstored().ifPresent(position -> positions.put(held.token(), position));
             }
         }
@@ -429,7 +429,7 @@ public final class WorkerMachine {
             left = true;
             leftAt = now;
             commands.add(new WorkerCommand.Leave());
-        } else if (!session.isJoined() || now - leftAt > LEAVE_PATIENCE_NANOS) {
+        } else if (!session.isJoined() || now - leftAt > LEAVE_TIMEOUT_NANOS) {
             finish(Optional.empty());
         }
     }

@@ -26,7 +26,7 @@ public final class BlockingCalls {
     /** The part of its time for which a read waits for the first server; the next one gets twice as long, and so on. */
     private static final int FIRST_OF = 4;
 
-    private static final int MOST_DOUBLINGS = 2;
+    private static final int MAX_DOUBLINGS = 2;
 
     private final ClientChannels channels;
     private final Environment environment;
@@ -58,7 +58,7 @@ public final class BlockingCalls {
         return repeat(
                 timeout.plus(wait),
                 BlockingCalls::isFaultOfOneServer,
-                failures -> wait.plus(timeout.multipliedBy(1L << Math.min(failures, MOST_DOUBLINGS))
+                failures -> wait.plus(timeout.multipliedBy(1L << Math.min(failures, MAX_DOUBLINGS))
                         .dividedBy(FIRST_OF)),
                 call);
     }
@@ -67,10 +67,10 @@ public final class BlockingCalls {
      * Makes attempts, each at another server.
      *
      * @param again after which failures
-     * @param patience how long an attempt may take after so many failures
+     * @param maxWait how long an attempt may take after so many failures
      */
     private <T> T repeat(
-            Duration timeout, Predicate<MillraceException> again, IntFunction<Duration> patience, Call<T> call) {
+            Duration timeout, Predicate<MillraceException> again, IntFunction<Duration> maxWait, Call<T> call) {
         long end = environment.time().monotonicNanos() + timeout.toNanos();
         Optional<String> hint = Optional.empty();
         for (int failures = 1; ; failures++) {
@@ -79,7 +79,7 @@ public final class BlockingCalls {
             MillraceException failure;
             try {
                 return attempt(
-                        endpoint, Math.min(left, patience.apply(failures - 1).toNanos()), call);
+                        endpoint, Math.min(left, maxWait.apply(failures - 1).toNanos()), call);
             } catch (MillraceException e) {
                 failure = e;
             }
@@ -123,8 +123,8 @@ public final class BlockingCalls {
                 && !GrpcErrors.isConnectFailure(failure);
     }
 
-    private <T> T attempt(String endpoint, long patienceNanos, Call<T> call) {
-        long left = Math.max(1, patienceNanos);
+    private <T> T attempt(String endpoint, long timeoutNanos, Call<T> call) {
+        long left = Math.max(1, timeoutNanos);
         Channel channel = channels.to(endpoint);
         Reply<T> reply = Reply.to(observer -> call.start(channel, Duration.ofNanos(left), observer));
         try {

@@ -35,7 +35,7 @@ public final class NettyChannels implements Function<String, ManagedChannel> {
     private static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(5);
 
     private final ChannelCredentials credentials;
-    private final CallProof proof;
+    private final CallerCredentials presented;
 
     /**
      * Reads the files of certificates. They are read again when a connection begins and a minute has passed, on the connection's thread:
@@ -43,9 +43,9 @@ public final class NettyChannels implements Function<String, ManagedChannel> {
      *
      * @throws MillraceException INVALID_ARGUMENT when one cannot be used
      */
-    public NettyChannels(ChannelSecurity security, CallProof proof, TimeSource time) {
+    public NettyChannels(ChannelSecurity security, CallerCredentials presented, TimeSource time) {
         credentials = credentials(security, time);
-        this.proof = proof;
+        this.presented = presented;
     }
 
     @Override
@@ -57,7 +57,7 @@ public final class NettyChannels implements Function<String, ManagedChannel> {
                 .keepAliveTime(KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .keepAliveWithoutCalls(true)
-                .intercept(proof)
+                .intercept(presented)
                 .build();
     }
 

@@ -30,7 +30,7 @@ final class Peer implements ClientInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
     private static final long AVOID_NANOS = Duration.ofMillis(500).toNanos();
     private static final long LONGEST_AVOID_NANOS = Duration.ofSeconds(30).toNanos();
-    private static final int MOST_DOUBLINGS = 10;
+    private static final int MAX_DOUBLINGS = 10;
     private static final long RECONNECT_NANOS = Duration.ofMillis(100).toNanos();
 
     /** Where a server's name comes from. */
@@ -117,7 +117,7 @@ final class Peer implements ClientInterceptor {
     }
 
     private long avoidNanos() {
-        return Math.min(AVOID_NANOS << Math.min(unresolved.get(), MOST_DOUBLINGS), LONGEST_AVOID_NANOS);
+        return Math.min(AVOID_NANOS << Math.min(unresolved.get(), MAX_DOUBLINGS), LONGEST_AVOID_NANOS);
     }
 
     @Override

@@ -52,7 +52,7 @@ final class Lane {
 
     private final Linger gathering;
     /** Bytes of the last block that was sent: the next one will be like it. */
-    private int usualBytes;
+    private int typicalBytes;
 
     final ShardLimiter limiter = new ShardLimiter();
 
@@ -63,7 +63,8 @@ final class Lane {
     /** A timer will wake the lane. Belongs to {@link Dispatcher}. */
     boolean timerSet;
     /** Where the blocks in flight were sent. Belongs to {@link Dispatcher}. */
-    @Nullable Sender sender;
+    @Nullable
+    Sender sender;
 
     Lane(MapShard shard, ProducerShape shape, Supplier<ProducerId> newId) {
         this.shard = shard;
@@ -98,7 +99,7 @@ final class Lane {
     void append(Draft record) {
         @Nullable Batch last = waiting.peekLast();
         if (last == null || !last.fits(record, shape)) {
-            last = new Batch(Math.min(usualBytes + usualBytes / 4, shape.blockBytes()));
+            last = new Batch(Math.min(typicalBytes + typicalBytes / 4, shape.blockBytes()));
             waiting.addLast(last);
         }
         last.add(record);
@@ -175,7 +176,7 @@ final class Lane {
         next.attempts++;
         inFlight.add(next);
         gathering.sent(waiting, now);
-        usualBytes = next.bytes();
+        typicalBytes = next.bytes();
         limiter.sent(next.bytes(), shape.storedRecords(next.count(), next.bytes()));
         return next;
     }

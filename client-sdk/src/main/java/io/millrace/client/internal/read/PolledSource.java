@@ -94,7 +94,7 @@ final class PolledSource implements ShardSource {
     private void callNext() {
         String endpoint;
         String position;
-        Duration patience;
+        Duration maxWait;
         synchronized (lock) {
             if (closed || calling || pausing || !context.sink().hasRoom(this)) {
                 return;
@@ -102,17 +102,17 @@ final class PolledSource implements ShardSource {
             calling = true;
             endpoint = route.choose();
             position = iterator;
-            patience = patience();
+            maxWait = maxWait();
         }
         if (position.isEmpty()) {
             askIterator(endpoint);
         } else {
-            askRecords(endpoint, position, patience);
+            askRecords(endpoint, position, maxWait);
         }
     }
 
     /** Who ends at the tip does not wait for more, unless nobody can tell yet whether there is more. */
-    private Duration patience() {
+    private Duration maxWait() {
         if (!context.endsAtTip()) {
             return wait;
         }
@@ -133,14 +133,14 @@ final class PolledSource implements ShardSource {
         observe(reply, this::gotIterator);
     }
 
-    private void askRecords(String endpoint, String position, Duration patience) {
+    private void askRecords(String endpoint, String position, Duration maxWait) {
         GetRecordsRequest request = GetRecordsRequest.newBuilder()
                 .setShardIterator(position)
                 .setMaxBytes(PAGE_BYTES)
-                .setWaitMillis((int) patience.toMillis())
+                .setWaitMillis((int) maxWait.toMillis())
                 .build();
         Reply<GetRecordsResponse> reply =
-                Reply.to(observer -> stub(endpoint, CALL_TIMEOUT.plus(patience)).getRecords(request, observer));
+                Reply.to(observer -> stub(endpoint, CALL_TIMEOUT.plus(maxWait)).getRecords(request, observer));
         observe(reply, this::gotRecords);
     }
 

@@ -57,7 +57,7 @@ class RenewedCertificateTest {
             SimulatedEnvironment environment = new SimulatedEnvironment(1);
             NettyChannels channels = new NettyChannels(
                     new ChannelSecurity(true, Optional.of(trusted), Optional.of(certificate), Optional.of(key)),
-                    CallProof.none(),
+                    CallerCredentials.none(),
                     environment.time());
             assertThat(shownTo(server, channels)).isEqualTo("CN=first");
 

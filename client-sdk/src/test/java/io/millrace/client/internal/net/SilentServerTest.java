@@ -30,7 +30,8 @@ class SilentServerTest {
     private final SilentTunnel tunnel = new SilentTunnel(cluster.portOf(SERVER));
     private final SystemEnvironment real = new SystemEnvironment();
     private final SimulatedEnvironment clock = new SimulatedEnvironment(1);
-    private final NettyChannels opener = new NettyChannels(ChannelSecurity.PLAINTEXT, CallProof.none(), real.time());
+    private final NettyChannels opener =
+            new NettyChannels(ChannelSecurity.PLAINTEXT, CallerCredentials.none(), real.time());
     private final ClientChannels channels =
             new ClientChannels(List.of(SERVER), endpoint -> opener.apply("127.0.0.1:" + tunnel.port()), clock.time());
     private final BlockingCalls calls = new BlockingCalls(channels, real);

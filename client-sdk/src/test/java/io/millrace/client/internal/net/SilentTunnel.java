@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class SilentTunnel implements AutoCloseable {
 
-    private final ServerSocket door;
+    private final ServerSocket endpoint;
     private final int target;
     private final List<Way> ways = new CopyOnWriteArrayList<>();
     private final AtomicInteger closedByClient = new AtomicInteger();
@@ -26,7 +26,7 @@ final class SilentTunnel implements AutoCloseable {
     SilentTunnel(int target) {
         this.target = target;
         try {
-            door = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+            endpoint = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -34,7 +34,7 @@ final class SilentTunnel implements AutoCloseable {
     }
 
     int port() {
-        return door.getLocalPort();
+        return endpoint.getLocalPort();
     }
 
     /** Connections that the client has closed. */
@@ -52,9 +52,9 @@ final class SilentTunnel implements AutoCloseable {
     }
 
     private void accept() {
-        while (!door.isClosed()) {
+        while (!endpoint.isClosed()) {
             try {
-                Socket client = door.accept();
+                Socket client = endpoint.accept();
                 Socket server = new Socket(InetAddress.getLoopbackAddress(), target);
                 Way there = new Way(client, server);
                 Way back = new Way(server, client);
@@ -78,7 +78,7 @@ final class SilentTunnel implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        door.close();
+        endpoint.close();
         for (Way way : ways) {
             way.from.close();
         }

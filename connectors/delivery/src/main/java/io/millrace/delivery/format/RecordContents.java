@@ -37,9 +37,9 @@ public record RecordContents(List<byte[]> pieces, boolean isDeadLetter) {
                     pieces.add(WaitingRecords.piece(record, number, payload));
                 }
             }
-            if (format.isForRequests() && pieces.parts().size() > RequestRecords.MOST) {
+            if (format.isForRequests() && pieces.parts().size() > RequestRecords.MAX) {
                 throw new UnprocessableException("there are " + pieces.parts().size()
-                        + " records in it; a request has at most " + RequestRecords.MOST);
+                        + " records in it; a request has at most " + RequestRecords.MAX);
             }
         } catch (UnprocessableException problem) {
             return deadLetter(record, arn, problem);

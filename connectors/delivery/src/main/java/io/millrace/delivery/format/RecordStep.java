@@ -33,10 +33,10 @@ public record RecordStep(
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean jqNumbers) {
 
     /** Bytes of records that are read at once. */
-    public static final long USUAL_BATCH = 1 << 20;
+    public static final long DEFAULT_BATCH = 1 << 20;
 
     /** Most bytes of a record that was compressed: a small one can be the beginning of a very large one. */
-    private static final int MOST_DECOMPRESSED = 10 << 20;
+    private static final int MAX_DECOMPRESSED = 10 << 20;
 
     /** What a step does. */
     public enum Kind {
@@ -172,10 +172,10 @@ public record RecordStep(
 
     private static byte[] decompressed(byte[] data) throws UnprocessableException {
         try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(data))) {
-            byte[] plain = in.readNBytes(MOST_DECOMPRESSED + 1);
-            if (plain.length > MOST_DECOMPRESSED) {
+            byte[] plain = in.readNBytes(MAX_DECOMPRESSED + 1);
+            if (plain.length > MAX_DECOMPRESSED) {
                 throw new UnprocessableException(
-                        "the payload has more than " + MOST_DECOMPRESSED + " bytes once it is" + " decompressed");
+                        "the payload has more than " + MAX_DECOMPRESSED + " bytes once it is" + " decompressed");
             }
             return plain;
         } catch (IOException e) {

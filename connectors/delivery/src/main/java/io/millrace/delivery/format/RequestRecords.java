@@ -11,15 +11,15 @@ import java.util.Map;
 
 /**
  * Records for an HTTP endpoint. While they are gathered each is a line, {@code ARRIVAL BASE64}: the body of a request can be made of it as well as lines
- * for those who look after what was not delivered. Either is shorter than these lines and {@link #MOST_FRAME} bytes.
+ * for those who look after what was not delivered. Either is shorter than these lines and {@link #MAX_FRAME} bytes.
  */
 public final class RequestRecords {
 
     /** Most records of a request. */
-    public static final int MOST = 10_000;
+    public static final int MAX = 10_000;
 
     /** What a body has beside its records, at most. */
-    public static final int MOST_FRAME = 1024;
+    public static final int MAX_FRAME = 1024;
 
     private RequestRecords() {}
 

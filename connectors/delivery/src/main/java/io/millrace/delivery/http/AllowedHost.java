@@ -22,7 +22,7 @@ public record AllowedHost(
             "(?:(https?)://)?(\\*|(?:\\*\\.)?[a-z0-9_](?:[a-z0-9._-]*[a-z0-9_])?(?:/\\d+)?|\\[[0-9a-f:.]+](?:/\\d+)?)\\.?(?::(\\d{1,5}|\\*))?/?");
 
     private static final Pattern NUMBERS = Pattern.compile("[0-9.]+");
-    private static final int MOST_PORT = 65_535;
+    private static final int MAX_PORT = 65_535;
     private static final String HTTPS = "https";
 
     /**
@@ -47,7 +47,7 @@ public record AllowedHost(
         Optional<Integer> port = Optional.of(form.group(3) == null ? "" : form.group(3))
                 .filter(text -> !text.equals("*"))
                 .map(text -> text.isEmpty() ? usualPort(scheme) : Integer.parseInt(text));
-        if (port.filter(it -> it > MOST_PORT).isPresent()) {
+        if (port.filter(it -> it > MAX_PORT).isPresent()) {
             throw wrong(written);
         }
         return new AllowedHost(written, scheme, host, network, port);

@@ -20,7 +20,7 @@ public final class BulkCalls {
     private static final String PATH = "/_bulk?filter_path=items.*.status,items.*.error.type,items.*.error.reason,"
             + "items.*.error.caused_by.reason";
 
-    private static final int MOST_ANSWERED = 16 << 20;
+    private static final int MAX_ANSWERED = 16 << 20;
     private static final int DONE = 200;
     private static final int INVALID = 400;
     private static final int UNKNOWN = 404;
@@ -45,7 +45,7 @@ public final class BulkCalls {
         nothing.write('\n');
         int status;
         try {
-            status = calls.call(cluster, new EndpointRequest(Map.of(), DOCUMENTS, nothing, MOST_ANSWERED))
+            status = calls.call(cluster, new EndpointRequest(Map.of(), DOCUMENTS, nothing, MAX_ANSWERED))
                     .status();
         } catch (EndpointException e) {
             throw new SinkException(String.valueOf(e.getMessage()), e);
@@ -70,7 +70,7 @@ public final class BulkCalls {
      * @throws SinkException when the cluster must not be called
      */
     public static List<Result> index(EndpointCalls calls, Endpoint endpoint, ObjectBytes body, long documents) {
-        EndpointAnswer answer = calls.call(endpoint, new EndpointRequest(Map.of(), DOCUMENTS, body, MOST_ANSWERED));
+        EndpointAnswer answer = calls.call(endpoint, new EndpointRequest(Map.of(), DOCUMENTS, body, MAX_ANSWERED));
         if (answer.status() == INVALID) {
             throw new EndpointException(
                     Kind.INVALID, String.valueOf(answer.refusal().getMessage()));

@@ -17,9 +17,9 @@ import java.util.Map;
  * @param url where it is
  * @param headers what each request says beside its own id; there are secrets in it
  * @param compression of bodies: none or gzip
- * @param patience how long the pauses between the tries of a request may be together
+ * @param timeout how long the pauses between the tries of a request may be together
  */
-public record Endpoint(URI url, Map<String, String> headers, Compression compression, Duration patience) {
+public record Endpoint(URI url, Map<String, String> headers, Compression compression, Duration timeout) {
 
     private static final String PREFIX = "X-Amz-Firehose-";
     static final String REQUEST_ID = PREFIX + "Request-Id";

@@ -20,7 +20,7 @@ public record EndpointAnswer(int status, String contentType, String contentEncod
 
     private static final int DELIVERED = 200;
     private static final int TOO_LARGE = 413;
-    private static final int MOST_SHOWN = 1000;
+    private static final int MAX_SHOWN = 1000;
     private static final JsonMapper JSON = new JsonMapper();
 
     /**
@@ -75,6 +75,6 @@ public record EndpointAnswer(int status, String contentType, String contentEncod
 
     /** What a message shows of an endpoint's words. */
     static String shown(String text) {
-        return QuotedText.shortened(text, MOST_SHOWN);
+        return QuotedText.shortened(text, MAX_SHOWN);
     }
 }

@@ -83,7 +83,7 @@ public final class EndpointCaller implements EndpointCalls, AutoCloseable {
     }
 
     private CloseableHttpClient makeClient() {
-        Timeout patience = Timeout.of(longest);
+        Timeout timeout = Timeout.of(longest);
         return HttpClients.custom()
                 .setConnectionManager(PoolingHttpClientConnectionManagerBuilder.create()
                         .setDnsResolver(new Guarded())
@@ -91,13 +91,13 @@ public final class EndpointCaller implements EndpointCalls, AutoCloseable {
                         .setMaxConnPerRoute(connections)
                         .setDefaultConnectionConfig(ConnectionConfig.custom()
                                 .setConnectTimeout(CONNECTING)
-                                .setSocketTimeout(patience)
+                                .setSocketTimeout(timeout)
                                 .setTimeToLive(CONNECTION_LIFE)
                                 .build())
                         .build())
                 .setDefaultRequestConfig(RequestConfig.custom()
                         .setRedirectsEnabled(false)
-                        .setResponseTimeout(patience)
+                        .setResponseTimeout(timeout)
                         .setProtocolUpgradeEnabled(false)
                         .build())
                 .setUserAgent("Millrace")

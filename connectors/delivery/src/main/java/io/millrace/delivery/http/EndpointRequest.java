@@ -14,10 +14,10 @@ import java.util.Map;
 public record EndpointRequest(Map<String, String> headers, String contentType, ObjectBytes body, int mostAnswered) {
 
     private static final String JSON = "application/json";
-    private static final int MOST_ANSWERED = 1 << 20;
+    private static final int MAX_ANSWERED = 1 << 20;
 
     /** One that has records as Amazon Data Firehose delivers them. */
     static EndpointRequest ofRecords(String requestId, ObjectBytes body) {
-        return new EndpointRequest(Map.of(Endpoint.REQUEST_ID, requestId), JSON, body, MOST_ANSWERED);
+        return new EndpointRequest(Map.of(Endpoint.REQUEST_ID, requestId), JSON, body, MAX_ANSWERED);
     }
 }

@@ -30,7 +30,7 @@ public record FunctionCalls(List<NamedFunction> functions, EndpointCalls calls) 
     private static final JsonMapper JSON = new JsonMapper();
 
     /** AWS Lambda answers at most 6 MB. */
-    private static final int MOST_ANSWERED = 8 << 20;
+    private static final int MAX_ANSWERED = 8 << 20;
 
     /** What becomes of a record. */
     public enum Result {
@@ -77,7 +77,7 @@ public record FunctionCalls(List<NamedFunction> functions, EndpointCalls calls) 
         EndpointAnswer answer = calls.call(
                 endpoint,
                 new EndpointRequest(
-                        Map.of(), "application/json", body(deliveryArn, invocation, records), MOST_ANSWERED));
+                        Map.of(), "application/json", body(deliveryArn, invocation, records), MAX_ANSWERED));
         if (answer.status() != 200) {
             throw answer.refusal();
         }

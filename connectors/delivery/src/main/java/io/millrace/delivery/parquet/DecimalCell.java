@@ -24,8 +24,8 @@ import org.apache.parquet.schema.Types;
  */
 record DecimalCell(int precision, int scale) implements Cell {
 
-    private static final int MOST_DIGITS_OF_INT = 9;
-    private static final int MOST_DIGITS_OF_LONG = 18;
+    private static final int MAX_DIGITS_OF_INT = 9;
+    private static final int MAX_DIGITS_OF_LONG = 18;
 
     /** Enough for 38 digits. */
     private static final int BYTES = 16;
@@ -33,10 +33,10 @@ record DecimalCell(int precision, int scale) implements Cell {
     /** Programs that count money in binary fractions write 0.30000000000000004 and mean 0.3: so many digits of theirs are sure. */
     private static final MathContext SURE = new MathContext(15, RoundingMode.HALF_EVEN);
 
-    private static final int MOST_DIGITS_OF_DOUBLE = 17;
+    private static final int MAX_DIGITS_OF_DOUBLE = 17;
 
     private boolean isLong() {
-        return precision <= MOST_DIGITS_OF_LONG;
+        return precision <= MAX_DIGITS_OF_LONG;
     }
 
     @Override
@@ -67,13 +67,13 @@ record DecimalCell(int precision, int scale) implements Cell {
 
     private static boolean isNoise(BigDecimal number, BigDecimal near) {
         return number.precision() > SURE.getPrecision()
-                && number.precision() <= MOST_DIGITS_OF_DOUBLE
+                && number.precision() <= MAX_DIGITS_OF_DOUBLE
                 && number.round(SURE).compareTo(near.round(SURE)) == 0;
     }
 
     @Override
     public void give(ByteBuffer row, RecordConsumer file) {
-        if (precision <= MOST_DIGITS_OF_INT) {
+        if (precision <= MAX_DIGITS_OF_INT) {
             file.addInteger((int) row.getLong());
         } else if (isLong()) {
             file.addLong(row.getLong());
@@ -86,7 +86,7 @@ record DecimalCell(int precision, int scale) implements Cell {
     @Override
     public Type type(String name) {
         LogicalTypeAnnotation decimal = LogicalTypeAnnotation.decimalType(scale, precision);
-        PrimitiveTypeName whole = precision <= MOST_DIGITS_OF_INT ? PrimitiveTypeName.INT32 : PrimitiveTypeName.INT64;
+        PrimitiveTypeName whole = precision <= MAX_DIGITS_OF_INT ? PrimitiveTypeName.INT32 : PrimitiveTypeName.INT64;
         return isLong()
                 ? Types.optional(whole).as(decimal).named(name)
                 : Types.optional(PrimitiveTypeName.FIXED_LEN_BYTE_ARRAY)

@@ -10,7 +10,7 @@ final class Numbers {
     private static final int LONGEST_TEXT = 100;
 
     /** Far beyond all that columns hold; calculations with more of them would take memory without end. */
-    private static final int MOST_DIGITS = 1000;
+    private static final int MAX_DIGITS = 1000;
 
     private Numbers() {}
 
@@ -32,6 +32,6 @@ final class Numbers {
         } else {
             return Optional.empty();
         }
-        return Math.abs((long) number.scale()) > MOST_DIGITS ? Optional.empty() : Optional.of(number);
+        return Math.abs((long) number.scale()) > MAX_DIGITS ? Optional.empty() : Optional.of(number);
     }
 }

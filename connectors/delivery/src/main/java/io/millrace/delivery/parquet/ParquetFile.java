@@ -31,7 +31,7 @@ public final class ParquetFile {
     /** Readers take a row group at a time into memory, and so does the writer. */
     private static final long ROW_GROUP = 64L << 20;
 
-    private static final int USUAL_ROW = 4 << 10;
+    private static final int DEFAULT_ROW = 4 << 10;
 
     private ParquetFile() {}
 
@@ -72,7 +72,7 @@ public final class ParquetFile {
     private static final class RowSplitter extends OutputStream {
 
         private final ParquetWriter<ByteBuffer> writer;
-        private byte[] row = new byte[USUAL_ROW];
+        private byte[] row = new byte[DEFAULT_ROW];
         private int have;
 
         RowSplitter(ParquetWriter<ByteBuffer> writer) {

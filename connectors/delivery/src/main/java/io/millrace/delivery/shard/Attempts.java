@@ -17,12 +17,12 @@ final class Attempts {
     /**
      * Notes one that has failed.
      *
-     * @param patience how long all pauses may be together
+     * @param timeout how long all pauses may be together
      * @return the pause before the next; empty: there is none
      */
-    Optional<Duration> failed(Duration patience, RandomSource random) {
+    Optional<Duration> failed(Duration timeout, RandomSource random) {
         made++;
-        Duration left = patience.minus(waited);
+        Duration left = timeout.minus(waited);
         if (left.isZero()) {
             return Optional.empty();
         }

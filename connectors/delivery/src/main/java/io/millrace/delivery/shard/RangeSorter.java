@@ -82,7 +82,7 @@ final class RangeSorter {
                 range.plan().key(),
                 arn);
         waiting = new WaitingRecords(range.records(), range.last());
-        batchBytes = function.map(step -> (long) step.batch()).orElse(RecordStep.USUAL_BATCH);
+        batchBytes = function.map(step -> (long) step.batch()).orElse(RecordStep.DEFAULT_BATCH);
     }
 
     /**

@@ -92,8 +92,8 @@ final class RequestWriter {
     }
 
     private void failed(Range range, Recipient recipient, EndpointException e) {
-        Duration patience = e.kind().canChange() ? endpoint.patience() : Duration.ZERO;
-        Optional<Duration> pause = range.attempts().failed(patience, random);
+        Duration timeout = e.kind().canChange() ? endpoint.timeout() : Duration.ZERO;
+        Optional<Duration> pause = range.attempts().failed(timeout, random);
         if (pause.isPresent()) {
             throw new TryAgainException(e, pause.get());
         }

@@ -417,11 +417,11 @@ final class ShardDelivery implements DeliveryMemory.Holder {
     }
 
     /** Another worker will go on: writes what the store takes in that time, and leaves the rest to it. */
-    void leave(Duration patience) throws InterruptedException {
-        long end = parts.environment().time().monotonicNanos() + patience.toNanos();
+    void leave(Duration timeout) throws InterruptedException {
+        long end = parts.environment().time().monotonicNanos() + timeout.toNanos();
         synchronized (lock) {
             cutEarly();
-            long left = patience.toMillis();
+            long left = timeout.toMillis();
             while (!over && writing != null && failures == 0 && left > 0) {
                 lock.wait(left);
                 left = (end - parts.environment().time().monotonicNanos()) / 1_000_000;

@@ -60,7 +60,7 @@ public record Target(
     /** Bytes of records after which an object ends, before compression. */
     static final long LARGEST_OBJECT = 128L << 20;
 
-    private static final long LARGEST_REQUEST = (64L << 20) - RequestRecords.MOST_FRAME;
+    private static final long LARGEST_REQUEST = (64L << 20) - RequestRecords.MAX_FRAME;
     private static final long LARGEST_BULK = 100L << 20;
     private static final int HASH_BYTES = 4;
 
@@ -110,7 +110,7 @@ public record Target(
 
     /** Payloads that a range has at most. */
     long mostPayloads() {
-        return endpoint.isPresent() ? RequestRecords.MOST : Long.MAX_VALUE;
+        return endpoint.isPresent() ? RequestRecords.MAX : Long.MAX_VALUE;
     }
 
     /** What is made of payloads. */

@@ -35,7 +35,7 @@ class ForeignReadersIT {
             Path.of("../..", "cli", "src", "main", "resources", "io", "millrace", "examples", "online-retail-10k.csv");
     private static final Path SCRIPT =
             Path.of("src", "test", "resources", "io", "millrace", "delivery", "parquet", "read.mjs");
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private static final Schema SCHEMA = Schema.parse("""
@@ -140,7 +140,7 @@ class ForeignReadersIT {
                     directory.resolve("log"),
                     packages,
                     List.of("node", SCRIPT.toAbsolutePath().toString(), file.toString()))) {
-                assertThat(node.exitCode(PATIENCE)).as(node.logTail()).isZero();
+                assertThat(node.exitCode(TIMEOUT)).as(node.logTail()).isZero();
                 assertThat(node.output().lines())
                         .as(compression.name())
                         .containsExactly("duckdb " + expected, "hyparquet " + expected);
@@ -164,7 +164,7 @@ class ForeignReadersIT {
         List<String> command = List.of(
                 "node", SCRIPT.resolveSibling("columns.mjs").toAbsolutePath().toString(), file.toString());
         try (Program node = Program.start(directory.resolve("log"), NpmPackage.install("parquet-readers"), command)) {
-            assertThat(node.exitCode(PATIENCE)).as(node.logTail()).isZero();
+            assertThat(node.exitCode(TIMEOUT)).as(node.logTail()).isZero();
             assertThat(node.output().lines())
                     .containsExactly(
                             "INTEGER -7",

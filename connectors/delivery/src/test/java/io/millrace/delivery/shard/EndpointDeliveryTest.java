@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Test;
 class EndpointDeliveryTest {
 
     private static final long MEMORY = 64 << 20;
-    private static final Duration PATIENCE = Duration.ofSeconds(300);
+    private static final Duration TIMEOUT = Duration.ofSeconds(300);
 
     private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
 
-    private ShardDelivery hold(TestShard shard, Duration patience) {
-        return shard.hold(environment, TestShard.endpointTarget(patience), Steps.NONE, MEMORY);
+    private ShardDelivery hold(TestShard shard, Duration timeout) {
+        return shard.hold(environment, TestShard.endpointTarget(timeout), Steps.NONE, MEMORY);
     }
 
     private static List<String> failedPayloads(TestShard shard) throws IOException {
@@ -43,7 +43,7 @@ class EndpointDeliveryTest {
     @Test
     void theEndpointHasEachRecordAndTheBucketNone() {
         TestShard shard = new TestShard(5);
-        ShardDelivery delivery = hold(shard, PATIENCE);
+        ShardDelivery delivery = hold(shard, TIMEOUT);
         shard.records.forEach(delivery::take);
         environment.runFor(TestShard.FRESHNESS);
 
@@ -62,7 +62,7 @@ class EndpointDeliveryTest {
     void anEndpointThatIsBackInTimeGetsTheSameRequest() {
         TestShard shard = new TestShard(5);
         shard.endpoint.refuses = Optional.of(Kind.WRONG_ANSWER);
-        ShardDelivery delivery = hold(shard, PATIENCE);
+        ShardDelivery delivery = hold(shard, TIMEOUT);
         shard.records.forEach(delivery::take);
         delivery.cutEarly();
         environment.runFor(Duration.ofSeconds(200));
@@ -76,13 +76,13 @@ class EndpointDeliveryTest {
     }
 
     @Test
-    void whenPatienceIsOverTheBucketHasTheRecordsAndTheShardGoesOn() throws IOException {
+    void whenTimeoutIsOverTheBucketHasTheRecordsAndTheShardGoesOn() throws IOException {
         TestShard shard = new TestShard(5);
         shard.endpoint.refuses = Optional.of(Kind.REFUSED);
-        ShardDelivery delivery = hold(shard, PATIENCE);
+        ShardDelivery delivery = hold(shard, TIMEOUT);
         shard.records.subList(0, 3).forEach(delivery::take);
         delivery.cutEarly();
-        environment.runFor(PATIENCE.minusSeconds(1));
+        environment.runFor(TIMEOUT.minusSeconds(1));
         assertThat(shard.store.objects).isEmpty();
         environment.runFor(Duration.ofSeconds(1));
 
@@ -106,7 +106,7 @@ class EndpointDeliveryTest {
         for (Kind kind : List.of(Kind.TOO_LARGE, Kind.REFUSED)) {
             TestShard shard = new TestShard(2);
             shard.endpoint.refuses = Optional.of(kind);
-            ShardDelivery delivery = hold(shard, kind == Kind.TOO_LARGE ? PATIENCE : Duration.ZERO);
+            ShardDelivery delivery = hold(shard, kind == Kind.TOO_LARGE ? TIMEOUT : Duration.ZERO);
             shard.records.forEach(delivery::take);
             delivery.cutEarly();
             assertThat(shard.endpoint.tries).isEqualTo(1);
@@ -120,7 +120,7 @@ class EndpointDeliveryTest {
         TestShard shard = new TestShard(2);
         shard.endpoint.refuses = Optional.of(Kind.TOO_LARGE);
         shard.store.away = true;
-        ShardDelivery delivery = hold(shard, PATIENCE);
+        ShardDelivery delivery = hold(shard, TIMEOUT);
         shard.records.forEach(delivery::take);
         delivery.cutEarly();
         shard.endpoint.refuses = Optional.empty();
@@ -136,17 +136,17 @@ class EndpointDeliveryTest {
     void theNextHolderKnowsWhatWasGivenUp() throws IOException {
         TestShard shard = new TestShard(4);
         shard.endpoint.refuses = Optional.of(Kind.TOO_LARGE);
-        ShardDelivery first = hold(shard, PATIENCE);
+        ShardDelivery first = hold(shard, TIMEOUT);
         shard.records.subList(0, 2).forEach(first::take);
         first.cutEarly();
         first.abandon();
         shard.checkpoint = null;
         shard.prepared = new Prepared(
                 Mark.of(shard.records.get(1)),
-                TestShard.endpointTarget(PATIENCE).plan(shard.records.get(0)).withRecords(2));
+                TestShard.endpointTarget(TIMEOUT).plan(shard.records.get(0)).withRecords(2));
         shard.endpoint.refuses = Optional.empty();
 
-        ShardDelivery next = hold(shard, PATIENCE);
+        ShardDelivery next = hold(shard, TIMEOUT);
         shard.records.forEach(next::take);
         next.cutEarly();
         assertThat(failedPayloads(shard)).isEqualTo(shard.payloads().subList(0, 2));
@@ -156,7 +156,7 @@ class EndpointDeliveryTest {
     @Test
     void aRequestHasAtMostTenThousandRecords() {
         TestShard shard = new TestShard(0);
-        ShardDelivery delivery = hold(shard, PATIENCE);
+        ShardDelivery delivery = hold(shard, TIMEOUT);
         for (int i = 0; i < 25_000; i++) {
             ConsumerRecord record = TestShard.record(i, 0, Integer.toString(i));
             assertThat(delivery.take(record)).isTrue();

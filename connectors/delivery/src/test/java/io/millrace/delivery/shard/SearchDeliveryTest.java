@@ -87,7 +87,7 @@ class SearchDeliveryTest {
     }
 
     @Test
-    void afterTheDeliverysPatienceTheBucketHasWhatIsLeft() throws IOException {
+    void afterTheDeliverysTimeoutTheBucketHasWhatIsLeft() throws IOException {
         cluster.status = 503;
         deliver();
         environment.runFor(Duration.ofSeconds(299));

@@ -125,7 +125,7 @@ final class TestShard {
     }
 
     /** Posts the records, and has the bucket for what the endpoint does not take. */
-    static Target endpointTarget(Duration patience) {
+    static Target endpointTarget(Duration timeout) {
         Target objects = target(Compression.NONE);
         return new Target(
                 objects.name(),
@@ -140,7 +140,7 @@ final class TestShard {
                 objects.freshness(),
                 5 << 20,
                 Optional.of(new Endpoint(
-                        URI.create("https://hooks.example/records"), Map.of(), Compression.NONE, patience)));
+                        URI.create("https://hooks.example/records"), Map.of(), Compression.NONE, timeout)));
     }
 
     /** Puts the records into an index, and has the bucket for what is not indexed. */

@@ -26,7 +26,7 @@ final class GatheredWrites {
     /** How long a call waits for others: workers that are answered together take some milliseconds to call again. */
     static final Duration GATHER = Duration.ofMillis(10);
 
-    private static final long MOST_BYTES = 1L << 20;
+    private static final long MAX_BYTES = 1L << 20;
     private static final Caller SERVER =
             Caller.newBuilder().setPrincipal(Callers.SERVER).build();
 
@@ -104,7 +104,7 @@ final class GatheredWrites {
             writes += call.request().getWritesCount();
             bytes += call.request().getSerializedSize();
         }
-        return writes <= TableRequests.MOST_WRITES && bytes <= MOST_BYTES;
+        return writes <= TableRequests.MAX_WRITES && bytes <= MAX_BYTES;
     }
 
     private void send(List<Call> calls) {

@@ -39,7 +39,7 @@ import java.util.function.Function;
 /** GroupService on a controller. The leader answers; the others pass unary calls on to it. Handlers do not block. */
 public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
 
-    private static final int MOST_LISTED = 1000;
+    private static final int MAX_LISTED = 1000;
     private static final int LISTED = 100;
 
     private final GroupBackend backend;
@@ -97,11 +97,11 @@ public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
 
     private ListGroupsResponse list(ListGroupsRequest request) {
         int limit = request.getLimit() == 0 ? LISTED : request.getLimit();
-        if (limit < 0 || limit > MOST_LISTED) {
+        if (limit < 0 || limit > MAX_LISTED) {
             throw new MillraceException(
                     ErrorCode.VALIDATION,
                     "Value '" + Integer.toUnsignedLong(limit)
-                            + "' at 'limit' failed to satisfy constraint: Member must be from 1 to " + MOST_LISTED);
+                            + "' at 'limit' failed to satisfy constraint: Member must be from 1 to " + MAX_LISTED);
         }
         List<String> names = backend.reports().names(request.getExclusiveStartGroupName(), limit + 1);
         ListGroupsResponse.Builder response = ListGroupsResponse.newBuilder().setHasMoreGroups(names.size() > limit);

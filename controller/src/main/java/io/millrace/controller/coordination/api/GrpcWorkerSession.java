@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  */
 final class GrpcWorkerSession implements WorkerSession {
 
-    private static final int MOST_IN_MESSAGE = 1000;
+    private static final int MAX_IN_MESSAGE = 1000;
     private static final int HEARTBEATS_PER_FAILOVER = 3;
 
     private final ServerCallStreamObserver<CoordinatorMessage> call;
@@ -133,8 +133,8 @@ final class GrpcWorkerSession implements WorkerSession {
     }
 
     private static <T> void inParts(List<T> all, Consumer<List<T>> part) {
-        for (int from = 0; from < all.size(); from += MOST_IN_MESSAGE) {
-            part.accept(all.subList(from, Math.min(all.size(), from + MOST_IN_MESSAGE)));
+        for (int from = 0; from < all.size(); from += MAX_IN_MESSAGE) {
+            part.accept(all.subList(from, Math.min(all.size(), from + MAX_IN_MESSAGE)));
         }
     }
 }

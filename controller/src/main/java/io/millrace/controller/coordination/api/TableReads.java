@@ -27,15 +27,15 @@ import java.util.function.UnaryOperator;
 /** Answers questions about lease tables from their state. Any thread. */
 final class TableReads {
 
-    private static final int MOST_LISTED = 100;
-    private static final int MOST_SEGMENTS = 1_000_000;
+    private static final int MAX_LISTED = 100;
+    private static final int MAX_SEGMENTS = 1_000_000;
 
     private TableReads() {}
 
     static ListTablesResponse list(NavigableSet<String> names, ListTablesRequest request) {
-        int limit = request.getLimit() == 0 ? MOST_LISTED : request.getLimit();
-        if (limit < 0 || limit > MOST_LISTED) {
-            throw invalid("limit is " + Integer.toUnsignedLong(limit) + "; give 1 to " + MOST_LISTED + ".");
+        int limit = request.getLimit() == 0 ? MAX_LISTED : request.getLimit();
+        if (limit < 0 || limit > MAX_LISTED) {
+            throw invalid("limit is " + Integer.toUnsignedLong(limit) + "; give 1 to " + MAX_LISTED + ".");
         }
         List<String> rest = List.copyOf(names.tailSet(request.getExclusiveStartTableName(), false));
         return ListTablesResponse.newBuilder()
@@ -95,7 +95,7 @@ final class TableReads {
 
     private static Predicate<ItemState> segment(ItemScan scan) {
         int total = Math.max(1, scan.getTotalSegments());
-        if (total > MOST_SEGMENTS || scan.getSegment() < 0 || scan.getSegment() >= total) {
+        if (total > MAX_SEGMENTS || scan.getSegment() < 0 || scan.getSegment() >= total) {
             throw invalid("The value for parameter Segment must be less than parameter TotalSegments: it is "
                     + Integer.toUnsignedLong(scan.getSegment()) + " of " + total + ".");
         }

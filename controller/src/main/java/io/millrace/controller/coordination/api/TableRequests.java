@@ -45,13 +45,13 @@ import java.util.regex.Pattern;
 final class TableRequests {
 
     /** Most writes of one request. */
-    static final int MOST_WRITES = 100;
+    static final int MAX_WRITES = 100;
 
     private static final String NAME_PATTERN = "[a-zA-Z0-9_.-]{3,255}";
     private static final Pattern NAME = Pattern.compile(NAME_PATTERN);
-    private static final int MOST_DEPTH = 12;
-    private static final int MOST_DIGITS = 38;
-    private static final int MOST_MAGNITUDE = 126;
+    private static final int MAX_DEPTH = 12;
+    private static final int MAX_DIGITS = 38;
+    private static final int MAX_MAGNITUDE = 126;
 
     private TableRequests() {}
 
@@ -94,8 +94,8 @@ final class TableRequests {
     }
 
     static List<WrittenItem> writes(WriteItemsRequest request) {
-        if (request.getWritesCount() < 1 || request.getWritesCount() > MOST_WRITES) {
-            throw invalid("writes has " + request.getWritesCount() + " entries; give 1 to " + MOST_WRITES + ".");
+        if (request.getWritesCount() < 1 || request.getWritesCount() > MAX_WRITES) {
+            throw invalid("writes has " + request.getWritesCount() + " entries; give 1 to " + MAX_WRITES + ".");
         }
         return request.getWritesList().stream()
                 .map(write -> write(request.getTableName(), write))
@@ -227,22 +227,20 @@ final class TableRequests {
 
     private static String number(String text) {
         try {
-            BigDecimal number = text.length() > 2 * MOST_MAGNITUDE ? BigDecimal.ZERO : new BigDecimal(text);
+            BigDecimal number = text.length() > 2 * MAX_MAGNITUDE ? BigDecimal.ZERO : new BigDecimal(text);
             BigDecimal plain = number.stripTrailingZeros();
             long magnitude = Math.abs((long) plain.precision() - plain.scale());
-            if (text.length() <= 2 * MOST_MAGNITUDE
-                    && plain.precision() <= MOST_DIGITS
-                    && magnitude <= MOST_MAGNITUDE) {
+            if (text.length() <= 2 * MAX_MAGNITUDE && plain.precision() <= MAX_DIGITS && magnitude <= MAX_MAGNITUDE) {
                 return plain.toPlainString();
             }
         } catch (NumberFormatException notOne) {
             throw invalid("The parameter cannot be converted to a numeric value: " + shortened(text));
         }
-        throw invalid("Number " + shortened(text) + " has more than " + MOST_DIGITS + " digits or is out of range.");
+        throw invalid("Number " + shortened(text) + " has more than " + MAX_DIGITS + " digits or is out of range.");
     }
 
     private static String shortened(String text) {
-        return QuotedText.shortened(text, MOST_DIGITS);
+        return QuotedText.shortened(text, MAX_DIGITS);
     }
 
     private static String name(String member, String name) {
@@ -262,8 +260,8 @@ final class TableRequests {
     }
 
     private static void requireDepth(int depth) {
-        if (depth > MOST_DEPTH) {
-            throw invalid("Nesting Levels have exceeded supported limits: there are more than " + MOST_DEPTH + ".");
+        if (depth > MAX_DEPTH) {
+            throw invalid("Nesting Levels have exceeded supported limits: there are more than " + MAX_DEPTH + ".");
         }
     }
 

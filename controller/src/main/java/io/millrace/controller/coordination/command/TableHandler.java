@@ -43,8 +43,8 @@ final class TableHandler {
         if (tables.table(table.getName()).isPresent()) {
             return CoordinationOutcome.refused(ErrorCode.RESOURCE_IN_USE, "Table already exists: " + table.getName());
         }
-        if (tables.byName().size() >= LeaseTables.MOST_TABLES) {
-            return TableRefusals.full(LeaseTables.MOST_TABLES + " tables");
+        if (tables.byName().size() >= LeaseTables.MAX_TABLES) {
+            return TableRefusals.full(LeaseTables.MAX_TABLES + " tables");
         }
         return changed(
                 LeaseTable.empty(table.toBuilder().setCreatedMillis(nowMillis).build()));

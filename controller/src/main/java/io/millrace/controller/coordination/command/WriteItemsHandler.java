@@ -121,15 +121,15 @@ final class WriteItemsHandler {
 
     private Optional<Refused> full(ItemState item, boolean isNew) {
         int bytes = item.getSerializedSize();
-        if (bytes > LeaseTables.MOST_ITEM_BYTES) {
-            return Optional.of(TableRefusals.tooLarge(bytes, LeaseTables.MOST_ITEM_BYTES));
+        if (bytes > LeaseTables.MAX_ITEM_BYTES) {
+            return Optional.of(TableRefusals.tooLarge(bytes, LeaseTables.MAX_ITEM_BYTES));
         }
-        if (isNew && tables.itemCount() >= LeaseTables.MOST_ITEMS) {
-            return Optional.of(TableRefusals.full(LeaseTables.MOST_ITEMS + " items"));
+        if (isNew && tables.itemCount() >= LeaseTables.MAX_ITEMS) {
+            return Optional.of(TableRefusals.full(LeaseTables.MAX_ITEMS + " items"));
         }
         // What is there may still be renewed, however full it is.
-        return isNew && tables.bytes() + bytes > LeaseTables.MOST_BYTES
-                ? Optional.of(TableRefusals.full((LeaseTables.MOST_BYTES >> 20) + " MiB"))
+        return isNew && tables.bytes() + bytes > LeaseTables.MAX_BYTES
+                ? Optional.of(TableRefusals.full((LeaseTables.MAX_BYTES >> 20) + " MiB"))
                 : Optional.empty();
     }
 }

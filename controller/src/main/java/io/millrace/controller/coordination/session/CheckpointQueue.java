@@ -25,11 +25,11 @@ import java.util.function.Consumer;
  */
 public final class CheckpointQueue {
 
-    private static final int MOST_WAITING = 100_000;
-    private static final int MOST_IN_ENTRY = 10_000;
+    private static final int MAX_WAITING = 100_000;
+    private static final int MAX_IN_ENTRY = 10_000;
 
     /** Of what holders want to be told again; an entry of the log must not become too large. */
-    private static final int MOST_STATE_BYTES = 4 << 20;
+    private static final int MAX_STATE_BYTES = 4 << 20;
 
     private static final Duration TRY_AGAIN = Duration.ofMillis(100);
 
@@ -74,10 +74,10 @@ public final class CheckpointQueue {
      * @param entries without the place of their group, which the queue gives them
      */
     public void offer(String group, List<StoredCheckpoint> entries, Reply reply) {
-        if (waitingEntries + entries.size() > MOST_WAITING) {
+        if (waitingEntries + entries.size() > MAX_WAITING) {
             reply.failed(new MillraceException(
                             ErrorCode.OVERLOADED,
-                            waitingEntries + " checkpoints wait already; the limit is " + MOST_WAITING)
+                            waitingEntries + " checkpoints wait already; the limit is " + MAX_WAITING)
                     .withRetryAfter(TRY_AGAIN));
             return;
         }
@@ -126,8 +126,8 @@ public final class CheckpointQueue {
     }
 
     private static boolean fits(Call call, StoreCheckpointsCommand.Builder command, long stateBytes) {
-        return command.getEntriesCount() + call.entries().size() <= MOST_IN_ENTRY
-                && stateBytes + call.stateBytes() <= MOST_STATE_BYTES;
+        return command.getEntriesCount() + call.entries().size() <= MAX_IN_ENTRY
+                && stateBytes + call.stateBytes() <= MAX_STATE_BYTES;
     }
 
     private void next() {

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ItemWriteQueue {
 
-    private static final long MOST_WAITING_BYTES = 16L << 20;
-    private static final long MOST_ENTRY_BYTES = 1L << 20;
+    private static final long MAX_WAITING_BYTES = 16L << 20;
+    private static final long MAX_ENTRY_BYTES = 1L << 20;
     private static final Duration TRY_AGAIN = Duration.ofMillis(100);
 
     /** How long writes wait at most that are no renewals. */
@@ -90,11 +90,11 @@ public final class ItemWriteQueue {
     /** Takes the writes of one call. */
     public void offer(List<WrittenItem> writes, Reply reply) {
         long bytes = writes.stream().mapToLong(WrittenItem::getSerializedSize).sum();
-        if (waitingBytes + bytes > MOST_WAITING_BYTES) {
+        if (waitingBytes + bytes > MAX_WAITING_BYTES) {
             reply.failed(new MillraceException(
                             ErrorCode.OVERLOADED,
                             "writes of lease tables with " + waitingBytes + " bytes wait already; the limit is "
-                                    + MOST_WAITING_BYTES)
+                                    + MAX_WAITING_BYTES)
                     .withRetryAfter(TRY_AGAIN));
             return;
         }
@@ -112,7 +112,7 @@ public final class ItemWriteQueue {
         List<Call> calls = new ArrayList<>();
         WriteItemsCommand.Builder command = WriteItemsCommand.newBuilder();
         long bytes = 0;
-        while (!waiting.isEmpty() && (calls.isEmpty() || bytes + waiting.peek().bytes() <= MOST_ENTRY_BYTES)) {
+        while (!waiting.isEmpty() && (calls.isEmpty() || bytes + waiting.peek().bytes() <= MAX_ENTRY_BYTES)) {
             Call call = waiting.remove();
             calls.add(call);
             bytes += call.bytes();

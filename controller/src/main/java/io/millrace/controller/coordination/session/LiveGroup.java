@@ -23,7 +23,7 @@ import java.util.TreeMap;
 /** A group that has workers, or had when this controller began to lead. */
 final class LiveGroup {
 
-    private static final int MOST_DECISIONS = 2;
+    private static final int MAX_DECISIONS = 2;
 
     private final String name;
     private final TreeMap<String, Worker> workers = new TreeMap<>();
@@ -160,7 +160,7 @@ final class LiveGroup {
 
     /** What comes while so many commands are on their way is gathered for the next one. */
     boolean isBusy() {
-        return decisions >= MOST_DECISIONS;
+        return decisions >= MAX_DECISIONS;
     }
 
     void deciding(MoveLeasesCommand moves) {

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  */
 public record ItemPage(List<AttributesState> items, int scanned, String lastKey) {
 
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
 
     public ItemPage {
         items = List.copyOf(items);
@@ -43,7 +43,7 @@ public record ItemPage(List<AttributesState> items, int scanned, String lastKey)
             if (item.getKey().equals(wanted.after()) || !wanted.belongs().test(item)) {
                 continue;
             }
-            if ((wanted.limit() > 0 && scanned == wanted.limit()) || bytes >= MOST_BYTES) {
+            if ((wanted.limit() > 0 && scanned == wanted.limit()) || bytes >= MAX_BYTES) {
                 return new ItemPage(found, scanned, last);
             }
             scanned++;

@@ -20,16 +20,16 @@ public record LeaseTables(TreePMap<String, LeaseTable> byName) {
     public static final LeaseTables EMPTY = new LeaseTables(TreePMap.empty());
 
     /** Most tables. */
-    public static final int MOST_TABLES = 100;
+    public static final int MAX_TABLES = 100;
 
     /** Most items of all tables. */
-    public static final int MOST_ITEMS = 10_000;
+    public static final int MAX_ITEMS = 10_000;
 
     /** Most bytes of one item. */
-    public static final int MOST_ITEM_BYTES = 16 * 1024;
+    public static final int MAX_ITEM_BYTES = 16 * 1024;
 
     /** Most bytes of all items. */
-    public static final long MOST_BYTES = 32L << 20;
+    public static final long MAX_BYTES = 32L << 20;
 
     public Optional<LeaseTable> table(String name) {
         return Optional.ofNullable(byName.get(name));

@@ -247,7 +247,7 @@ class LeaseTablesTest {
                                 .setDelete(ItemKeyState.newBuilder()
                                         .setAttribute("id")
                                         .setValue("a")),
-                        put("b", Map.of("x", text("y".repeat(LeaseTables.MOST_ITEM_BYTES))))))
+                        put("b", Map.of("x", text("y".repeat(LeaseTables.MAX_ITEM_BYTES))))))
                 .satisfiesExactly(
                         it -> assertThat(it).contains("Cannot update attribute leaseKey"),
                         it -> assertThat(it).contains("incorrect data type"),
@@ -264,7 +264,7 @@ class LeaseTablesTest {
 
     @Test
     void fullTablesTakeNoNewItemsButKeepThoseThereAre() {
-        WrittenItem.Builder[] all = IntStream.range(0, LeaseTables.MOST_ITEMS)
+        WrittenItem.Builder[] all = IntStream.range(0, LeaseTables.MAX_ITEMS)
                 .mapToObj(i -> put("lease-" + i, Map.of()))
                 .toArray(WrittenItem.Builder[]::new);
         assertThat(write(all)).extracting(ItemResult::kind).containsOnly(Kind.WRITTEN);

@@ -18,11 +18,11 @@ import org.junit.jupiter.api.BeforeEach;
 abstract class CoordinatorRig {
 
     static final Duration TICK = Duration.ofMillis(200);
-    static final int MOST_WORKERS = 3;
+    static final int MAX_WORKERS = 3;
 
     final FakeLog log = new FakeLog(World.withGroups().stream("s", 4));
     long nanos;
-    GroupCoordinator coordinator = new GroupCoordinator(log, () -> nanos, () -> MOST_WORKERS);
+    GroupCoordinator coordinator = new GroupCoordinator(log, () -> nanos, () -> MAX_WORKERS);
 
     @BeforeEach
     void lead() {

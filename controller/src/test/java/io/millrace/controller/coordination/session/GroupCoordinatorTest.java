@@ -148,7 +148,7 @@ class GroupCoordinatorTest extends CoordinatorRig {
         FakeSession ann = join("ann");
         coordinator.stopLeading(new MillraceException(ErrorCode.NOT_LEADER, "deposed"));
         assertThat(ann.end).contains(ErrorCode.NOT_LEADER);
-        coordinator = new GroupCoordinator(log, () -> nanos, () -> MOST_WORKERS);
+        coordinator = new GroupCoordinator(log, () -> nanos, () -> MAX_WORKERS);
         coordinator.lead();
         FakeSession bob = join("bob");
         pass(Duration.ofSeconds(10), bob);
@@ -160,7 +160,7 @@ class GroupCoordinatorTest extends CoordinatorRig {
     @Test
     void aNewLeaderTakesOverFromThoseThatDoNotComeBack() {
         join("ann");
-        coordinator = new GroupCoordinator(log, () -> nanos, () -> MOST_WORKERS);
+        coordinator = new GroupCoordinator(log, () -> nanos, () -> MAX_WORKERS);
         coordinator.lead();
         FakeSession bob = join("bob");
         pass(Duration.ofMillis(11_400), bob);

@@ -40,9 +40,9 @@ final class GroupWorld {
     private static final List<String> GROUPS = List.of("g", "h");
     private static final Duration STEP = Duration.ofMillis(100);
     private static final int STEPS_OF_FAULTS = 160;
-    private static final int MOST_STEPS_OF_PEACE = 600;
+    private static final int MAX_STEPS_OF_PEACE = 600;
     private static final int STEPS_BETWEEN_LOOKS = 5;
-    private static final int MOST_SHARDS = 14;
+    private static final int MAX_SHARDS = 14;
     private static final MetadataImage FIRST = World.withGroups().stream(STREAMS.get(0), 3).stream(STREAMS.get(1), 2)
             .image();
     private static final long UNOWNED_NANOS = 2 * SimulatedWorker.FAILOVER.toNanos();
@@ -96,7 +96,7 @@ final class GroupWorld {
         }
         makePeace();
         for (int step = 0; step % STEPS_BETWEEN_LOOKS != 0 || !isSettled(); step++) {
-            if (step > MOST_STEPS_OF_PEACE) {
+            if (step > MAX_STEPS_OF_PEACE) {
                 throw new Violation(unsettled());
             }
             processes();
@@ -211,7 +211,7 @@ final class GroupWorld {
                     MetadataCommands.mergeShards(
                             stream.name(), shard.id(), open.get(at + 1).getValue()),
                     0);
-        } else if (stream.allShards().size() < MOST_SHARDS) {
+        } else if (stream.allShards().size() < MAX_SHARDS) {
             say("split " + shard.id());
             controllers.propose(
                     MetadataCommands.splitShard(

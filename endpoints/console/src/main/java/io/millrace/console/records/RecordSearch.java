@@ -23,7 +23,7 @@ public final class RecordSearch {
         public static final Budget DEFAULT = new Budget(Duration.ofSeconds(5), 50L << 20);
     }
 
-    private static final int LEAST_LOADED = 8;
+    private static final int MIN_LOADED = 8;
 
     private final ShardReader reader;
     private final TimeSource time;
@@ -57,7 +57,7 @@ public final class RecordSearch {
             Map<Integer, Long> positions,
             RecordFilter filter,
             int most) {
-        int loaded = Math.max(LEAST_LOADED, Math.min(most, 2 * most / Math.max(1, shards.size())));
+        int loaded = Math.max(MIN_LOADED, Math.min(most, 2 * most / Math.max(1, shards.size())));
         List<ShardCursor> cursors = shards.stream()
                 .filter(shard -> positions.containsKey(shard.number()))
                 .map(shard -> new ShardCursor(shard, direction, positions.getOrDefault(shard.number(), 0L), loaded))

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Goes through the records of one shard, forward or backward, some at a time. Not thread-safe. */
 final class ShardCursor {
 
-    private static final int MOST_RECORDS = 4096;
+    private static final int MAX_RECORDS = 4096;
     private static final int GROWTH = 4;
 
     private final SearchedShard shard;
@@ -76,7 +76,7 @@ final class ShardCursor {
         if (direction == Direction.FORWARD) {
             loaded.addAll(records);
             atEnd = records.isEmpty();
-            size = Math.min(MOST_RECORDS, size * GROWTH);
+            size = Math.min(MAX_RECORDS, size * GROWTH);
             return;
         }
         @Nullable ReadRecord last = records.isEmpty() ? null : records.get(records.size() - 1);
@@ -95,7 +95,7 @@ final class ShardCursor {
         atEnd = loaded.isEmpty()
                 || oldest <= 0
                 || loaded.getLast().sequenceNumber().offset() > oldest;
-        size = Math.min(MOST_RECORDS, size * GROWTH);
+        size = Math.min(MAX_RECORDS, size * GROWTH);
     }
 
     private ReadRecord head() {

@@ -1,6 +1,6 @@
 package io.millrace.gateway.auth;
 
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import java.util.List;
 
 /** AWS' answers to requests that it does not trust; all HTTP 400. */
@@ -8,25 +8,25 @@ final class AuthRefusals {
 
     private AuthRefusals() {}
 
-    static KinesisException missingToken() {
-        return new KinesisException("MissingAuthenticationTokenException", 400, "Missing Authentication Token");
+    static AwsException missingToken() {
+        return new AwsException("MissingAuthenticationTokenException", 400, "Missing Authentication Token");
     }
 
-    static KinesisException incomplete(String message) {
-        return new KinesisException("IncompleteSignatureException", 400, message);
+    static AwsException incomplete(String message) {
+        return new AwsException("IncompleteSignatureException", 400, message);
     }
 
-    static KinesisException invalid(String message) {
-        return new KinesisException("InvalidSignatureException", 400, message);
+    static AwsException invalid(String message) {
+        return new AwsException("InvalidSignatureException", 400, message);
     }
 
-    static KinesisException unknownKey() {
-        return new KinesisException(
+    static AwsException unknownKey() {
+        return new AwsException(
                 "UnrecognizedClientException", 400, "The security token included in the request is invalid.");
     }
 
     /** AWS' words, which blame the secret; then what else is likely here: a proxy on the way that changes what was signed. */
-    static KinesisException wrongSignature(ReceivedRequest request, SignatureFields fields) {
+    static AwsException wrongSignature(ReceivedRequest request, SignatureFields fields) {
         StringBuilder message = new StringBuilder("The request signature we calculated does not match the signature you"
                 + " provided. Check your AWS Secret Access Key and signing method. Consult the service documentation for"
                 + " details.");

@@ -10,7 +10,7 @@ public interface Authenticator {
     String ANONYMOUS = "anonymous";
 
     /**
-     * The access key id whose signature the request bears, or {@link #ANONYMOUS}. Throws KinesisException (HTTP 400) when
+     * The access key id whose signature the request bears, or {@link #ANONYMOUS}. Throws AwsException (HTTP 400) when
      * the request is not to be served.
      */
     String authenticate(ReceivedRequest request);

@@ -42,7 +42,7 @@ record SignatureFields(
         return slash > 0 ? Optional.of(credential.substring(0, slash)) : Optional.empty();
     }
 
-    /** Throws KinesisException when there is no signature, more than one, or a part of it is missing. */
+    /** Throws AwsException when there is no signature, more than one, or a part of it is missing. */
     static SignatureFields of(ReceivedRequest request) {
         String authorization = request.header(AUTHORIZATION);
         boolean inQuery = request.query().containsKey(QUERY_ALGORITHM);

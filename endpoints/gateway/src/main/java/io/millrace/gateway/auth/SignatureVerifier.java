@@ -38,7 +38,7 @@ final class SignatureVerifier {
         this.time = time;
     }
 
-    /** The key id; throws KinesisException (HTTP 400) otherwise. */
+    /** The key id; throws AwsException (HTTP 400) otherwise. */
     String verify(SignatureFields fields, ReceivedRequest request) {
         Scope scope = Scope.of(fields.credential());
         SigningDate date = date(fields.date());

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class SigningKeys {
 
     /** More only come from callers who name a new region each time. */
-    private static final int MOST = 1000;
+    private static final int MAX = 1000;
 
     private final Map<Use, HmacSha256> keys = new ConcurrentHashMap<>();
 
@@ -21,7 +21,7 @@ final class SigningKeys {
         if (known != null) {
             return known;
         }
-        if (keys.size() >= MOST) {
+        if (keys.size() >= MAX) {
             keys.clear();
         }
         HmacSha256 derived = new HmacSha256(derive(use));

@@ -8,7 +8,7 @@ import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import io.millrace.common.error.QuotedText;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.wire.BodyFormat;
 import io.millrace.gateway.wire.ErrorBody;
 import io.millrace.gateway.wire.SerializationException;
@@ -38,7 +38,7 @@ record Answer(int status, String contentType, byte[] body, String error) {
         return new Answer(status, "", NOTHING, error);
     }
 
-    static Answer failure(BodyFormat format, KinesisException failure) {
+    static Answer failure(BodyFormat format, AwsException failure) {
         return new Answer(failure.httpStatus(), format.answerType(), ErrorBody.of(format, failure), failure.code());
     }
 
@@ -55,7 +55,7 @@ record Answer(int status, String contentType, byte[] body, String error) {
     static Answer tooLarge(RequestHeaders request, int mostBytes) {
         return failure(
                 format(request),
-                new KinesisException(
+                new AwsException(
                         "InvalidArgumentException",
                         BAD_REQUEST,
                         "The request has more than " + mostBytes
@@ -66,7 +66,7 @@ record Answer(int status, String contentType, byte[] body, String error) {
     static Answer forbiddenOrigin(RequestHeaders request, String origin) {
         return failure(
                 format(request),
-                new KinesisException(
+                new AwsException(
                         "AccessDeniedException",
                         403,
                         "Web pages of " + QuotedText.shortened(origin, 200)
@@ -77,7 +77,7 @@ record Answer(int status, String contentType, byte[] body, String error) {
     static Answer overloaded(RequestHeaders request) {
         return failure(
                 format(request),
-                new KinesisException(
+                new AwsException(
                         "ServiceUnavailable",
                         503,
                         "This server holds as many requests as it has memory for; try again."));
@@ -87,7 +87,7 @@ record Answer(int status, String contentType, byte[] body, String error) {
     static Answer timedOut(RequestHeaders request, int status) {
         return failure(
                 format(request),
-                new KinesisException(
+                new AwsException(
                         status == 408 ? "RequestTimeout" : "ServiceUnavailable",
                         status,
                         status == 408

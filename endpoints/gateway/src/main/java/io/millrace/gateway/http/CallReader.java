@@ -8,7 +8,7 @@ import io.millrace.gateway.auth.Authenticator;
 import io.millrace.gateway.auth.ReceivedRequest;
 import io.millrace.gateway.model.OperationModel;
 import io.millrace.gateway.model.Service;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.wire.BodyFormat;
 import io.millrace.gateway.wire.GzipBody;
 import io.millrace.gateway.wire.InputReader;
@@ -91,7 +91,7 @@ final class CallReader {
             return new Call(model, format, input, accessKeyId);
         } catch (SerializationException malformed) {
             throw new RefusedException(Answer.malformed(format, malformed));
-        } catch (KinesisException invalid) {
+        } catch (AwsException invalid) {
             throw new RefusedException(Answer.failure(format, invalid), invalid.pause());
         }
     }
@@ -99,7 +99,7 @@ final class CallReader {
     private String authenticate(ReceivedRequest request, BodyFormat format) throws SerializationException {
         try {
             return authenticator.authenticate(request);
-        } catch (KinesisException refused) {
+        } catch (AwsException refused) {
             if (request.header("content-encoding").isEmpty()) {
                 InputReader.requireWellFormed(format, request.body());
             }

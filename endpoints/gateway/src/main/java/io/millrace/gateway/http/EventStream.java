@@ -8,8 +8,8 @@ import com.linecorp.armeria.common.HttpResponseWriter;
 import com.linecorp.armeria.common.ResponseHeaders;
 import io.millrace.gateway.http.BytesInFlight.Reservation;
 import io.millrace.gateway.model.Shape.StructureShape;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.EventSink;
-import io.millrace.gateway.operation.KinesisException;
 import io.millrace.gateway.wire.BodyFormat;
 import io.millrace.gateway.wire.EventFrames;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -89,7 +89,7 @@ final class EventStream implements EventSink {
     }
 
     @Override
-    public void fail(KinesisException failure) {
+    public void fail(AwsException failure) {
         if (!ended.compareAndSet(false, true)) {
             return;
         }

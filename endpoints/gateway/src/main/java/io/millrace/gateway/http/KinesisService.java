@@ -23,7 +23,7 @@ import io.millrace.gateway.http.BodyCollector.OverloadedException;
 import io.millrace.gateway.http.BodyCollector.TooLargeException;
 import io.millrace.gateway.http.BytesInFlight.Reservation;
 import io.millrace.gateway.model.OperationModel;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.Operation;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.StreamingOperation;
@@ -204,13 +204,13 @@ final class KinesisService implements HttpService {
     }
 
     /** What the caller is told; a failure that nobody named is logged and told as InternalFailure. */
-    private static KinesisException kinesis(Exchange exchange, Call call, Throwable failure) {
+    private static AwsException kinesis(Exchange exchange, Call call, Throwable failure) {
         Throwable cause = Exceptions.peel(failure);
-        if (cause instanceof KinesisException named) {
+        if (cause instanceof AwsException named) {
             return named;
         }
         LOG.error("{} failed, request {}", call.model().target(), exchange.requestId(), cause);
-        return new KinesisException("InternalFailure", 500, "");
+        return new AwsException("InternalFailure", 500, "");
     }
 
     private HttpResponse notReceived(Exchange exchange, Throwable failure) {

@@ -24,7 +24,7 @@ public interface EventSink {
     void event(String type, ObjectNode payload);
 
     /** Ends the stream with an error. */
-    void fail(KinesisException failure);
+    void fail(AwsException failure);
 
     /** Ends the stream in order. */
     void complete();

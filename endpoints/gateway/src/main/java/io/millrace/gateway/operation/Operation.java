@@ -21,6 +21,6 @@ public interface Operation {
         return ServiceModel.kinesis();
     }
 
-    /** The output members, or {@link KinesisException} as the failure of the stage. */
+    /** The output members, or {@link AwsException} as the failure of the stage. */
     CompletionStage<ObjectNode> handle(ObjectNode input, RequestContext context);
 }

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
@@ -21,7 +21,7 @@ public final class ErrorBody {
     private ErrorBody() {}
 
     /** A code and a message. */
-    public static byte[] of(BodyFormat format, KinesisException failure) {
+    public static byte[] of(BodyFormat format, AwsException failure) {
         return write(format, failure.code(), MESSAGE, failure.getMessage(), failure.members());
     }
 
@@ -37,7 +37,7 @@ public final class ErrorBody {
     }
 
     /** The payload of an exception inside an event stream, where a header has the code. */
-    static byte[] inStream(KinesisException failure) {
+    static byte[] inStream(AwsException failure) {
         return write(BodyFormat.JSON, null, MESSAGE, failure.getMessage(), NONE);
     }
 

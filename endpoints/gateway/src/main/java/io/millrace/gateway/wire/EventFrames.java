@@ -2,7 +2,7 @@ package io.millrace.gateway.wire;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.gateway.model.Shape.StructureShape;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -28,7 +28,7 @@ public final class EventFrames {
     }
 
     /** The failure that ends a stream. */
-    public static byte[] exception(KinesisException failure) {
+    public static byte[] exception(AwsException failure) {
         return frame("exception", ":exception-type", failure.code(), ErrorBody.inStream(failure));
     }
 

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  */
 final class FormBody {
 
-    private static final int MOST_PARTS = 16;
+    private static final int MAX_PARTS = 16;
     private static final String MEMBER = "member";
 
     private final Map<String, FormBody> parts =
@@ -46,8 +46,8 @@ final class FormBody {
     }
 
     private FormBody at(String path) throws IOException {
-        String[] names = path.split("\\.", MOST_PARTS + 1);
-        if (names.length > MOST_PARTS) {
+        String[] names = path.split("\\.", MAX_PARTS + 1);
+        if (names.length > MAX_PARTS) {
             throw new IOException("a form is too deep");
         }
         FormBody part = this;

@@ -7,7 +7,7 @@ import io.millrace.gateway.model.Shape.ListShape;
 import io.millrace.gateway.model.Shape.MapShape;
 import io.millrace.gateway.model.Shape.Member;
 import io.millrace.gateway.model.Shape.StructureShape;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,7 @@ public final class InputValidator {
         validator.structure("", input, shape);
         List<String> found = validator.violations;
         if (!found.isEmpty()) {
-            throw new KinesisException(
+            throw new AwsException(
                     "ValidationException",
                     400,
                     found.size() + (found.size() == 1 ? " validation error" : " validation errors") + " detected: "

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.common.env.TimeSource;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import java.io.ByteArrayInputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -272,7 +272,7 @@ class SignatureTest {
 
     private static void refuses(ThrowingCallable call, String code, String message) {
         assertThatThrownBy(call)
-                .isInstanceOfSatisfying(KinesisException.class, refusal -> {
+                .isInstanceOfSatisfying(AwsException.class, refusal -> {
                     assertThat(refusal.code()).isEqualTo(code);
                     assertThat(refusal.httpStatus()).isEqualTo(400);
                 })

@@ -46,7 +46,7 @@ class GatewayFuzzTest {
     /** Of the process, after all that the JIT and pools take at first. */
     private static final long HEAP_SLACK = 64L << 20;
 
-    private static final int PATIENCE_MILLIS = 30_000;
+    private static final int TIMEOUT_MILLIS = 30_000;
 
     private static TestGateway gateway;
     private static List<Sample> samples;
@@ -125,7 +125,7 @@ class GatewayFuzzTest {
         for (int i = 0; i < count; i++) {
             byte[] request = mutations.next();
             try (Socket socket = new Socket("127.0.0.1", gateway.port())) {
-                socket.setSoTimeout(PATIENCE_MILLIS);
+                socket.setSoTimeout(TIMEOUT_MILLIS);
                 socket.getOutputStream().write(request);
                 socket.shutdownOutput();
                 inspect(seed, i, socket.getInputStream());

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 final class SlowWriters implements AutoCloseable {
 
     private static final int CONNECTIONS = 64;
-    private static final int MOST_BYTES_AT_ONCE = 32;
+    private static final int MAX_BYTES_AT_ONCE = 32;
     private static final int PERIOD_MILLIS = 5;
     private static final int STATUS_LINE = 12;
 
@@ -90,7 +90,7 @@ final class SlowWriters implements AutoCloseable {
                 return;
             }
             ByteBuffer piece = request.slice();
-            piece.limit(Math.min(piece.limit(), 1 + random.nextInt(MOST_BYTES_AT_ONCE)));
+            piece.limit(Math.min(piece.limit(), 1 + random.nextInt(MAX_BYTES_AT_ONCE)));
             request.position(request.position() + channel.write(piece));
             if (!request.hasRemaining() && random.nextBoolean()) {
                 channel.shutdownOutput();

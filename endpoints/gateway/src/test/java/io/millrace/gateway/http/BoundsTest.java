@@ -7,7 +7,7 @@ import io.millrace.gateway.GatewaySettings.Limits;
 import io.millrace.gateway.RecordedOperation;
 import io.millrace.gateway.TestGateway;
 import io.millrace.gateway.auth.Authenticator;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.testkit.Await;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -29,7 +29,7 @@ class BoundsTest {
 
     private static final int KIB = 1024;
     private static final int MIB = 1024 * KIB;
-    private static final int PATIENCE_MILLIS = 30_000;
+    private static final int TIMEOUT_MILLIS = 30_000;
     private static final Duration LONG = Duration.ofMinutes(10);
     private static final String HEAD =
             "POST / HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-amz-json-1.1\r\n"
@@ -178,7 +178,7 @@ class BoundsTest {
         Limits limits = new Limits(KIB, KIB, 100, LONG, LONG, LONG, Duration.ofMillis(100));
         Authenticator authenticator = request -> {
             if (request.userAgent().equals("guesser")) {
-                throw new KinesisException("InvalidSignatureException", 400, "").after(LONG);
+                throw new AwsException("InvalidSignatureException", 400, "").after(LONG);
             }
             return Authenticator.ANONYMOUS;
         };
@@ -219,7 +219,7 @@ class BoundsTest {
 
     private Socket open() throws IOException {
         Socket socket = new Socket("127.0.0.1", gateway.port());
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         return socket;
     }
 

@@ -11,8 +11,8 @@ import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.RequestHeaders;
 import io.millrace.gateway.RecordedStream;
 import io.millrace.gateway.TestGateway;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.EventSink;
-import io.millrace.gateway.operation.KinesisException;
 import io.millrace.testkit.Await;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -36,7 +36,7 @@ class EventStreamTest {
             "{\"ConsumerARN\":\"arn:aws:kinesis:us-east-1:000000000000:stream/s/consumer/c:1\","
                     + "\"ShardId\":\"shardId-000000000000\",\"StartingPosition\":{\"Type\":\"LATEST\"}}";
 
-    private static final int PATIENCE_MILLIS = 30_000;
+    private static final int TIMEOUT_MILLIS = 30_000;
 
     private TestGateway gateway;
     private RecordedStream stream;
@@ -74,7 +74,7 @@ class EventStreamTest {
 
     @Test
     void aFailureBeforeTheStreamIsAnOrdinaryAnswer() throws Exception {
-        start(sink -> sink.fail(new KinesisException("ResourceInUseException", 400, "taken")));
+        start(sink -> sink.fail(new AwsException("ResourceInUseException", 400, "taken")));
 
         HttpResponse<byte[]> response = gateway.send(gateway.json("SubscribeToShard", BODY));
 
@@ -99,7 +99,7 @@ class EventStreamTest {
     void aFailureInTheStreamIsItsLastMessage() throws Exception {
         start(sink -> {
             sink.started();
-            sink.fail(new KinesisException("ResourceInUseException", 400, "Another active subscription exists"));
+            sink.fail(new AwsException("ResourceInUseException", 400, "Another active subscription exists"));
         });
 
         List<Message> messages =
@@ -158,7 +158,7 @@ class EventStreamTest {
 
         try (Socket slow = new Socket()) {
             slow.setReceiveBufferSize(32 * 1024);
-            slow.setSoTimeout(PATIENCE_MILLIS);
+            slow.setSoTimeout(TIMEOUT_MILLIS);
             slow.connect(new InetSocketAddress("127.0.0.1", gateway.port()));
             slow.getOutputStream().write(rawRequest());
             Await.until("the first event", () -> sent.get() > 0 && stalled.get());
@@ -180,7 +180,7 @@ class EventStreamTest {
         });
 
         try (Socket client = new Socket("127.0.0.1", gateway.port())) {
-            client.setSoTimeout(PATIENCE_MILLIS);
+            client.setSoTimeout(TIMEOUT_MILLIS);
             client.getOutputStream().write(rawRequest());
             assertThat(client.getInputStream().read()).isEqualTo('H');
         }
@@ -198,7 +198,7 @@ class EventStreamTest {
         });
 
         try (Socket client = new Socket("127.0.0.1", gateway.port())) {
-            client.setSoTimeout(PATIENCE_MILLIS);
+            client.setSoTimeout(TIMEOUT_MILLIS);
             client.getOutputStream().write(rawRequest());
             stream.opened().join();
             gateway.gateway().close();

@@ -111,7 +111,7 @@ class ChannelOperationsTest {
         try {
             return "answered " + call(operation, input);
         } catch (CompletionException refused) {
-            KinesisException cause = (KinesisException) refused.getCause();
+            AwsException cause = (AwsException) refused.getCause();
             return cause.code() + ": " + cause.getMessage();
         }
     }

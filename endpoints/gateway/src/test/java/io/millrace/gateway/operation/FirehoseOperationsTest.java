@@ -117,7 +117,7 @@ class FirehoseOperationsTest {
             while (cause instanceof CompletionException) {
                 cause = cause.getCause();
             }
-            return ((KinesisException) cause).code() + ": " + cause.getMessage();
+            return ((AwsException) cause).code() + ": " + cause.getMessage();
         }
     }
 

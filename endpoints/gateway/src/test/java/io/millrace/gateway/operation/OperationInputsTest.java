@@ -103,7 +103,7 @@ class OperationInputsTest {
                     .join();
             return "";
         } catch (CompletionException refused) {
-            KinesisException cause = (KinesisException) refused.getCause();
+            AwsException cause = (AwsException) refused.getCause();
             return cause.code() + ": " + cause.getMessage();
         }
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.millrace.gateway.model.ServiceModel;
 import io.millrace.gateway.model.Shape.StructureShape;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
@@ -79,7 +79,7 @@ class InputValidatorTest {
     }
 
     private static String refusal(String operation, String json) throws SerializationException {
-        KinesisException refusal = catchThrowableOfType(KinesisException.class, () -> check(operation, json));
+        AwsException refusal = catchThrowableOfType(AwsException.class, () -> check(operation, json));
         assertThat(refusal.code()).isEqualTo("ValidationException");
         assertThat(refusal.httpStatus()).isEqualTo(400);
         return refusal.getMessage();

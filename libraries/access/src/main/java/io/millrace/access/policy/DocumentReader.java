@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class DocumentReader {
 
     /** As Kinesis has it for policies of streams; white space does not count. */
-    static final int MOST_CHARACTERS = 20_480;
+    static final int MAX_CHARACTERS = 20_480;
 
     /** With white space: so many are looked at. */
-    private static final int MOST_WITH_SPACE = 8 * MOST_CHARACTERS;
+    private static final int MAX_WITH_SPACE = 8 * MAX_CHARACTERS;
 
     private static final Place POLICY = new Place("The policy");
     private static final List<String> OF_POLICY = List.of("Version", "Id", "Statement");
@@ -77,13 +77,13 @@ final class DocumentReader {
         if (text.isBlank()) {
             throw POLICY.refuse("it is empty; write a JSON object with Version and Statement.");
         }
-        long characters = text.length() > MOST_WITH_SPACE
+        long characters = text.length() > MAX_WITH_SPACE
                 ? text.length()
                 : text.chars()
                         .filter(character -> !Character.isWhitespace(character))
                         .count();
-        if (characters > MOST_CHARACTERS) {
-            throw POLICY.refuse("it has " + characters + " characters; at most " + MOST_CHARACTERS
+        if (characters > MAX_CHARACTERS) {
+            throw POLICY.refuse("it has " + characters + " characters; at most " + MAX_CHARACTERS
                     + " are allowed, of which white space does not count. Use wildcards, or several policies.");
         }
     }

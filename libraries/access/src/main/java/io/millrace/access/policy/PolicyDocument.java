@@ -18,7 +18,7 @@ public final class PolicyDocument {
     /**
      * Reads a document of version 2012-10-17 or 2008-10-17. What IAM accepts and can never match, or matches by surprise, is refused.
      *
-     * @param json at most {@value DocumentReader#MOST_CHARACTERS} characters, of which white space does not count
+     * @param json at most {@value DocumentReader#MAX_CHARACTERS} characters, of which white space does not count
      * @throws io.millrace.common.error.MillraceException INVALID_ARGUMENT that names the element, the value and what to write
      */
     public static PolicyDocument parse(PolicyType type, String json) {

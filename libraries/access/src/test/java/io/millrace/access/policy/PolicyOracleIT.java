@@ -40,7 +40,7 @@ class PolicyOracleIT {
 
     private static final long SEED = 1;
     private static final int SHOWN = 3;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private static final Map<String, Outcome> OUTCOMES = Map.of(
@@ -112,7 +112,7 @@ class PolicyOracleIT {
                 directory.resolve("log"),
                 NpmPackage.install("iam-simulate"),
                 List.of("node", script.toAbsolutePath().toString(), input.toString(), output.toString()))) {
-            assertThat(node.exitCode(PATIENCE)).as(node.logTail()).isZero();
+            assertThat(node.exitCode(TIMEOUT)).as(node.logTail()).isZero();
         }
         return Files.readAllLines(output).stream().map(OUTCOMES::get).toList();
     }

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 
 /**
  * Decides when the cluster's time follows the machines' clocks. It corrects small differences from what a majority
- * shows bit by bit. It follows a larger difference only when that has lasted for {@link #PATIENCE}. Pure.
+ * shows bit by bit. It follows a larger difference only when that has lasted for {@link #TIMEOUT}. Pure.
  *
  * <p>In all methods, "clocks" are what the servers' clocks show at the moment of the decision, in milliseconds since
  * the epoch, and "needed" is how many clocks make a majority.
@@ -22,7 +22,7 @@ public final class ClockRule {
     public static final Duration TOLERANCE = Duration.ofSeconds(10);
 
     /** How long a majority must show another time before it is followed. */
-    public static final Duration PATIENCE = Duration.ofMinutes(10);
+    public static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     /** How long what only a followed clock would expire is kept. */
     public static final Duration PROBATION = Duration.ofHours(24);

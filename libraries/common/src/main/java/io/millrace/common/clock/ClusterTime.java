@@ -50,7 +50,7 @@ public record ClusterTime(long millis, Doubt doubt, Followed followed) {
 
     /** True while it is open whether the clocks are followed. */
     public boolean isDoubted() {
-        return !doubt.equals(Doubt.NONE) && millis - doubt.sinceMillis < ClockRule.PATIENCE.toMillis();
+        return !doubt.equals(Doubt.NONE) && millis - doubt.sinceMillis < ClockRule.TIMEOUT.toMillis();
     }
 
     /** How far the time went with the clocks in what is still on probation; negative: back. */

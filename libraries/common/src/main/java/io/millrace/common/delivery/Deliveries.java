@@ -19,7 +19,7 @@ public final class Deliveries {
     public static final String KIND = "delivery";
 
     /** Characters that a server may say of why one cannot begin. */
-    public static final int MOST_REASON = 1024;
+    public static final int MAX_REASON = 1024;
 
     /** How often a server repeats that a delivery is stalled. */
     public static final Duration STALL_REPORT_INTERVAL = Duration.ofSeconds(10);

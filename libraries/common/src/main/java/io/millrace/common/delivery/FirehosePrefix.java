@@ -44,7 +44,7 @@ public final class FirehosePrefix {
     private static final Pattern KEYS = Pattern.compile("!\\{(" + FROM_QUERY + "|" + FROM_FUNCTION + "):([^}]*)}");
     private static final String RECORDS = "Prefix";
     private static final String OPEN = "!{";
-    private static final String USUAL_TIME = "yyyy/MM/dd/HH/";
+    private static final String DEFAULT_TIME = "yyyy/MM/dd/HH/";
     private static final int LONGEST_EVALUATED = 512;
     private static final int RANDOM_LENGTH = 11;
 
@@ -191,7 +191,7 @@ public final class FirehosePrefix {
             throw reader.wrong("has !{firehose:error-output-type}, which only ErrorOutputPrefix can have");
         }
         if (!reader.hasTime && !(firehoseLayout && reader.hasKeys)) {
-            reader.time(USUAL_TIME);
+            reader.time(DEFAULT_TIME);
         }
         return reader.done();
     }
@@ -213,7 +213,7 @@ public final class FirehosePrefix {
         Reader reader = new Reader("ErrorOutputPrefix", written.isEmpty() ? prefix : written, errorType);
         if (!reader.hasExpressions) {
             reader.text(errorType + "/");
-            reader.time(USUAL_TIME);
+            reader.time(DEFAULT_TIME);
         } else if (!reader.hasErrorType) {
             throw reader.wrong("has expressions and so needs !{firehose:error-output-type} too");
         }

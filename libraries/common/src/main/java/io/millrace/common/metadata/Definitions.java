@@ -13,7 +13,7 @@ import org.pcollections.TreePMap;
 public record Definitions(TreePMap<String, DefinitionState> byKey) {
 
     /** Every server holds all of them in memory. */
-    public static final int MOST_OF_A_KIND = 500;
+    public static final int MAX_OF_A_KIND = 500;
 
     /** Nothing. */
     public static final Definitions NONE = new Definitions(TreePMap.empty());

@@ -70,7 +70,7 @@ public sealed interface ColumnType {
     record Decimal(int precision, int scale) implements ColumnType {
 
         /** Most digits. */
-        public static final int MOST_DIGITS = 38;
+        public static final int MAX_DIGITS = 38;
 
         @Override
         public String toString() {

@@ -43,7 +43,7 @@ public final class Moments {
     private static final int NANO_DIGITS = 9;
     private static final int LAST_SECOND = 59;
 
-    private static final BigDecimal MOST_SECONDS = BigDecimal.TEN.pow(11);
+    private static final BigDecimal MAX_SECONDS = BigDecimal.TEN.pow(11);
     private static final int THOUSAND = 3;
     private static final int LONGEST_NUMBER = 40;
 
@@ -134,7 +134,7 @@ public final class Moments {
         }
         BigDecimal seconds = sinceEpoch;
         for (int unit = 0; unit < 4; unit++) {
-            if (seconds.abs().compareTo(MOST_SECONDS) < 0) {
+            if (seconds.abs().compareTo(MAX_SECONDS) < 0) {
                 BigDecimal whole = seconds.setScale(0, RoundingMode.FLOOR);
                 long nanos = seconds.subtract(whole).movePointRight(9).longValue();
                 return Optional.of(Instant.ofEpochSecond(whole.longValueExact(), nanos));

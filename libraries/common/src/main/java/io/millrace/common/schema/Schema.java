@@ -21,7 +21,7 @@ import java.util.zip.Deflater;
 public record Schema(List<Column> columns) {
 
     /** Most bytes of the text when it is compressed: whoever delivers records carries it along with each range of them. */
-    public static final int MOST_BYTES = 2048;
+    public static final int MAX_BYTES = 2048;
 
     private static final Pattern SIMPLE = Pattern.compile("(?!--)[\\p{L}\\p{N}_@$.-]+");
 
@@ -39,9 +39,9 @@ public record Schema(List<Column> columns) {
     public static Schema parse(String text) {
         Schema schema = new SchemaParser(text).schema();
         int bytes = schema.compressedBytes();
-        if (bytes > MOST_BYTES) {
+        if (bytes > MAX_BYTES) {
             throw new IllegalArgumentException("the columns take up " + bytes + " bytes when they are compressed, and "
-                    + MOST_BYTES + " is the most: leave some out, or keep an object with many members as text");
+                    + MAX_BYTES + " is the most: leave some out, or keep an object with many members as text");
         }
         return schema;
     }
@@ -56,7 +56,7 @@ public record Schema(List<Column> columns) {
         try {
             deflater.setInput(toString().getBytes(StandardCharsets.UTF_8));
             deflater.finish();
-            byte[] buffer = new byte[MOST_BYTES];
+            byte[] buffer = new byte[MAX_BYTES];
             while (!deflater.finished()) {
                 deflater.deflate(buffer);
             }

@@ -16,7 +16,7 @@ import java.util.Set;
 final class SchemaParser {
 
     /** Deep enough for what people nest, and shallow enough for any stack. */
-    private static final int MOST_LEVELS = 16;
+    private static final int MAX_LEVELS = 16;
 
     private static final int LONGEST_NAME = 255;
     private static final char END = '\0';
@@ -118,8 +118,8 @@ final class SchemaParser {
     }
 
     private ColumnType type(String column, int level) {
-        if (level > MOST_LEVELS) {
-            throw wrong("column '" + column + "' is nested more than " + MOST_LEVELS + " levels deep; keep it as text");
+        if (level > MAX_LEVELS) {
+            throw wrong("column '" + column + "' is nested more than " + MAX_LEVELS + " levels deep; keep it as text");
         }
         if (isQuote(peek())) {
             long line = line();
@@ -192,8 +192,8 @@ final class SchemaParser {
     private ColumnType decimal(String column, List<Integer> numbers) {
         int precision = numbers.isEmpty() ? 0 : numbers.get(0);
         int scale = numbers.size() < 2 ? 0 : numbers.get(1);
-        if (precision < 1 || precision > Decimal.MOST_DIGITS || scale > precision || numbers.size() > 2) {
-            throw wrong("column '" + column + "' must say how many digits it has, up to " + Decimal.MOST_DIGITS
+        if (precision < 1 || precision > Decimal.MAX_DIGITS || scale > precision || numbers.size() > 2) {
+            throw wrong("column '" + column + "' must say how many digits it has, up to " + Decimal.MAX_DIGITS
                     + ", and how many of them behind the point, such as decimal(18,2)");
         }
         return new Decimal(precision, scale);

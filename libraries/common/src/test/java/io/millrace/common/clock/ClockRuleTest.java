@@ -19,13 +19,13 @@ class ClockRuleTest {
     private static final long DAY = Duration.ofDays(1).toMillis();
     private static final long YEAR = 400 * DAY;
     private static final int TWO_OF_THREE = 2;
-    private static final long MOST = 100;
+    private static final long MAX = 100;
 
     @Test
     void aSmallDifferenceIsTakenInBitByBit() {
         assertThat(next(ClusterTime.of(NOW), 50, 50, 50).millis()).isEqualTo(NOW + 50);
-        assertThat(next(ClusterTime.of(NOW), 3000, 3000, 3000).millis()).isEqualTo(NOW + MOST);
-        assertThat(next(ClusterTime.of(NOW), -3000, -3000, -3000).millis()).isEqualTo(NOW - MOST);
+        assertThat(next(ClusterTime.of(NOW), 3000, 3000, 3000).millis()).isEqualTo(NOW + MAX);
+        assertThat(next(ClusterTime.of(NOW), -3000, -3000, -3000).millis()).isEqualTo(NOW - MAX);
     }
 
     @Test
@@ -169,7 +169,7 @@ class ClockRuleTest {
                 List<Long> clocks = IntStream.range(0, wrong.length)
                         .mapToObj(i -> NOW + at * 1000 + (until[i] > at ? wrong[i] : 0))
                         .toList();
-                time = ClockRule.next(time, clocks, wrong.length / 2 + 1, MOST);
+                time = ClockRule.next(time, clocks, wrong.length / 2 + 1, MAX);
                 assertThat(Math.abs(time.millis() - NOW - at * 1000))
                         .as("seed %s, second %s", seed, second)
                         .isLessThanOrEqualTo(ClockRule.TOLERANCE.toMillis());
@@ -186,7 +186,7 @@ class ClockRuleTest {
                 time.plus(10 * MINUTE),
                 List.of(then + 10 * MINUTE, then + 10 * MINUTE, then + 10 * MINUTE),
                 TWO_OF_THREE,
-                MOST);
+                MAX);
     }
 
     private static ClusterTime next(ClusterTime now, long... ahead) {
@@ -194,7 +194,7 @@ class ClockRuleTest {
                 .map(it -> now.millis() + it)
                 .boxed()
                 .toList();
-        return ClockRule.next(now, clocks, TWO_OF_THREE, MOST);
+        return ClockRule.next(now, clocks, TWO_OF_THREE, MAX);
     }
 
     private static List<Long> at(long... ahead) {

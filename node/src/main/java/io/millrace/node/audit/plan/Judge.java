@@ -103,7 +103,7 @@ final class Judge {
         if (kind == RangeVerdict.Kind.DAMAGED) {
             Map.Entry<List<BlockEntry>, Set<NodeId>> only =
                     whole.entrySet().iterator().next();
-            return new RangeVerdict.Mend(
+            return new RangeVerdict.RepairFromOne(
                     first(only.getValue()), without(contents.keySet(), only.getValue()), only.getKey());
         }
         return new RangeVerdict.Undecided("no " + majority + " replicas agree");

@@ -1,7 +1,7 @@
 package io.millrace.node.audit.plan;
 
 import io.millrace.common.id.NodeId;
-import io.millrace.node.audit.plan.RangeVerdict.Mend;
+import io.millrace.node.audit.plan.RangeVerdict.RepairFromOne;
 import io.millrace.node.audit.plan.RangeVerdict.Replace;
 import io.millrace.node.audit.plan.RepairOrder.Rule;
 import io.millrace.node.audit.plan.RepairOrder.Segment;
@@ -239,8 +239,13 @@ public final class RangeCheck {
             boolean damaged = verdict.kind() == RangeVerdict.Kind.DAMAGED;
             if (verdict.resolution() instanceof Replace replace) {
                 add(orders, replace.wrong(), replace.source(), Rule.MAJORITY, new Segment(replace.blocks(), damaged));
-            } else if (verdict.resolution() instanceof Mend mend) {
-                add(orders, mend.damaged(), mend.source(), Rule.DAMAGED_ONLY, new Segment(mend.blocks(), damaged));
+            } else if (verdict.resolution() instanceof RepairFromOne repair) {
+                add(
+                        orders,
+                        repair.damaged(),
+                        repair.source(),
+                        Rule.DAMAGED_ONLY,
+                        new Segment(repair.blocks(), damaged));
             }
         }
         List<RepairOrder> complete = new ArrayList<>();

@@ -38,7 +38,7 @@ record RangeVerdict(long from, long to, Kind kind, Map<NodeId, List<BlockEntry>>
     record Replace(NodeId source, Set<NodeId> wrong, List<BlockEntry> blocks) implements Resolution {}
 
     /** No majority, but one intact content only: it may replace what fails its checksums, where it fits. */
-    record Mend(NodeId source, Set<NodeId> damaged, List<BlockEntry> blocks) implements Resolution {}
+    record RepairFromOne(NodeId source, Set<NodeId> damaged, List<BlockEntry> blocks) implements Resolution {}
 
     /** Nobody can say who is right. */
     record Undecided(String why) implements Resolution {}
@@ -48,8 +48,8 @@ record RangeVerdict(long from, long to, Kind kind, Map<NodeId, List<BlockEntry>>
         if (resolution instanceof Replace replace) {
             return replace.blocks().size() * replace.wrong().size();
         }
-        if (resolution instanceof Mend mend) {
-            return mend.blocks().size() * mend.damaged().size();
+        if (resolution instanceof RepairFromOne repair) {
+            return repair.blocks().size() * repair.damaged().size();
         }
         return Math.max(1, held.values().stream().mapToInt(List::size).max().orElse(1));
     }

@@ -122,7 +122,7 @@ class RangeCheckTest {
     }
 
     @Test
-    void damageIsMendedByTheOnlyOtherReplica() {
+    void damageIsRepairedByTheOnlyOtherReplica() {
         trio.b.damage(3);
         trio.c.instead = new ReplicaAnswer.Absent("does not answer");
         RangeOutcome outcome = trio.check(trio.a, 0, 30);
@@ -131,7 +131,7 @@ class RangeCheckTest {
     }
 
     @Test
-    void damageOnTwoReplicasIsMendedByTheThird() {
+    void damageOnTwoReplicasIsRepairedByTheThird() {
         trio.a.damage(3);
         trio.b.damage(3);
         RangeOutcome outcome = trio.check(trio.a, 0, 30);

@@ -120,7 +120,7 @@ final class Disorder {
         NodeId server = anyServer(chance);
         if (network.isCut(server)) {
             trace.note(server + " is reached again");
-            network.mend(server);
+            network.repair(server);
         } else {
             SimulatedNetwork.Cut what =
                     chance.nextInt(2) == 0 ? SimulatedNetwork.Cut.REQUESTS : SimulatedNetwork.Cut.ANSWERS;

@@ -40,10 +40,10 @@ final class ReshardWorld {
 
     private static final String ANOTHER = "t";
     private static final int GROUPS = 2;
-    private static final int MOST_SHARDS = 9;
+    private static final int MAX_SHARDS = 9;
     private static final Duration AFTER_RETENTION = Duration.ofDays(2);
     private static final Duration STEP = Duration.ofMillis(50);
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final SimulatedLogCluster.Settings LOG = new SimulatedLogCluster.Settings(
             Duration.ofMillis(4), Duration.ofMillis(400), Duration.ofMillis(1500), 10, 1 << 20, 1 << 22);
 
@@ -196,7 +196,7 @@ final class ReshardWorld {
 
     /** Lets time pass in small steps until the condition holds. */
     private void until(String what, BooleanSupplier condition) {
-        long end = env.time().monotonicNanos() + PATIENCE.toNanos();
+        long end = env.time().monotonicNanos() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             history.checks().that(env.time().monotonicNanos() < end, "progress", "never: %s", what);
             pass(Duration.ofMillis(20));
@@ -282,7 +282,7 @@ final class ReshardWorld {
             List<ShardInfo> open = open(stream);
             ShardInfo shard = open.get(chance.nextInt(open.size()));
             BigInteger size = shard.range().size();
-            if (open.size() < MOST_SHARDS && size.bitLength() > 64) {
+            if (open.size() < MAX_SHARDS && size.bitLength() > 64) {
                 BigInteger cut = shard.range()
                         .start()
                         .toBigInteger()
@@ -305,7 +305,7 @@ final class ReshardWorld {
     }
 
     private void scale() {
-        stream(stream -> ask(MetadataCommands.updateShardCount(STREAM, 1 + chance.nextInt(MOST_SHARDS))));
+        stream(stream -> ask(MetadataCommands.updateShardCount(STREAM, 1 + chance.nextInt(MAX_SHARDS))));
     }
 
     private void stream(java.util.function.Consumer<StreamInfo> action) {

@@ -20,8 +20,8 @@ import java.util.function.Supplier;
  */
 final class SimulatedNetwork {
 
-    private static final Duration USUAL = Duration.ofMillis(4);
-    private static final Duration PATIENCE = Duration.ofMillis(600);
+    private static final Duration DEFAULT = Duration.ofMillis(4);
+    private static final Duration MAX_WAIT = Duration.ofMillis(600);
     /** How late a call may come that its caller has given up. */
     static final Duration LATE = Duration.ofSeconds(4);
 
@@ -61,7 +61,7 @@ final class SimulatedNetwork {
     }
 
     /** Everybody reaches it again. */
-    void mend(NodeId server) {
+    void repair(NodeId server) {
         cuts.remove(server);
     }
 
@@ -81,13 +81,13 @@ final class SimulatedNetwork {
     /** Carries out a call at a server; fails with TIMEOUT when there is no answer in time. */
     <T> CompletableFuture<T> call(NodeId to, Supplier<CompletableFuture<T>> server) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        Timer patience = env.timers()
+        Timer timeout = env.timers()
                 .after(
-                        PATIENCE,
+                        MAX_WAIT,
                         () -> answer.completeExceptionally(
                                 new MillraceException(ErrorCode.TIMEOUT, "no answer in time")));
         if (!fault(swarm.faultsInHundred())) {
-            after(fault(swarm.faultsInHundred()) ? LATE : USUAL, () -> serve(to, server, answer, patience));
+            after(fault(swarm.faultsInHundred()) ? LATE : DEFAULT, () -> serve(to, server, answer, timeout));
         }
         if (fault(swarm.duplicatesInHundred())) {
             after(LATE, () -> again(to, server, answer));
@@ -96,10 +96,10 @@ final class SimulatedNetwork {
     }
 
     private <T> void serve(
-            NodeId to, Supplier<CompletableFuture<T>> server, CompletableFuture<T> answer, Timer patience) {
+            NodeId to, Supplier<CompletableFuture<T>> server, CompletableFuture<T> answer, Timer timeout) {
         List<Runnable> held = waiting.get(to);
         if (held != null) {
-            held.add(() -> serve(to, server, answer, patience));
+            held.add(() -> serve(to, server, answer, timeout));
             return;
         }
         if (cuts.get(to) == Cut.REQUESTS) {
@@ -109,8 +109,8 @@ final class SimulatedNetwork {
             if (fault(swarm.faultsInHundred()) || cuts.get(to) == Cut.ANSWERS) {
                 return;
             }
-            after(USUAL, () -> {
-                patience.cancel();
+            after(DEFAULT, () -> {
+                timeout.cancel();
                 if (failure == null) {
                     answer.complete(value);
                 } else {

@@ -3,7 +3,7 @@ package io.millrace.gateway.operation.access;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.backend.Failures;
 import java.util.List;
 import java.util.Set;
@@ -14,14 +14,14 @@ final class PolicyDocument {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Set<String> VERSIONS = Set.of("2012-10-17", "2008-10-17");
     private static final Set<String> EFFECTS = Set.of("Allow", "Deny");
-    private static final int MOST_CHARACTERS = 20_480;
+    private static final int MAX_CHARACTERS = 20_480;
 
     private PolicyDocument() {}
 
-    /** @throws KinesisException InvalidArgumentException that says what is wrong */
+    /** @throws AwsException InvalidArgumentException that says what is wrong */
     static void check(String policy) {
-        if (policy.length() > MOST_CHARACTERS) {
-            throw invalid("it has " + policy.length() + " characters, at most " + MOST_CHARACTERS + " are allowed");
+        if (policy.length() > MAX_CHARACTERS) {
+            throw invalid("it has " + policy.length() + " characters, at most " + MAX_CHARACTERS + " are allowed");
         }
         JsonNode document = parse(policy);
         if (!document.isObject()) {
@@ -64,7 +64,7 @@ final class PolicyDocument {
         }
     }
 
-    private static KinesisException invalid(String problem) {
+    private static AwsException invalid(String problem) {
         return Failures.invalid("The resource policy is not valid: " + problem + ".");
     }
 }

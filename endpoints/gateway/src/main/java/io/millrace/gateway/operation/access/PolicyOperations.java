@@ -1,7 +1,7 @@
 package io.millrace.gateway.operation.access;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.Operation;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.Backend;
@@ -76,7 +76,7 @@ public final class PolicyOperations {
                 });
     }
 
-    private static KinesisException byArn(KinesisException refusal, Input input) {
+    private static AwsException byArn(AwsException refusal, Input input) {
         return String.valueOf(refusal.getMessage()).startsWith(NO_POLICY)
                 ? Failures.notFound("No resource policy found for resource ARN " + input.text("ResourceARN") + ".")
                 : refusal;

@@ -29,7 +29,7 @@ public final class Backend {
         this.channel = channel;
     }
 
-    /** Calls a method with one answer; fails with a {@link io.millrace.gateway.operation.KinesisException}. */
+    /** Calls a method with one answer; fails with a {@link io.millrace.gateway.operation.AwsException}. */
     public <Q, A> CompletableFuture<A> call(RequestContext context, MethodDescriptor<Q, A> method, Q request) {
         return call(context, method, request, CallOptions.DEFAULT);
     }

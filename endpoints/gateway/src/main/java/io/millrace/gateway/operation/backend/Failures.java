@@ -4,7 +4,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.Retry;
 import io.millrace.common.grpc.GrpcErrors;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.RequestContext;
 
 /** The one translator of refusals to the Kinesis protocol, and the refusals that operations make themselves. */
@@ -19,9 +19,9 @@ public final class Failures {
     private Failures() {}
 
     /** What a failed call is on the wire. */
-    public static KinesisException translate(Throwable failure, RequestContext context) {
+    public static AwsException translate(Throwable failure, RequestContext context) {
         Throwable cause = GrpcErrors.unwrap(failure);
-        if (cause instanceof KinesisException already) {
+        if (cause instanceof AwsException already) {
             return already;
         }
         MillraceException refusal = GrpcErrors.fromStatus(cause);
@@ -29,37 +29,37 @@ public final class Failures {
     }
 
     /** What a code and its text are on the wire. */
-    public static KinesisException of(ErrorCode code, String message, RequestContext context) {
+    public static AwsException of(ErrorCode code, String message, RequestContext context) {
         String text = message.replace(ACCOUNT_IN_TEXTS, "account " + context.accountId());
         // The caller is right and the server is not up to date yet: it must be told to try again.
         String exception =
                 code.retry() == Retry.REDIRECT ? ErrorCode.UNAVAILABLE.kinesisException() : code.kinesisException();
         boolean ours = exception.equals(ErrorCode.INTERNAL.kinesisException());
-        return new KinesisException(exception, ours ? SERVICE : CALLER, text);
+        return new AwsException(exception, ours ? SERVICE : CALLER, text);
     }
 
     /** Values that do not fit. */
-    public static KinesisException invalid(String message) {
-        return new KinesisException(ErrorCode.INVALID_ARGUMENT.kinesisException(), CALLER, message);
+    public static AwsException invalid(String message) {
+        return new AwsException(ErrorCode.INVALID_ARGUMENT.kinesisException(), CALLER, message);
     }
 
     /** A member that breaks a rule of the model. */
-    public static KinesisException validation(String message) {
-        return new KinesisException(ErrorCode.VALIDATION.kinesisException(), CALLER, message);
+    public static AwsException validation(String message) {
+        return new AwsException(ErrorCode.VALIDATION.kinesisException(), CALLER, message);
     }
 
     /** No such thing. */
-    public static KinesisException notFound(String message) {
-        return new KinesisException(ErrorCode.RESOURCE_NOT_FOUND.kinesisException(), CALLER, message);
+    public static AwsException notFound(String message) {
+        return new AwsException(ErrorCode.RESOURCE_NOT_FOUND.kinesisException(), CALLER, message);
     }
 
     /** A place in a list that is too old. */
-    public static KinesisException expiredToken(String message) {
-        return new KinesisException(ErrorCode.EXPIRED_NEXT_TOKEN.kinesisException(), CALLER, message);
+    public static AwsException expiredToken(String message) {
+        return new AwsException(ErrorCode.EXPIRED_NEXT_TOKEN.kinesisException(), CALLER, message);
     }
 
     /** A fault of ours. */
-    public static KinesisException internal(String message) {
-        return new KinesisException(ErrorCode.INTERNAL.kinesisException(), SERVICE, message);
+    public static AwsException internal(String message) {
+        return new AwsException(ErrorCode.INTERNAL.kinesisException(), SERVICE, message);
     }
 }

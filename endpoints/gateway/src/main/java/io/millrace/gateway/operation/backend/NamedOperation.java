@@ -2,7 +2,7 @@ package io.millrace.gateway.operation.backend;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.Operation;
 import io.millrace.gateway.operation.RequestContext;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
  * An operation made of its name and a function.
  *
  * @param name as in the API
- * @param handler may throw {@link KinesisException} for what it sees at once
+ * @param handler may throw {@link AwsException} for what it sees at once
  */
 public record NamedOperation(String name, Handler handler) implements Operation {
 
@@ -26,7 +26,7 @@ public record NamedOperation(String name, Handler handler) implements Operation 
     public CompletionStage<ObjectNode> handle(ObjectNode input, RequestContext context) {
         try {
             return handler.handle(new Input(input), context);
-        } catch (KinesisException refused) {
+        } catch (AwsException refused) {
             return CompletableFuture.failedFuture(refused);
         }
     }

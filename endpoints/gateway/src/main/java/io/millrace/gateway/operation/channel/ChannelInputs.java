@@ -1,6 +1,6 @@
 package io.millrace.gateway.operation.channel;
 
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.Failures;
 import io.millrace.gateway.operation.backend.Input;
@@ -33,7 +33,7 @@ final class ChannelInputs {
     /**
      * CreateChannel's members as a specification.
      *
-     * @throws KinesisException InvalidArgumentException for what does not fit, or is not offered
+     * @throws AwsException InvalidArgumentException for what does not fit, or is not offered
      */
     static DeliverySpec spec(Input input, RequestContext context) {
         requireObjects(input);

@@ -34,9 +34,9 @@ public final class ChannelOperations {
     private static final String LIST = "channels";
 
     /** Amazon's; a profile without limits has none. */
-    private static final int LEAST_FRESHNESS = 300;
+    private static final int MIN_FRESHNESS = 300;
 
-    private static final int MOST_FRESHNESS = 900;
+    private static final int MAX_FRESHNESS = 900;
     private static final long MILLIS = 1000;
 
     private final Backend backend;
@@ -69,8 +69,8 @@ public final class ChannelOperations {
 
     private CompletionStage<?> checkFreshness(Input input, RequestContext context) {
         Input s3 = input.structure(ChannelInputs.S3);
-        int seconds = s3.number(ChannelInputs.FRESHNESS, LEAST_FRESHNESS);
-        if (seconds >= LEAST_FRESHNESS && seconds <= MOST_FRESHNESS) {
+        int seconds = s3.number(ChannelInputs.FRESHNESS, MIN_FRESHNESS);
+        if (seconds >= MIN_FRESHNESS && seconds <= MAX_FRESHNESS) {
             return CompletableFuture.completedFuture(seconds);
         }
         return backend.call(
@@ -78,10 +78,10 @@ public final class ChannelOperations {
                         AdminServiceGrpc.getDescribeLimitsMethod(),
                         DescribeLimitsRequest.getDefaultInstance())
                 .thenApply(limits -> {
-                    int least = limits.getProfile().equals("unlimited") ? 1 : LEAST_FRESHNESS;
-                    if (seconds < least || seconds > MOST_FRESHNESS) {
+                    int least = limits.getProfile().equals("unlimited") ? 1 : MIN_FRESHNESS;
+                    if (seconds < least || seconds > MAX_FRESHNESS) {
                         throw Failures.invalid(ChannelInputs.FRESHNESS + " is " + seconds + "; the limit profile "
-                                + limits.getProfile() + " takes " + least + " to " + MOST_FRESHNESS + ".");
+                                + limits.getProfile() + " takes " + least + " to " + MAX_FRESHNESS + ".");
                     }
                     return seconds;
                 });

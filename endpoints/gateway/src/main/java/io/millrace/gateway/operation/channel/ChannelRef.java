@@ -1,7 +1,7 @@
 package io.millrace.gateway.operation.channel;
 
 import io.millrace.common.delivery.DeliveryArns;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.Backend;
 import io.millrace.gateway.operation.backend.Failures;
@@ -27,7 +27,7 @@ record ChannelRef(String id) {
     /**
      * By ChannelARN.
      *
-     * @throws KinesisException ResourceNotFoundException when there can be no such channel here
+     * @throws AwsException ResourceNotFoundException when there can be no such channel here
      */
     static ChannelRef of(Input input, RequestContext context) {
         String arn = input.text("ChannelARN");
@@ -59,7 +59,7 @@ record ChannelRef(String id) {
                         .orElseThrow(() -> notFound(arn(id, context), context)));
     }
 
-    private static KinesisException notFound(String arn, RequestContext context) {
+    private static AwsException notFound(String arn, RequestContext context) {
         return Failures.notFound("Channel " + arn + ", account " + context.accountId() + " not found.");
     }
 }

@@ -1,7 +1,7 @@
 package io.millrace.gateway.operation.firehose;
 
 import io.millrace.common.delivery.FirehosePrefix;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.Failures;
 import io.millrace.gateway.operation.backend.Input;
@@ -33,16 +33,16 @@ final class DeliveryStreamInputs {
     private static final String HINTS = "BufferingHints";
     private static final String PARTITIONS = "DynamicPartitioningConfiguration";
     static final int DEFAULT_RETRY_SECONDS = 300;
-    private static final int USUAL_MIB = 5;
-    private static final int USUAL_PARQUET_MIB = 128;
-    private static final int USUAL_SECONDS = 300;
+    private static final int DEFAULT_MIB = 5;
+    private static final int DEFAULT_PARQUET_MIB = 128;
+    private static final int DEFAULT_SECONDS = 300;
 
     private DeliveryStreamInputs() {}
 
     /**
      * CreateDeliveryStream's members as a specification.
      *
-     * @throws KinesisException InvalidArgumentException for what does not fit, or is not offered
+     * @throws AwsException InvalidArgumentException for what does not fit, or is not offered
      */
     static DeliverySpec created(Input input, RequestContext context) {
         if (input.has("DeliveryStreamEncryptionConfigurationInput")) {
@@ -69,7 +69,7 @@ final class DeliveryStreamInputs {
                 spec.setObject(usualObjects());
                 apply(destination, "S3BackupConfiguration", spec);
                 if (spec.getFormat() == RecordFormat.FORMAT_PARQUET && !destination.has(HINTS)) {
-                    spec.getObjectBuilder().setSizeMib(USUAL_PARQUET_MIB);
+                    spec.getObjectBuilder().setSizeMib(DEFAULT_PARQUET_MIB);
                 }
             }
         }
@@ -78,8 +78,8 @@ final class DeliveryStreamInputs {
 
     private static ObjectDestination usualObjects() {
         return ObjectDestination.newBuilder()
-                .setSizeMib(USUAL_MIB)
-                .setFreshnessSeconds(USUAL_SECONDS)
+                .setSizeMib(DEFAULT_MIB)
+                .setFreshnessSeconds(DEFAULT_SECONDS)
                 .setNames(FirehoseNames.getDefaultInstance())
                 .build();
     }
@@ -87,7 +87,7 @@ final class DeliveryStreamInputs {
     /**
      * The specification with the members of UpdateDestination in place of its own.
      *
-     * @throws KinesisException InvalidArgumentException for what does not fit, or is not offered
+     * @throws AwsException InvalidArgumentException for what does not fit, or is not offered
      */
     static DeliverySpec updated(DeliverySpec present, Input input) {
         DeliverySpec.Builder spec = present.toBuilder();

@@ -2,7 +2,7 @@ package io.millrace.gateway.operation.firehose;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.Backend;
 import io.millrace.gateway.operation.backend.Failures;
@@ -97,7 +97,7 @@ final class DeliveryStreamOperations {
                     }
                     String seen = input.text("CurrentDeliveryStreamVersionId");
                     if (!seen.equals(Long.toString(known.getVersion()))) {
-                        throw new KinesisException(
+                        throw new AwsException(
                                 "ConcurrentModificationException",
                                 400,
                                 "Cannot update firehose: " + stream.name() + " since the current version id: "

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.millrace.common.grpc.GrpcErrors;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.Backend;
 import io.millrace.gateway.operation.backend.Failures;
@@ -19,7 +19,7 @@ import java.util.concurrent.CompletionStage;
 /** PutRecord and PutRecordBatch. What they answer is on disk on a majority of servers. */
 final class DeliveryStreamPuts {
 
-    private static final int MOST_BYTES = 4 << 20;
+    private static final int MAX_BYTES = 4 << 20;
 
     private final Backend backend;
 
@@ -58,7 +58,7 @@ final class DeliveryStreamPuts {
             bytes += data.size();
             request.addData(data);
         }
-        if (bytes > MOST_BYTES) {
+        if (bytes > MAX_BYTES) {
             throw Failures.invalid(
                     "Records size exceeds 4 MB limit: these have " + bytes + " bytes, send several calls.");
         }
@@ -77,11 +77,11 @@ final class DeliveryStreamPuts {
         if (result.getErrorCode().isEmpty()) {
             return NamedOperation.output().put("RecordId", result.getSequenceNumber());
         }
-        KinesisException refusal = FirehoseOperations.inItsWords(refusal(result, context));
+        AwsException refusal = FirehoseOperations.inItsWords(refusal(result, context));
         return NamedOperation.output().put("ErrorCode", refusal.code()).put("ErrorMessage", refusal.getMessage());
     }
 
-    private static KinesisException refusal(PutRecordsResult result, RequestContext context) {
+    private static AwsException refusal(PutRecordsResult result, RequestContext context) {
         return Failures.of(GrpcErrors.code(result.getErrorCode()), result.getErrorMessage(), context);
     }
 }

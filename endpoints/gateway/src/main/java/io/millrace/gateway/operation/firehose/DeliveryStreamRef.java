@@ -1,7 +1,7 @@
 package io.millrace.gateway.operation.firehose;
 
 import io.millrace.common.delivery.DeliveryArns;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.Backend;
 import io.millrace.gateway.operation.backend.Failures;
@@ -36,13 +36,12 @@ record DeliveryStreamRef(String name) {
                     if (failure == null && delivery.getSpec().hasDeliveryStream()) {
                         return delivery;
                     }
-                    KinesisException refusal =
-                            failure == null ? notFound(context) : Failures.translate(failure, context);
+                    AwsException refusal = failure == null ? notFound(context) : Failures.translate(failure, context);
                     throw refusal.code().equals(notFound(context).code()) ? notFound(context) : refusal;
                 });
     }
 
-    private KinesisException notFound(RequestContext context) {
+    private AwsException notFound(RequestContext context) {
         return Failures.notFound("Firehose " + name + " under account " + context.accountId() + " not found.");
     }
 }

@@ -1,7 +1,7 @@
 package io.millrace.gateway.operation.firehose;
 
 import io.millrace.gateway.model.ServiceModel;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.Operation;
 import io.millrace.gateway.operation.backend.Backend;
 import io.millrace.gateway.operation.backend.Failures;
@@ -50,12 +50,12 @@ public final class FirehoseOperations {
     }
 
     /** Firehose has fewer errors than Kinesis. Its clients try again what is unavailable, and nothing else. */
-    static KinesisException inItsWords(KinesisException failure) {
+    static AwsException inItsWords(AwsException failure) {
         String message = String.valueOf(failure.getMessage());
         return switch (failure.code()) {
-            case "ValidationException" -> new KinesisException("InvalidArgumentException", CALLER, message);
+            case "ValidationException" -> new AwsException("InvalidArgumentException", CALLER, message);
             case "ProvisionedThroughputExceededException", "InternalFailureException" ->
-                new KinesisException("ServiceUnavailableException", UNAVAILABLE, message);
+                new AwsException("ServiceUnavailableException", UNAVAILABLE, message);
             default -> failure;
         };
     }

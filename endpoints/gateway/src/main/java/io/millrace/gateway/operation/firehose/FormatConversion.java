@@ -1,7 +1,7 @@
 package io.millrace.gateway.operation.firehose;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.backend.Failures;
 import io.millrace.gateway.operation.backend.Input;
 import io.millrace.gateway.operation.backend.JsonText;
@@ -22,7 +22,7 @@ final class FormatConversion {
     /**
      * Puts the members of an S3 destination into a specification, which has the others already.
      *
-     * @throws KinesisException InvalidArgumentException for what does not fit, or is not offered
+     * @throws AwsException InvalidArgumentException for what does not fit, or is not offered
      */
     static void apply(Input s3, DeliverySpec.Builder spec) {
         if (s3.has(MEMBER)) {

@@ -2,7 +2,7 @@ package io.millrace.gateway.operation.firehose;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.backend.Failures;
 import io.millrace.gateway.operation.backend.Input;
 import io.millrace.gateway.operation.backend.NamedOperation;
@@ -34,7 +34,7 @@ final class Processors {
     private static final String QUERY = "MetadataExtractionQuery";
     private static final String ENGINE = "JsonParsingEngine";
     private static final String JQ = "JQ-1.6";
-    private static final BigDecimal MOST = BigDecimal.valueOf(900);
+    private static final BigDecimal MAX = BigDecimal.valueOf(900);
     private static final BigDecimal MIB = BigDecimal.valueOf(1 << 20);
 
     private Processors() {}
@@ -42,7 +42,7 @@ final class Processors {
     /**
      * A processor as callers write it.
      *
-     * @throws KinesisException InvalidArgumentException for one that is not offered
+     * @throws AwsException InvalidArgumentException for one that is not offered
      */
     static RecordProcessor read(Input processor) {
         String type = processor.text("Type");
@@ -119,13 +119,13 @@ final class Processors {
         String text = parameters.getOrDefault(name, usual);
         try {
             BigDecimal number = new BigDecimal(text.strip());
-            if (number.signum() >= 0 && number.compareTo(MOST) <= 0) {
+            if (number.signum() >= 0 && number.compareTo(MAX) <= 0) {
                 return number;
             }
         } catch (NumberFormatException notOne) {
             // refused below
         }
-        throw Failures.invalid(name + " '" + text + "' is not a number from 0 to " + MOST + ".");
+        throw Failures.invalid(name + " '" + text + "' is not a number from 0 to " + MAX + ".");
     }
 
     private static RecordProcessor split(Map<String, String> parameters) {

@@ -1,7 +1,7 @@
 package io.millrace.gateway.operation.firehose;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.backend.Failures;
 import io.millrace.gateway.operation.backend.Input;
 import io.millrace.gateway.operation.backend.NamedOperation;
@@ -30,7 +30,7 @@ final class SearchDestinations {
      * Puts the members that are given into a specification.
      *
      * @param s3 name of the member with the bucket for what cannot be delivered
-     * @throws KinesisException InvalidArgumentException for what is not offered
+     * @throws AwsException InvalidArgumentException for what is not offered
      */
     static void apply(Input given, String s3, DeliverySpec.Builder spec) {
         if (given.has("DomainARN") || given.has("VpcConfiguration")) {

@@ -3,8 +3,8 @@ package io.millrace.gateway.operation.rate;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.limits.CallRates;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.EventSink;
-import io.millrace.gateway.operation.KinesisException;
 import io.millrace.gateway.operation.Operation;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.StreamingOperation;
@@ -21,14 +21,14 @@ import java.util.function.Supplier;
 public final class CallRateLimit {
 
     /** More subjects than this within a few seconds are refused: they are names that a stranger makes up. */
-    private static final int MOST_SUBJECTS = 100_000;
+    private static final int MAX_SUBJECTS = 100_000;
 
     private final Supplier<CallRates> rates;
     private final CallBudgets budgets;
 
     public CallRateLimit(Supplier<CallRates> rates, TimeSource time) {
         this.rates = rates;
-        budgets = new CallBudgets(time, MOST_SUBJECTS);
+        budgets = new CallBudgets(time, MAX_SUBJECTS);
     }
 
     /** The operation with its rate; itself when it can have none. */
@@ -47,7 +47,7 @@ public final class CallRateLimit {
         return CallRates.operations().contains(operation.name()) ? new Limited(operation) : operation;
     }
 
-    /** @throws KinesisException when the rate is used up */
+    /** @throws AwsException when the rate is used up */
     private void count(String operation, Input input, RequestContext context) {
         OptionalInt rate = rates.get().of(operation);
         if (rate.isEmpty()) {
@@ -77,7 +77,7 @@ public final class CallRateLimit {
         public void open(ObjectNode input, RequestContext context, EventSink sink) {
             try {
                 count(name(), new Input(input), context);
-            } catch (KinesisException refused) {
+            } catch (AwsException refused) {
                 sink.fail(refused);
                 return;
             }

@@ -1,7 +1,7 @@
 package io.millrace.gateway.operation.rate;
 
 import io.millrace.common.error.ErrorCode;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.Failures;
 import io.millrace.gateway.operation.backend.Input;
@@ -53,7 +53,7 @@ enum CallScope {
     /**
      * Who the call counts for.
      *
-     * @throws KinesisException when it names nothing that can be here
+     * @throws AwsException when it names nothing that can be here
      */
     abstract Subject subject(Input input, RequestContext context);
 
@@ -73,7 +73,7 @@ enum CallScope {
     }
 
     /** The refusal: of a shard's throughput for reads, of the control plane for everything else. */
-    KinesisException refusal(Subject subject, RequestContext context) {
+    AwsException refusal(Subject subject, RequestContext context) {
         ErrorCode code = this == SHARD ? ErrorCode.THROUGHPUT_EXCEEDED : ErrorCode.LIMIT_EXCEEDED;
         return Failures.of(code, "Rate exceeded for " + subject.text() + ".", context);
     }

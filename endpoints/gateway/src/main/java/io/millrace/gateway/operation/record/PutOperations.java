@@ -6,7 +6,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.record.SequenceNumber;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.Operation;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.Backend;
@@ -107,8 +107,7 @@ public final class PutOperations {
                     .put("SequenceNumber", result.getSequenceNumber())
                     .put("ShardId", result.getShardId());
         }
-        KinesisException refusal =
-                Failures.of(GrpcErrors.code(result.getErrorCode()), result.getErrorMessage(), context);
+        AwsException refusal = Failures.of(GrpcErrors.code(result.getErrorCode()), result.getErrorMessage(), context);
         boolean throttled = refusal.code().equals(ErrorCode.THROUGHPUT_EXCEEDED.kinesisException());
         // The protocol knows no other error of an entry.
         return NamedOperation.output()

@@ -1,6 +1,6 @@
 package io.millrace.gateway.operation.record;
 
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.backend.Failures;
 import io.millrace.gateway.operation.backend.Input;
 import io.millrace.proto.api.v1.StartType;
@@ -15,7 +15,7 @@ final class StartTrees {
     /**
      * From GetShardIterator's members or from a StartingPosition.
      *
-     * @throws KinesisException InvalidArgumentException for AT_TIMESTAMP without a time
+     * @throws AwsException InvalidArgumentException for AT_TIMESTAMP without a time
      */
     static StartingPosition read(Input input, String typeMember, String numberMember) {
         StartType type = StartType.valueOf(input.text(typeMember));

@@ -2,8 +2,8 @@ package io.millrace.gateway.operation.record;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.common.env.Timers;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.EventSink;
-import io.millrace.gateway.operation.KinesisException;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.StreamingOperation;
 import io.millrace.gateway.operation.backend.Backend;
@@ -50,7 +50,7 @@ public final class SubscribeOperation implements StreamingOperation {
                             sink.fail(Failures.translate(failure, context));
                         }
                     });
-        } catch (KinesisException refused) {
+        } catch (AwsException refused) {
             sink.fail(refused);
         }
     }

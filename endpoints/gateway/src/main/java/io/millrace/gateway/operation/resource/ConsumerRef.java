@@ -1,6 +1,6 @@
 package io.millrace.gateway.operation.resource;
 
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.Backend;
 import io.millrace.gateway.operation.backend.Failures;
@@ -29,7 +29,7 @@ public record ConsumerRef(StreamRef stream, String name, OptionalLong createdSec
     /**
      * By ConsumerARN, by StreamARN and ConsumerName, or by all of them.
      *
-     * @throws KinesisException InvalidArgumentException when there is neither or they differ, ResourceNotFoundException for what
+     * @throws AwsException InvalidArgumentException when there is neither or they differ, ResourceNotFoundException for what
      *     cannot be here
      */
     public static ConsumerRef of(Input input, RequestContext context) {
@@ -61,7 +61,7 @@ public record ConsumerRef(StreamRef stream, String name, OptionalLong createdSec
     /**
      * By ARN.
      *
-     * @throws KinesisException ResourceNotFoundException when there can be no such consumer here
+     * @throws AwsException ResourceNotFoundException when there can be no such consumer here
      */
     public static ConsumerRef parse(String arn, RequestContext context) {
         Matcher matcher = ARN.matcher(arn);

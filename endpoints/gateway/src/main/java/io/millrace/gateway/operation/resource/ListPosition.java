@@ -1,6 +1,6 @@
 package io.millrace.gateway.operation.resource;
 
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.backend.Failures;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -29,7 +29,7 @@ public record ListPosition(String list, String after, long createdMillis) {
     /**
      * The name to go on after.
      *
-     * @throws KinesisException InvalidArgumentException for a token of another list or of somebody else,
+     * @throws AwsException InvalidArgumentException for a token of another list or of somebody else,
      *     ExpiredNextTokenException after 300 s
      */
     public static String read(String token, String list, long nowMillis) {
@@ -51,7 +51,7 @@ public record ListPosition(String list, String after, long createdMillis) {
         }
     }
 
-    private static KinesisException invalid() {
+    private static AwsException invalid() {
         return Failures.invalid("Invalid NextToken.");
     }
 }

@@ -1,6 +1,6 @@
 package io.millrace.gateway.operation.resource;
 
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.Failures;
 import io.millrace.gateway.operation.backend.Input;
@@ -20,7 +20,7 @@ public record StreamRef(String name) {
     /**
      * By StreamName, StreamARN, or both.
      *
-     * @throws KinesisException InvalidArgumentException when there is neither or they differ, ResourceNotFoundException for
+     * @throws AwsException InvalidArgumentException when there is neither or they differ, ResourceNotFoundException for
      *     an ARN of another account or region
      */
     public static StreamRef of(Input input, RequestContext context) {
@@ -42,7 +42,7 @@ public record StreamRef(String name) {
     /**
      * By ARN.
      *
-     * @throws KinesisException ResourceNotFoundException when there can be no such stream here
+     * @throws AwsException ResourceNotFoundException when there can be no such stream here
      */
     public static StreamRef parse(String arn, RequestContext context) {
         Matcher matcher = ARN.matcher(arn);

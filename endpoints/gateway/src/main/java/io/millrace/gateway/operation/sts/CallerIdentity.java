@@ -3,7 +3,7 @@ package io.millrace.gateway.operation.sts;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.common.auth.Callers;
 import io.millrace.gateway.model.ServiceModel;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.Operation;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.Backend;
@@ -34,7 +34,7 @@ public final class CallerIdentity {
     /** A form names its operation in the body, so every call of STS comes here. */
     private CompletionStage<ObjectNode> identify(Input input, RequestContext context) {
         if (!input.text("Action").equals(NAME)) {
-            throw new KinesisException(
+            throw new AwsException(
                     "InvalidAction",
                     400,
                     "Action '" + input.text("Action") + "' is not offered; of STS there is only " + NAME

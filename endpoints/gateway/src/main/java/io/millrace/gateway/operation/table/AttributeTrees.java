@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.backend.Failures;
 import io.millrace.proto.api.v1.AttributeList;
 import io.millrace.proto.api.v1.AttributeValue;
@@ -25,7 +25,7 @@ final class AttributeTrees {
 
     private AttributeTrees() {}
 
-    /** @throws KinesisException for what is no item */
+    /** @throws AwsException for what is no item */
     static Attributes attributes(JsonNode tree) {
         if (!tree.isObject()) {
             throw wrong();
@@ -35,7 +35,7 @@ final class AttributeTrees {
         return attributes.build();
     }
 
-    /** @throws KinesisException for what is no value */
+    /** @throws AwsException for what is no value */
     static AttributeValue value(JsonNode tree) {
         if (!tree.isObject() || tree.size() != 1) {
             throw wrong();
@@ -108,7 +108,7 @@ final class AttributeTrees {
     /**
      * The key of an item, which has one attribute.
      *
-     * @throws KinesisException for another one
+     * @throws AwsException for another one
      */
     static ItemKey key(JsonNode tree) {
         if (!tree.isObject()) {
@@ -170,7 +170,7 @@ final class AttributeTrees {
         return array;
     }
 
-    private static KinesisException wrong() {
+    private static AwsException wrong() {
         return Failures.validation(
                 "Supplied AttributeValue is empty, must contain exactly one of the supported datatypes: S, N, B, BOOL, NULL, SS,"
                         + " NS, BS, L, M");

@@ -1,7 +1,7 @@
 package io.millrace.gateway.operation.table;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.backend.Failures;
 import io.millrace.gateway.operation.backend.Input;
 import io.millrace.proto.api.v1.AttributeChange;
@@ -26,7 +26,7 @@ final class Expressions {
 
     private static final Pattern TOKEN = Pattern.compile("[#:]?\\w+|<>|<=|>=|\\S");
     private static final Pattern NAME = Pattern.compile("#?\\w+");
-    private static final int MOST_DEPTH = 8;
+    private static final int MAX_DEPTH = 8;
 
     private final String member;
     private final Input names;
@@ -54,8 +54,8 @@ final class Expressions {
     }
 
     private Condition any(int depth) {
-        if (depth > MOST_DEPTH) {
-            throw invalid("it has more than " + MOST_DEPTH + " levels of parentheses");
+        if (depth > MAX_DEPTH) {
+            throw invalid("it has more than " + MAX_DEPTH + " levels of parentheses");
         }
         List<Condition> parts = new ArrayList<>(List.of(all(depth)));
         while (accept("OR")) {
@@ -135,7 +135,7 @@ final class Expressions {
         return change.build();
     }
 
-    /** @throws KinesisException for sets, which could be added to each other */
+    /** @throws AwsException for sets, which could be added to each other */
     static String number(AttributeValue value) {
         if (!value.hasN()) {
             throw Failures.validation("ADD is offered for numbers only.");
@@ -190,13 +190,13 @@ final class Expressions {
         }
     }
 
-    private KinesisException unexpected(String token) {
+    private AwsException unexpected(String token) {
         return invalid("'" + token
                 + "' is not offered there. Lease tables take attribute_exists, attribute_not_exists, =, AND, OR"
                 + " and parentheses on attributes of the item itself");
     }
 
-    private KinesisException invalid(String reason) {
+    private AwsException invalid(String reason) {
         return Failures.validation("Invalid " + member + ": " + reason);
     }
 

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.common.grpc.GrpcErrors;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.Operation;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.Backend;
@@ -134,13 +134,12 @@ final class ItemOperations {
     }
 
     /** Whoever asked for it learns what the item is, and so who was faster. */
-    private static KinesisException conditionFailed(ItemWriteResult result, Input input) {
+    private static AwsException conditionFailed(ItemWriteResult result, Input input) {
         ObjectNode members = NamedOperation.output();
         if (input.text(WHEN_FAILED).equals("ALL_OLD")) {
             add(members, "Item", result.hasBefore(), result.getBefore());
         }
-        return new KinesisException("ConditionalCheckFailedException", 400, "The conditional request failed")
-                .with(members);
+        return new AwsException("ConditionalCheckFailedException", 400, "The conditional request failed").with(members);
     }
 
     private static void add(ObjectNode output, String member, boolean present, Attributes item) {

@@ -3,7 +3,7 @@ package io.millrace.gateway.operation.table;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.Operation;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.Backend;
@@ -181,7 +181,7 @@ final class TableOperations {
         }
     }
 
-    private static KinesisException unsupported(String what) {
+    private static AwsException unsupported(String what) {
         return Failures.validation(what + " is not offered: tables are for leases of the Kinesis Client Library.");
     }
 }

@@ -8,7 +8,7 @@ import io.millrace.common.auth.Callers;
 import io.millrace.common.limits.CallRates;
 import io.millrace.gateway.RecordedOperation;
 import io.millrace.gateway.model.ServiceModel;
-import io.millrace.gateway.operation.KinesisException;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.Operation;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.testkit.SimulatedEnvironment;
@@ -46,7 +46,7 @@ class CallRateLimitTest {
             operation.handle(input(members), CONTEXT).toCompletableFuture().join();
             return "";
         } catch (CompletionException failed) {
-            KinesisException refused = (KinesisException) failed.getCause();
+            AwsException refused = (AwsException) failed.getCause();
             assertThat(refused.httpStatus()).isEqualTo(400);
             return refused.code() + ": " + refused.getMessage();
         }

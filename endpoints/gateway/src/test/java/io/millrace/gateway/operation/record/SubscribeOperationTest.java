@@ -15,8 +15,8 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.record.SequenceNumber;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.EventSink;
-import io.millrace.gateway.operation.KinesisException;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.Backend;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
@@ -246,7 +246,7 @@ class SubscribeOperationTest {
         }
 
         @Override
-        public void fail(KinesisException failure) {
+        public void fail(AwsException failure) {
             calls.add("fail " + failure.code() + " " + failure.getMessage());
         }
 

@@ -16,7 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /** The gRPC port: public services for clients, internal ones for servers of the cluster. */
-public final class GrpcFrontDoor implements AutoCloseable {
+public final class GrpcEndpoint implements AutoCloseable {
 
     private static final Duration LAST_CALLS = Duration.ofSeconds(2);
 
@@ -32,7 +32,7 @@ public final class GrpcFrontDoor implements AutoCloseable {
      * @param executor runs the handlers; owned by the caller
      * @throws IOException when the port cannot be opened
      */
-    public GrpcFrontDoor(
+    public GrpcEndpoint(
             ServerConfig config,
             Optional<TlsFiles> tls,
             List<ServerServiceDefinition> open,
@@ -50,7 +50,7 @@ public final class GrpcFrontDoor implements AutoCloseable {
                 .maxConcurrentCallsPerConnection(GrpcLimits.CALLS_PER_CONNECTION)
                 .keepAliveTime(GrpcLimits.KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS)
                 .keepAliveTimeout(GrpcLimits.KEEP_ALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                .permitKeepAliveTime(GrpcLimits.LEAST_KEEP_ALIVE_OF_CLIENTS.toSeconds(), TimeUnit.SECONDS)
+                .permitKeepAliveTime(GrpcLimits.MIN_KEEP_ALIVE_OF_CLIENTS.toSeconds(), TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .intercept(new ErrorTranslation());
         if (tls.isPresent()) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** How a command proves who calls: with an access key or a token, or as a server of the cluster does. */
-final class ProofOptions {
+final class CredentialOptions {
 
     private static final String SECRET_ACCESS_KEY = "MILLRACE_SECRET_ACCESS_KEY";
     private static final String ACCESS_KEY_ID = "MILLRACE_ACCESS_KEY_ID";

@@ -19,7 +19,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** The public services for parts of the same process: messages pass as objects, with the same errors as over the network. */
-public final class InProcessDoor implements AutoCloseable {
+public final class InProcessEndpoint implements AutoCloseable {
 
     /**
      * What the caller's own thread does. The Kinesis Client Library renews each of its leases every few seconds: for as little as a server has
@@ -40,7 +40,7 @@ public final class InProcessDoor implements AutoCloseable {
      * @param executor runs handlers that may take their time, and callbacks; owned by the caller
      * @throws IOException when the name is taken
      */
-    public InProcessDoor(
+    public InProcessEndpoint(
             String name, List<ServerServiceDefinition> services, List<ServerInterceptor> callers, Executor executor)
             throws IOException {
         List<ServerServiceDefinition> guarded = services.stream()

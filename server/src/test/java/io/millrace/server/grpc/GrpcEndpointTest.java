@@ -30,18 +30,18 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class GrpcFrontDoorTest {
+class GrpcEndpointTest {
 
     private static final List<ServerInterceptor> NOBODY = List.of();
 
     private final ExecutorService executor = GrpcExecutor.create();
     private final int port = TestPorts.next();
     private final ServerConfig config = config("the right secret of all");
-    private GrpcFrontDoor door;
+    private GrpcEndpoint endpoint;
 
     @BeforeEach
     void open() throws IOException {
-        door = new GrpcFrontDoor(
+        endpoint = new GrpcEndpoint(
                 config,
                 Optional.empty(),
                 List.of(new FailingService().bindService()),
@@ -52,7 +52,7 @@ class GrpcFrontDoorTest {
 
     @AfterEach
     void close() {
-        door.close();
+        endpoint.close();
         executor.shutdownNow();
     }
 
@@ -62,16 +62,16 @@ class GrpcFrontDoorTest {
                 ServerChannels strangers =
                         new ServerChannels(config("another secret than that"), Optional.empty(), executor);
                 ServerChannels others = new ServerChannels(config(""), Optional.empty(), executor)) {
-            assertThat(propose(friends.to(door())).getIndex()).isEqualTo(7);
-            assertThat(codeOf(() -> propose(strangers.to(door())))).isEqualTo(ErrorCode.ACCESS_DENIED);
-            assertThat(codeOf(() -> propose(others.to(door())))).isEqualTo(ErrorCode.ACCESS_DENIED);
+            assertThat(propose(friends.to(endpoint())).getIndex()).isEqualTo(7);
+            assertThat(codeOf(() -> propose(strangers.to(endpoint())))).isEqualTo(ErrorCode.ACCESS_DENIED);
+            assertThat(codeOf(() -> propose(others.to(endpoint())))).isEqualTo(ErrorCode.ACCESS_DENIED);
         }
     }
 
     @Test
     void translatesWhatAHandlerThrows() {
         try (ServerChannels channels = new ServerChannels(config, Optional.empty(), executor)) {
-            AdminServiceGrpc.AdminServiceBlockingStub admin = AdminServiceGrpc.newBlockingStub(channels.to(door()));
+            AdminServiceGrpc.AdminServiceBlockingStub admin = AdminServiceGrpc.newBlockingStub(channels.to(endpoint()));
             Throwable failure = catchThrowable(() -> admin.clusterStatus(ClusterStatusRequest.getDefaultInstance()));
             assertThat(GrpcErrors.fromStatus(failure).code()).isEqualTo(ErrorCode.INTERNAL);
             assertThat(failure).hasMessageNotContaining("private detail");
@@ -81,7 +81,7 @@ class GrpcFrontDoorTest {
     @Test
     void translatesWhatAHandlerPassesOn() {
         try (ServerChannels channels = new ServerChannels(config, Optional.empty(), executor)) {
-            AdminServiceGrpc.AdminServiceBlockingStub admin = AdminServiceGrpc.newBlockingStub(channels.to(door()));
+            AdminServiceGrpc.AdminServiceBlockingStub admin = AdminServiceGrpc.newBlockingStub(channels.to(endpoint()));
             Throwable failure = catchThrowable(() -> admin.describeLimits(DescribeLimitsRequest.getDefaultInstance()));
             MillraceException known = GrpcErrors.fromStatus(failure);
             assertThat(known.code()).isEqualTo(ErrorCode.LIMIT_EXCEEDED);
@@ -91,13 +91,13 @@ class GrpcFrontDoorTest {
 
     @Test
     void saysWhichPortIsTaken() {
-        assertThatThrownBy(() -> new GrpcFrontDoor(config, Optional.empty(), List.of(), NOBODY, List.of(), executor))
+        assertThatThrownBy(() -> new GrpcEndpoint(config, Optional.empty(), List.of(), NOBODY, List.of(), executor))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("cannot listen on 127.0.0.1:" + port + " (listen.grpc-port)");
     }
 
-    private String door() {
-        return "127.0.0.1:" + door.port();
+    private String endpoint() {
+        return "127.0.0.1:" + endpoint.port();
     }
 
     private ServerConfig config(String secret) {

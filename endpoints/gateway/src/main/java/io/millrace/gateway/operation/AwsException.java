@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 
 /** An error as the API of the service names it; rendered in the caller's encoding. */
-public final class KinesisException extends RuntimeException {
+public final class AwsException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
@@ -18,11 +18,11 @@ public final class KinesisException extends RuntimeException {
      * @param code the exception's shape name, for example {@code ResourceNotFoundException}
      * @param httpStatus 400 for the caller's faults, 500 or 503 for ours
      */
-    public KinesisException(String code, int httpStatus, String message) {
+    public AwsException(String code, int httpStatus, String message) {
         this(code, httpStatus, message, Duration.ZERO, JsonNodeFactory.instance.objectNode());
     }
 
-    private KinesisException(String code, int httpStatus, String message, Duration pause, ObjectNode members) {
+    private AwsException(String code, int httpStatus, String message, Duration pause, ObjectNode members) {
         super(message);
         this.code = code;
         this.httpStatus = httpStatus;
@@ -31,13 +31,13 @@ public final class KinesisException extends RuntimeException {
     }
 
     /** The same error, of which the caller hears later. */
-    public KinesisException after(Duration later) {
-        return new KinesisException(code, httpStatus, String.valueOf(getMessage()), later, members);
+    public AwsException after(Duration later) {
+        return new AwsException(code, httpStatus, String.valueOf(getMessage()), later, members);
     }
 
     /** The same error with more to say than its message, as the API's exception has it. */
-    public KinesisException with(ObjectNode more) {
-        return new KinesisException(code, httpStatus, String.valueOf(getMessage()), pause, more);
+    public AwsException with(ObjectNode more) {
+        return new AwsException(code, httpStatus, String.valueOf(getMessage()), pause, more);
     }
 
     /** Members of the exception beside its message. */

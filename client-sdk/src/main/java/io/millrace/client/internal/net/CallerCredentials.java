@@ -20,18 +20,18 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Puts on each call what proves who makes it. Any thread. */
-public abstract class CallProof implements ClientInterceptor {
+public abstract class CallerCredentials implements ClientInterceptor {
 
     private static final Metadata.Key<String> SIGNATURE =
             Metadata.Key.of(CallSignature.HEADER, Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<byte[]> CLUSTER_SECRET =
             Metadata.Key.of(Callers.CLUSTER_SECRET, Metadata.BINARY_BYTE_MARSHALLER);
 
-    private CallProof() {}
+    private CallerCredentials() {}
 
     /** No proof, or that of a client certificate alone. */
-    public static CallProof none() {
-        return new CallProof() {
+    public static CallerCredentials none() {
+        return new CallerCredentials() {
             @Override
             void add(String method, Metadata headers) {
                 // Nothing to say.
@@ -40,7 +40,7 @@ public abstract class CallProof implements ClientInterceptor {
     }
 
     /** @throws MillraceException INVALID_ARGUMENT when that cannot be the id of a key */
-    public static CallProof accessKey(String givenId, String givenSecret, TimeSource time) {
+    public static CallerCredentials accessKey(String givenId, String givenSecret, TimeSource time) {
         // Variables that were filled from files have the files' line ends.
         String id = givenId.strip();
         String secret = givenSecret.strip();
@@ -56,9 +56,9 @@ public abstract class CallProof implements ClientInterceptor {
     }
 
     /** The secret that servers of the cluster show each other. */
-    public static CallProof clusterSecret(String secret) {
+    public static CallerCredentials clusterSecret(String secret) {
         byte[] bytes = secret.getBytes(StandardCharsets.UTF_8);
-        return new CallProof() {
+        return new CallerCredentials() {
             @Override
             void add(String method, Metadata headers) {
                 headers.put(CLUSTER_SECRET, bytes);
@@ -72,7 +72,7 @@ public abstract class CallProof implements ClientInterceptor {
      * @param file has it, and is read again
      * @throws MillraceException INVALID_ARGUMENT when there is none in it
      */
-    public static CallProof token(Path file, TimeSource time) {
+    public static CallerCredentials token(Path file, TimeSource time) {
         return new Token(new BearerCredentials(new TokenFile(file, time)));
     }
 
@@ -98,7 +98,7 @@ public abstract class CallProof implements ClientInterceptor {
         };
     }
 
-    private static final class Token extends CallProof {
+    private static final class Token extends CallerCredentials {
 
         private final BearerCredentials credentials;
 
@@ -130,7 +130,7 @@ public abstract class CallProof implements ClientInterceptor {
     }
 
     /** Signs with an access key; the signature of a method serves for a minute. */
-    private static final class AccessKey extends CallProof {
+    private static final class AccessKey extends CallerCredentials {
 
         private static final long RENEW_SECONDS = 60;
 

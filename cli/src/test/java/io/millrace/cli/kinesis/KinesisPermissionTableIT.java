@@ -36,9 +36,9 @@ import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
 import software.amazon.awssdk.http.auth.spi.signer.HttpSigner;
 import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 
-/** Every operation of the Kinesis API with each kind of proof, by the lines of kinesis-doors.txt. */
+/** Every operation of the Kinesis API with each kind of proof, by the lines of kinesis-permissions.txt. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class KinesisDoorsIT {
+class KinesisPermissionTableIT {
 
     private static final AwsCredentialsIdentity ADMIN = AwsBasicCredentials.create("admin", "secret");
     private static final String OFFERED_TO_NOBODY = "# Not offered to anybody: ";
@@ -171,7 +171,8 @@ class KinesisDoorsIT {
     }
 
     private static Stream<String> lines() {
-        try (InputStream in = Objects.requireNonNull(KinesisDoorsIT.class.getResourceAsStream("/kinesis-doors.txt"))) {
+        try (InputStream in = Objects.requireNonNull(
+                KinesisPermissionTableIT.class.getResourceAsStream("/kinesis-permissions.txt"))) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines();
         } catch (IOException e) {
             throw new IllegalStateException(e);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Makes those wait who guess secrets: some refusals a second are answered at once to each address, further ones later. Right proofs are
  * never held back, from wherever they come. Any thread.
  */
-public final class FailedProofs {
+public final class FailedAuthentications {
 
     /** A program with a wrong key tries again a few times; several of them may share an address. */
     static final int AT_ONCE = 10;
@@ -18,10 +18,10 @@ public final class FailedProofs {
     static final Duration PAUSE = Duration.ofSeconds(1);
 
     /** Addresses that are remembered, the latest ones. */
-    private static final int MOST_ADDRESSES = 10_000;
+    private static final int MAX_ADDRESSES = 10_000;
 
     /** Refusals of a second that wait; it is cheaper to answer further ones than to keep them. */
-    private static final int MOST_WAITING = 10_000;
+    private static final int MAX_WAITING = 10_000;
 
     private final TimeSource time;
     // Both guarded by this.
@@ -31,7 +31,7 @@ public final class FailedProofs {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Second> eldest) {
-            return size() > MOST_ADDRESSES;
+            return size() > MAX_ADDRESSES;
         }
     };
     private Second waiting = new Second(0, 0);
@@ -46,7 +46,7 @@ public final class FailedProofs {
         }
     }
 
-    public FailedProofs(TimeSource time) {
+    public FailedAuthentications(TimeSource time) {
         this.time = time;
     }
 
@@ -59,6 +59,6 @@ public final class FailedProofs {
             return Duration.ZERO;
         }
         waiting = Second.next(waiting, now);
-        return waiting.count() <= MOST_WAITING ? PAUSE : Duration.ZERO;
+        return waiting.count() <= MAX_WAITING ? PAUSE : Duration.ZERO;
     }
 }

@@ -38,7 +38,7 @@ import io.millrace.proto.internal.v1.ControllerServiceGrpc;
 import io.millrace.proto.internal.v1.MembershipServiceGrpc;
 import io.millrace.proto.internal.v1.NodeServiceGrpc;
 import io.millrace.proto.internal.v1.SettingsServiceGrpc;
-import io.millrace.server.grpc.GrpcFrontDoor;
+import io.millrace.server.grpc.GrpcEndpoint;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -54,8 +54,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Every method of every service over a real port: who gets in with which proof, by the lines of doors.txt. */
-class DoorsTest {
+/** Every method of every service over a real port: who gets in with which proof, by the lines of permissions.txt. */
+class PermissionTableTest {
 
     private static final List<ServiceDescriptor> OPEN = List.of(
             AccessServiceGrpc.getServiceDescriptor(),
@@ -81,13 +81,13 @@ class DoorsTest {
     private static final String REACHED = "reached";
 
     private final GuardedPort port = new GuardedPort();
-    private GrpcFrontDoor door;
+    private GrpcEndpoint endpoint;
 
     @BeforeEach
     void open() throws IOException {
-        door = port.open(
-                OPEN.stream().map(DoorsTest::stub).toList(),
-                INTERNAL.stream().map(DoorsTest::stub).toList());
+        endpoint = port.open(
+                OPEN.stream().map(PermissionTableTest::stub).toList(),
+                INTERNAL.stream().map(PermissionTableTest::stub).toList());
     }
 
     @AfterEach
@@ -112,27 +112,27 @@ class DoorsTest {
                 Stream.concat(OPEN.stream(), INTERNAL.stream()).toList()) {
             for (MethodDescriptor<?, ?> method : service.getMethods()) {
                 // So that no refusal waits.
-                port.env.runFor(FailedProofs.PAUSE);
+                port.env.runFor(FailedAuthentications.PAUSE);
                 String name = method.getFullMethodName();
                 String who = lines.get(name);
                 boolean internal = who.equals("servers");
                 String unknown = (internal ? ErrorCode.ACCESS_DENIED : ErrorCode.UNAUTHENTICATED).name();
-                assertThat(call(port.strangers(door), method, new Metadata()))
+                assertThat(call(port.strangers(endpoint), method, new Metadata()))
                         .as("%s without proof", name)
                         .isEqualTo(unknown);
-                assertThat(call(port.strangers(door), method, signed(name, "ADMIN", "wrong", 0)))
+                assertThat(call(port.strangers(endpoint), method, signed(name, "ADMIN", "wrong", 0)))
                         .as("%s with a wrong proof", name)
                         .isEqualTo(unknown);
-                assertThat(call(port.strangers(door), method, signed(name, "ADMIN", "secret", -3_600)))
+                assertThat(call(port.strangers(endpoint), method, signed(name, "ADMIN", "secret", -3_600)))
                         .as("%s with an expired proof", name)
                         .isEqualTo(unknown);
-                assertThat(call(port.strangers(door), method, signed(name, "NOBODY", "secret", 0)))
+                assertThat(call(port.strangers(endpoint), method, signed(name, "NOBODY", "secret", 0)))
                         .as("%s without the right", name)
                         .isEqualTo(who.equals("anybody") ? REACHED : ErrorCode.ACCESS_DENIED.name());
-                assertThat(call(port.strangers(door), method, signed(name, "ADMIN", "secret", 0)))
+                assertThat(call(port.strangers(endpoint), method, signed(name, "ADMIN", "secret", 0)))
                         .as("%s with the right", name)
                         .isEqualTo(internal ? ErrorCode.ACCESS_DENIED.name() : REACHED);
-                assertThat(call(port.servers(door), method, new Metadata()))
+                assertThat(call(port.servers(endpoint), method, new Metadata()))
                         .as("%s of a server", name)
                         .isEqualTo(REACHED);
             }
@@ -225,7 +225,8 @@ class DoorsTest {
 
     private static Map<String, String> lines() {
         Map<String, String> lines = new TreeMap<>();
-        try (InputStream in = Objects.requireNonNull(DoorsTest.class.getResourceAsStream("doors.txt"))) {
+        try (InputStream in =
+                Objects.requireNonNull(PermissionTableTest.class.getResourceAsStream("permissions.txt"))) {
             new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> !line.startsWith("#"))

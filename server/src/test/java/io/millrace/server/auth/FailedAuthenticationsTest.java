@@ -5,20 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.testkit.SimulatedEnvironment;
 import org.junit.jupiter.api.Test;
 
-class FailedProofsTest {
+class FailedAuthenticationsTest {
 
     private final SimulatedEnvironment env = new SimulatedEnvironment(1);
-    private final FailedProofs failed = new FailedProofs(env.time());
+    private final FailedAuthentications failed = new FailedAuthentications(env.time());
 
     @Test
     void someOfEachSecondAreAnsweredAtOnceToEachAddress() {
         for (int second = 0; second < 2; second++) {
-            for (int i = 0; i < FailedProofs.AT_ONCE; i++) {
+            for (int i = 0; i < FailedAuthentications.AT_ONCE; i++) {
                 assertThat(failed.pause("192.0.2.1")).isZero();
             }
-            assertThat(failed.pause("192.0.2.1")).isEqualTo(FailedProofs.PAUSE);
+            assertThat(failed.pause("192.0.2.1")).isEqualTo(FailedAuthentications.PAUSE);
             assertThat(failed.pause("192.0.2.2")).isZero();
-            env.runFor(FailedProofs.PAUSE);
+            env.runFor(FailedAuthentications.PAUSE);
         }
     }
 
