@@ -93,7 +93,7 @@ class PodsInDockerIT {
             PodTemplate.Probe start = pod.template().probe("startupProbe");
             Await.until(
                     pod.template().name() + " has started",
-                    start.maxWait(),
+                    start.timeout(),
                     () -> passes(pod, "startupProbe"),
                     pod::logs);
             Await.until(pod.template().name() + " is ready", () -> passes(pod, "readinessProbe"), pod::logs);
