@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.common.error.ExponentialBackoff;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -102,9 +103,7 @@ public record FailurePolicy(
      * @return the pause, at most {@link #longestPause}
      */
     public Duration pauseAfter(int failedAttempts) {
-        int doublings = Math.min(Math.max(0, failedAttempts - 1), 30);
-        long first = firstPause.toMillis();
-        long grown = first > Long.MAX_VALUE >> doublings ? Long.MAX_VALUE : first << doublings;
-        return Duration.ofMillis(Math.min(grown, longestPause.toMillis()));
+        return ExponentialBackoff.ofMillis(firstPause.toMillis(), longestPause.toMillis())
+                .delay(failedAttempts);
     }
 }

@@ -1,10 +1,10 @@
 package io.millrace.controller.process;
 
 import io.millrace.common.env.Timers;
+import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ProcessInfo;
 import io.millrace.proto.storage.v1.MetadataEntry;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -24,8 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class ProcessRunner {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProcessRunner.class);
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
+    private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(50, 2000);
     private static final int LOUD_ATTEMPT = 8;
 
     private final Executor serial;
@@ -170,9 +169,8 @@ public final class ProcessRunner {
         }
 
         private void again(int attempt, Runnable work) {
-            long millis = Math.min(FIRST_PAUSE.toMillis() << Math.min(attempt - 1, 10), LONGEST_PAUSE.toMillis());
             timers.after(
-                    Duration.ofMillis(millis),
+                    BACKOFF.delay(attempt),
                     () -> serial.execute(() -> {
                         if (isCurrent()) {
                             work.run();

@@ -1,5 +1,6 @@
 package io.millrace.client.internal.lease;
 
+import io.millrace.common.error.ExponentialBackoff;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -14,8 +15,7 @@ final class SessionState {
     /** How often that time doubles for joining: a busy coordinator must not begin anew each time. */
     private static final int DOUBLINGS = 2;
 
-    private static final long FIRST_PAUSE_NANOS = Duration.ofMillis(50).toNanos();
-    private static final long LONGEST_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final ExponentialBackoff RECONNECT = ExponentialBackoff.ofMillis(50, 1000);
 
     /** A heartbeat that is not answered yet. */
     private record Sent(long number, long atNanos) {}
@@ -90,8 +90,7 @@ final class SessionState {
         leader = namedLeader;
         failures++;
         boolean atOnce = namedLeader.isPresent() && failures <= 3;
-        long pause = FIRST_PAUSE_NANOS << Math.min(failures - 1, 10);
-        connectAt = atOnce ? now : now + Math.min(pause, LONGEST_PAUSE_NANOS);
+        connectAt = atOnce ? now : now + RECONNECT.delay(failures).toNanos();
     }
 
     boolean isHeartbeatDue(long now) {

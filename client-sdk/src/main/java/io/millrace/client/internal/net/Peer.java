@@ -13,6 +13,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.common.grpc.GrpcErrors;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -28,9 +29,7 @@ import org.slf4j.LoggerFactory;
 final class Peer implements ClientInterceptor {
 
     private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
-    private static final long AVOID_NANOS = Duration.ofMillis(500).toNanos();
-    private static final long LONGEST_AVOID_NANOS = Duration.ofSeconds(30).toNanos();
-    private static final int MAX_DOUBLINGS = 10;
+    private static final ExponentialBackoff AVOID = ExponentialBackoff.ofMillis(500, 30_000);
     private static final long RECONNECT_NANOS = Duration.ofMillis(100).toNanos();
 
     /** Where a server's name comes from. */
@@ -117,7 +116,7 @@ final class Peer implements ClientInterceptor {
     }
 
     private long avoidNanos() {
-        return Math.min(AVOID_NANOS << Math.min(unresolved.get(), MAX_DOUBLINGS), LONGEST_AVOID_NANOS);
+        return AVOID.delay(unresolved.get() + 1L).toNanos();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.millrace.client.internal.net;
 
 import io.millrace.common.env.RandomSource;
+import io.millrace.common.error.ExponentialBackoff;
 import java.time.Duration;
 
 /**
@@ -21,8 +22,7 @@ public record RetryPolicy(Duration base, Duration max) {
      * @param retryAfter what the server asked for; zero = nothing
      */
     public Duration next(int failures, Duration retryAfter, RandomSource random) {
-        int doublings = Math.min(failures - 1, 20);
-        long span = Math.min(max.toNanos(), base.toNanos() << doublings);
+        long span = new ExponentialBackoff(base, max).delay(failures).toNanos();
         Duration jittered = Duration.ofNanos((long) (span * random.nextDouble()));
         return retryAfter.plus(jittered);
     }

@@ -16,6 +16,7 @@ import io.millrace.client.PreparedBatch;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.record.Block;
@@ -378,7 +379,9 @@ public final class Flow implements AutoCloseable {
     private void backOff(MillraceException e) {
         String hint = e.code() == ErrorCode.RESOURCE_NOT_FOUND ? " ('millrace stream create' creates it)" : "";
         rejection = Optional.of(e.getMessage() + hint);
-        pauseMillis = Math.min(config.maxRetryMillis(), Math.max(config.retryMillis(), 2 * pauseMillis));
+        pauseMillis = ExponentialBackoff.ofMillis(config.retryMillis(), config.maxRetryMillis())
+                .next(Duration.ofMillis(pauseMillis))
+                .toMillis();
         pause(Duration.ofMillis(pauseMillis));
     }
 

@@ -1,14 +1,14 @@
 package io.millrace.delivery.shard;
 
 import io.millrace.common.env.RandomSource;
+import io.millrace.common.error.ExponentialBackoff;
 import java.time.Duration;
 
 /** Pauses between tries: up to twice as long each time, from 1 s to 2 min, at random so that shards do not come all at once. */
 final class Backoff {
 
     private static final long SHORTEST_MILLIS = 1000;
-    private static final long LONGEST_MILLIS = 120_000;
-    private static final int DOUBLINGS = 7;
+    private static final ExponentialBackoff DELAYS = ExponentialBackoff.ofMillis(SHORTEST_MILLIS, 120_000);
 
     /** Amazon Data Firehose's, with HTTP endpoints. */
     private static final double SPREAD = 0.15;
@@ -21,7 +21,7 @@ final class Backoff {
      * @param failures tries that have failed, at least 1
      */
     static Duration beforeRequest(int failures, RandomSource random) {
-        long usual = Math.min(LONGEST_MILLIS, SHORTEST_MILLIS << Math.min(DOUBLINGS, failures - 1));
+        long usual = DELAYS.delay(failures).toMillis();
         return Duration.ofMillis(Math.round(usual * (1 - SPREAD + 2 * SPREAD * random.nextDouble())));
     }
 
@@ -31,7 +31,7 @@ final class Backoff {
      * @param failures tries that have failed, at least 1
      */
     static Duration after(int failures, RandomSource random) {
-        long most = Math.min(LONGEST_MILLIS, SHORTEST_MILLIS << Math.min(DOUBLINGS, failures));
+        long most = DELAYS.delay(failures + 1L).toMillis();
         return Duration.ofMillis(SHORTEST_MILLIS + (long) (random.nextDouble() * (most - SHORTEST_MILLIS)));
     }
 }

@@ -1,4 +1,4 @@
-/** The one table of errors, the exception that carries it, and what its messages quote. */
+/** Error codes, the exception that carries them, helpers for their messages, and the delay between retries. */
 @NullMarked
 package io.millrace.common.error;
 
