@@ -6,6 +6,7 @@ import io.millrace.common.delivery.EndpointKeys;
 import io.millrace.common.delivery.EndpointUrls;
 import io.millrace.common.delivery.FirehosePrefix;
 import io.millrace.common.delivery.KeyTemplate;
+import io.millrace.common.error.ConstraintMessages;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
@@ -444,8 +445,6 @@ final class DeliveryRequests {
     }
 
     static MillraceException invalid(String member, Object value, String constraint) {
-        return new MillraceException(
-                ErrorCode.VALIDATION,
-                "Value '" + value + "' at '" + member + "' failed to satisfy constraint: Member must " + constraint);
+        return new MillraceException(ErrorCode.VALIDATION, ConstraintMessages.violation(member, value, constraint));
     }
 }

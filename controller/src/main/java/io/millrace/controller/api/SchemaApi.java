@@ -2,6 +2,7 @@ package io.millrace.controller.api;
 
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.delivery.Schemas;
+import io.millrace.common.error.ConstraintMessages;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
@@ -48,8 +49,8 @@ public final class SchemaApi extends SchemaServiceGrpc.SchemaServiceImplBase {
         if (!NAME.matcher(request.getName()).matches()) {
             throw new MillraceException(
                     ErrorCode.VALIDATION,
-                    "Value '" + request.getName() + "' at 'name' failed to satisfy constraint: Member must satisfy"
-                            + " regular expression pattern: " + NAME);
+                    ConstraintMessages.violation(
+                            "name", request.getName(), "satisfy regular expression pattern: " + NAME));
         }
         return MetadataCommands.putDefinition(PutDefinitionCommand.newBuilder()
                 .setKind(Schemas.KIND)

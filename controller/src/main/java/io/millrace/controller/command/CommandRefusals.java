@@ -1,5 +1,6 @@
 package io.millrace.controller.command;
 
+import io.millrace.common.error.ConstraintMessages;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.ShardInfo;
@@ -124,8 +125,7 @@ public final class CommandRefusals {
     public static Refused constraint(Object value, String path, String constraint) {
         return new Refused(
                 ErrorCode.VALIDATION,
-                "1 validation error detected: Value '" + value + "' at '" + path
-                        + "' failed to satisfy constraint: Member must " + constraint);
+                ConstraintMessages.summary(ConstraintMessages.violation(path, value, constraint)));
     }
 
     static Refused invalid(String message) {

@@ -1,5 +1,6 @@
 package io.millrace.node.catalog;
 
+import io.millrace.common.error.ConstraintMessages;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
@@ -77,18 +78,18 @@ public final class Constraints {
 
     /** A member that has to be there and is not. */
     public Constraints missing(String path) {
-        return add("null", path, "not be null");
+        return add(ConstraintMessages.missing(path));
     }
 
     /** Any other rule: "Member must RULE". */
     public Constraints violated(String path, String value, String rule) {
-        return add("'" + QuotedText.shortened(value, MAX_SHOWN) + "'", path, rule);
+        return add(ConstraintMessages.violation(path, QuotedText.shortened(value, MAX_SHOWN), rule));
     }
 
-    private Constraints add(String shown, String path, String rule) {
+    private Constraints add(String violation) {
         count++;
         if (violations.size() < REPORTED) {
-            violations.add("Value " + shown + " at '" + path + "' failed to satisfy constraint: Member must " + rule);
+            violations.add(violation);
         }
         return this;
     }
@@ -96,11 +97,7 @@ public final class Constraints {
     /** Refuses the request if any constraint is violated. */
     public void check() {
         if (count > 0) {
-            throw new MillraceException(
-                    ErrorCode.VALIDATION,
-                    count
-                            + (count == 1 ? " validation error detected: " : " validation errors detected: ")
-                            + String.join("; ", violations));
+            throw new MillraceException(ErrorCode.VALIDATION, ConstraintMessages.summary(count, violations));
         }
     }
 }

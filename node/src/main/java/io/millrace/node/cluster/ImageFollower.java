@@ -5,6 +5,7 @@ import io.grpc.stub.ClientResponseObserver;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.Timers;
+import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.MetadataDelta;
@@ -31,8 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class ImageFollower implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ImageFollower.class);
-    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(50);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
+    private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(50, 2000);
 
     private final NodeId self;
     private final List<String> controllers;
@@ -44,7 +44,7 @@ public final class ImageFollower implements AutoCloseable {
     private volatile MetadataImage image = MetadataImage.EMPTY;
     private @Nullable Following following;
     private int controller;
-    private Duration pause = SHORTEST_PAUSE;
+    private Duration pause = BACKOFF.initial();
     private Timers.@Nullable Timer retry;
     private boolean closed;
 
@@ -125,7 +125,7 @@ public final class ImageFollower implements AutoCloseable {
         following = null;
         controller++;
         Duration wait = pause.plusMillis(random.nextInt((int) pause.toMillis()));
-        pause = pause.multipliedBy(2).compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : pause.multipliedBy(2);
+        pause = BACKOFF.next(pause);
         retry = env.timers().after(wait, this::connect);
     }
 
@@ -133,7 +133,7 @@ public final class ImageFollower implements AutoCloseable {
         if (closed || following != from) {
             return false;
         }
-        pause = SHORTEST_PAUSE;
+        pause = BACKOFF.initial();
         if (next.version() < image.version()) {
             return false; // this controller has not caught up: what was known stays known
         }

@@ -2,6 +2,7 @@ package io.millrace.node.write;
 
 import io.millrace.common.env.Environment;
 import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.common.hash.HashKey;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
@@ -21,9 +22,8 @@ import java.util.stream.IntStream;
  */
 final class PutCall {
 
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(5);
-    /** Many calls wait for the same leader: looking more often would take the processors that its election needs. */
-    private static final Duration LONGEST_PAUSE = Duration.ofMillis(50);
+    /** Many calls wait for the same leader, so retrying more often would take CPU time from its election. */
+    private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(5, 50);
 
     private final String stream;
     private final List<PlainRecord> records;
@@ -36,7 +36,7 @@ final class PutCall {
     private final OrderedResults<AppendOutcome> outcomes;
     private final AtomicInteger underWay = new AtomicInteger();
     private final List<Integer> again = new ArrayList<>();
-    private Duration pause = FIRST_PAUSE;
+    private Duration pause = BACKOFF.initial();
 
     PutCall(
             String stream,
@@ -131,8 +131,7 @@ final class PutCall {
             indexes = List.copyOf(again);
             again.clear();
             wait = pause;
-            Duration longer = pause.multipliedBy(2);
-            pause = longer.compareTo(LONGEST_PAUSE) < 0 ? longer : LONGEST_PAUSE;
+            pause = BACKOFF.next(pause);
         }
         if (!indexes.isEmpty()) {
             env.timers().after(wait, () -> executor.execute(() -> attempt(indexes)));

@@ -2,6 +2,7 @@ package io.millrace.controller.coordination.api;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.millrace.common.error.ConstraintMessages;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
@@ -100,8 +101,7 @@ public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
         if (limit < 0 || limit > MAX_LISTED) {
             throw new MillraceException(
                     ErrorCode.VALIDATION,
-                    "Value '" + Integer.toUnsignedLong(limit)
-                            + "' at 'limit' failed to satisfy constraint: Member must be from 1 to " + MAX_LISTED);
+                    ConstraintMessages.violation("limit", Integer.toUnsignedLong(limit), "be from 1 to " + MAX_LISTED));
         }
         List<String> names = backend.reports().names(request.getExclusiveStartGroupName(), limit + 1);
         ListGroupsResponse.Builder response = ListGroupsResponse.newBuilder().setHasMoreGroups(names.size() > limit);

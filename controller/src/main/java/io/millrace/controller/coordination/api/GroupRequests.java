@@ -1,5 +1,6 @@
 package io.millrace.controller.coordination.api;
 
+import io.millrace.common.error.ConstraintMessages;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.record.SequenceNumber;
@@ -225,8 +226,6 @@ final class GroupRequests {
     }
 
     private static MillraceException invalid(String member, Object value, String constraint) {
-        return new MillraceException(
-                ErrorCode.VALIDATION,
-                "Value '" + value + "' at '" + member + "' failed to satisfy constraint: Member must " + constraint);
+        return new MillraceException(ErrorCode.VALIDATION, ConstraintMessages.violation(member, value, constraint));
     }
 }

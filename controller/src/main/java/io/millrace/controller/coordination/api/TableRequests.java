@@ -1,5 +1,6 @@
 package io.millrace.controller.coordination.api;
 
+import io.millrace.common.error.ConstraintMessages;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
@@ -245,9 +246,8 @@ final class TableRequests {
 
     private static String name(String member, String name) {
         if (!NAME.matcher(name).matches()) {
-            throw invalid("Value '" + name + "' at '" + member
-                    + "' failed to satisfy constraint: Member must satisfy regular expression pattern: "
-                    + NAME_PATTERN);
+            throw invalid(
+                    ConstraintMessages.violation(member, name, "satisfy regular expression pattern: " + NAME_PATTERN));
         }
         return name;
     }

@@ -2,6 +2,7 @@ package io.millrace.gateway.wire;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.common.error.ConstraintMessages;
 import io.millrace.gateway.model.Shape;
 import io.millrace.gateway.model.Shape.ListShape;
 import io.millrace.gateway.model.Shape.MapShape;
@@ -30,11 +31,7 @@ public final class InputValidator {
         validator.structure("", input, shape);
         List<String> found = validator.violations;
         if (!found.isEmpty()) {
-            throw new AwsException(
-                    "ValidationException",
-                    400,
-                    found.size() + (found.size() == 1 ? " validation error" : " validation errors") + " detected: "
-                            + String.join("; ", found));
+            throw new AwsException("ValidationException", 400, ConstraintMessages.summary(found.size(), found));
         }
     }
 
@@ -115,7 +112,7 @@ public final class InputValidator {
 
     private void report(String path, String value, String constraint) {
         if (violations.size() < MAX_REPORTED) {
-            violations.add("Value " + value + " at '" + path + "' failed to satisfy constraint: " + constraint);
+            violations.add(ConstraintMessages.describe(path, value, constraint));
         }
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.gateway.operation.stream;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.error.ConstraintMessages;
 import io.millrace.gateway.operation.Operation;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.Backend;
@@ -52,8 +53,7 @@ public final class StreamOperations {
         StreamMode mode = mode(input);
         boolean counted = input.has("ShardCount");
         if (mode == StreamMode.PROVISIONED && !counted) {
-            throw Failures.validation("1 validation error detected: Value null at 'shardCount' failed to satisfy"
-                    + " constraint: Member must not be null");
+            throw Failures.validation(ConstraintMessages.summary(ConstraintMessages.missing("shardCount")));
         }
         if (mode == StreamMode.ON_DEMAND && counted) {
             throw Failures.invalid("ShardCount is not allowed for a stream in On-Demand mode; leave it out.");
