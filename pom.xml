@@ -42,6 +42,9 @@
     <module>endpoints/console</module>
     <module>connectors/delivery</module>
     <module>server</module>
+    <module>tools/support</module>
+    <module>tools/bench</module>
+    <module>tools/examples</module>
     <module>cli</module>
     <module>testing/simulations</module>
     <module>chaos-tests</module>
@@ -241,6 +244,21 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-agent</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-tool-support</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-bench</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-examples</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -9,7 +9,7 @@
 
   <artifactId>millrace-cli</artifactId>
   <name>Millrace :: Command line</name>
-  <description>The program "millrace": its commands, the demo, benchmarks, examples, and clusters on this machine.</description>
+  <description>The program "millrace": its commands and the demo.</description>
 
   <properties>
     <test.forks>2</test.forks>
@@ -22,6 +22,18 @@
     <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-server</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-tool-support</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-bench</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-examples</artifactId>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
@@ -86,10 +98,6 @@
     <dependency>
       <groupId>io.prometheus</groupId>
       <artifactId>simpleclient_hotspot</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
     </dependency>
     <!-- Back-ups in S3 stores, with the JDK's own HTTP client; sts for roles of Kubernetes' service accounts. -->
     <dependency>

@@ -22,7 +22,7 @@
       <fileMode>0755</fileMode>
     </file>
     <file>
-      <source>../cli/src/main/resources/io/millrace/local/jvm.options</source>
+      <source>../tools/support/src/main/resources/io/millrace/local/jvm.options</source>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
     </file>

@@ -53,7 +53,7 @@ trap 'rm -rf "$context"' EXIT
 mkdir -p "$context/lib" "$context/app" "$context/bin" "$context/data"
 cp "$here/Dockerfile" "$context/"
 cp "$here/millrace.sh" "$context/bin/millrace"
-cp "$jar" "$home/cli/src/main/resources/io/millrace/local/jvm.options" "$context/app/"
+cp "$jar" "$home/tools/support/src/main/resources/io/millrace/local/jvm.options" "$context/app/"
 for library in "$libraries"/*.jar; do
     case ${library##*/} in
         millrace-*) cp "$library" "$context/app/" ;;

@@ -3,12 +3,12 @@ package io.millrace.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.millrace.cli.CommandContext;
 import io.millrace.cli.MillraceCommand;
-import io.millrace.cli.Terminal;
-import io.millrace.cli.TerminalTraits;
+import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.dev.DevCluster;
 import io.millrace.cli.dev.DevSettings;
+import io.millrace.cli.terminal.Terminal;
+import io.millrace.cli.terminal.TerminalTraits;
 import io.millrace.client.MillraceClient;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.server.config.ControllerAddress;

@@ -1,5 +1,23 @@
 package io.millrace.cli;
 
+import io.millrace.cli.access.AccessKeyCommand;
+import io.millrace.cli.access.PolicyCommand;
+import io.millrace.cli.access.UserCommand;
+import io.millrace.cli.cluster.ClusterCommand;
+import io.millrace.cli.cluster.HealthCommand;
+import io.millrace.cli.cluster.LimitsCommand;
+import io.millrace.cli.cluster.NodeCommand;
+import io.millrace.cli.cluster.PlanCommand;
+import io.millrace.cli.connection.CommandContext;
+import io.millrace.cli.delivery.DeliveryCommand;
+import io.millrace.cli.delivery.SchemaCommand;
+import io.millrace.cli.group.ConsumerCommand;
+import io.millrace.cli.group.GroupCommand;
+import io.millrace.cli.record.GetCommand;
+import io.millrace.cli.record.PutCommand;
+import io.millrace.cli.record.TailCommand;
+import io.millrace.cli.stream.StreamCommand;
+import io.millrace.cli.terminal.ExitCode;
 import io.millrace.common.file.UserPath;
 import java.io.PrintStream;
 import java.io.PrintWriter;

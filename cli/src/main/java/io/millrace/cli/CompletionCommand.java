@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.cli.terminal.ExitCode;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;

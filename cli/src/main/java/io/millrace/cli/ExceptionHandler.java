@@ -1,5 +1,7 @@
 package io.millrace.cli;
 
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.terminal.ExitCode;
 import io.millrace.common.error.MillraceException;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.cli.terminal.ExitCode;
 import io.millrace.server.StartException;
 import io.millrace.server.config.ConfigException;
 import io.millrace.server.data.DataDirectoryException;

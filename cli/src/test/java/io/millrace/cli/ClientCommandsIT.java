@@ -2,8 +2,10 @@ package io.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.connection.SdkCluster;
 import io.millrace.cli.live.LogLevelCommand;
 import io.millrace.cli.live.ReloadCommand;
+import io.millrace.cli.terminal.ExitCode;
 import io.millrace.local.LocalCluster;
 import io.millrace.server.MillraceMain;
 import io.millrace.testkit.TestPorts;

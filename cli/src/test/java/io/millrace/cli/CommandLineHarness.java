@@ -1,5 +1,10 @@
 package io.millrace.cli;
 
+import io.millrace.cli.connection.Cluster;
+import io.millrace.cli.connection.CommandContext;
+import io.millrace.cli.connection.ConnectionOptions;
+import io.millrace.cli.terminal.Terminal;
+import io.millrace.cli.terminal.TerminalTraits;
 import io.millrace.common.env.SystemEnvironment;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -13,18 +18,18 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** Runs commands as the process would and keeps what they print. */
-final class CommandLineHarness implements AutoCloseable {
+public final class CommandLineHarness implements AutoCloseable {
 
-    final FakeCluster cluster = new FakeCluster();
+    public final FakeCluster cluster = new FakeCluster();
     Function<ConnectionOptions, Cluster> connector = options -> cluster;
-    TerminalTraits traits = TerminalTraits.NONE;
-    String input = "";
-    String out = "";
-    String err = "";
+    public TerminalTraits traits = TerminalTraits.NONE;
+    public String input = "";
+    public String out = "";
+    public String err = "";
     private final SystemEnvironment environment = new SystemEnvironment();
 
     /** Runs one command and returns its exit code. */
-    int run(String... args) {
+    public int run(String... args) {
         return execute(context -> commandLine(context, args), args);
     }
 
@@ -54,7 +59,7 @@ final class CommandLineHarness implements AutoCloseable {
         return exit;
     }
 
-    List<String> outLines() {
+    public List<String> outLines() {
         return out.lines().toList();
     }
 

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Users and policies in memory. For one thread. */
-final class FakeAccess implements AccessClient {
+public final class FakeAccess implements AccessClient {
 
     final Map<String, IdentityDescription> identities = new TreeMap<>();
-    final Map<String, String> policies = new TreeMap<>();
+    public final Map<String, String> policies = new TreeMap<>();
 
     @Override
     public String caller() {

@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.cli.connection.Cluster;
 import io.millrace.client.AccessClient;
 import io.millrace.client.AccessKeyDescription;
 import io.millrace.client.AdminClient;
@@ -42,13 +43,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** A cluster in memory that remembers what it was asked for. Streams are CREATING for two looks. For one thread. */
-final class FakeCluster implements Cluster, AdminClient {
+public final class FakeCluster implements Cluster, AdminClient {
 
-    final List<String> calls = new ArrayList<>();
-    final FakeGroups groups = new FakeGroups();
-    final List<ReadRecord> records = new ArrayList<>();
+    public final List<String> calls = new ArrayList<>();
+    public final FakeGroups groups = new FakeGroups();
+    public final List<ReadRecord> records = new ArrayList<>();
     final List<String> problems = new ArrayList<>();
-    ReaderOptions readerOptions;
+    public ReaderOptions readerOptions;
     private final Map<String, StreamDescription> streams = new TreeMap<>();
     private final Map<String, Integer> looksUntilActive = new TreeMap<>();
     private final Map<String, Map<String, String>> tags = new TreeMap<>();
@@ -59,28 +60,28 @@ final class FakeCluster implements Cluster, AdminClient {
         return this;
     }
 
-    final FakeAccess access = new FakeAccess();
+    public final FakeAccess access = new FakeAccess();
 
     @Override
     public AccessClient access() {
         return access;
     }
 
-    final FakeOperations operations = new FakeOperations();
+    public final FakeOperations operations = new FakeOperations();
 
     @Override
     public OperationsClient operations() {
         return operations;
     }
 
-    final FakeDeliveries deliveries = new FakeDeliveries();
+    public final FakeDeliveries deliveries = new FakeDeliveries();
 
     @Override
     public DeliveryClient deliveries() {
         return deliveries;
     }
 
-    final FakeSchemas schemas = new FakeSchemas();
+    public final FakeSchemas schemas = new FakeSchemas();
 
     @Override
     public SchemaClient schemas() {

@@ -18,15 +18,15 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /** Deliveries in memory. The look at a bucket is over when one has been described twice, the end when it was listed. For one thread. */
-final class FakeDeliveries implements DeliveryClient {
+public final class FakeDeliveries implements DeliveryClient {
 
-    final Map<String, NewDelivery> made = new TreeMap<>();
-    final Map<String, DeliveryDescription> deliveries = new TreeMap<>();
+    public final Map<String, NewDelivery> made = new TreeMap<>();
+    public final Map<String, DeliveryDescription> deliveries = new TreeMap<>();
 
     /** What comes of the look, and why; CREATING: nobody looks. */
-    Status outcome = Status.ACTIVE;
+    public Status outcome = Status.ACTIVE;
 
-    String reason = "";
+    public String reason = "";
     private int looks;
 
     @Override
@@ -125,7 +125,7 @@ final class FakeDeliveries implements DeliveryClient {
     }
 
     /** Objects among the errors, by their order. */
-    final List<RetriedErrors> errors = new ArrayList<>();
+    public final List<RetriedErrors> errors = new ArrayList<>();
 
     @Override
     public Optional<RetriedErrors> retryErrors(String name, String after) {

@@ -16,12 +16,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** One group, {@code billing}, with a worker and two shards, that remembers what it was asked for. */
-final class FakeGroups implements GroupAdmin {
+public final class FakeGroups implements GroupAdmin {
 
-    Map<String, StartPosition> resetTo = Map.of();
-    final Map<String, List<Map<String, Object>>> imported = new TreeMap<>();
-    boolean exists = true;
-    boolean running;
+    public Map<String, StartPosition> resetTo = Map.of();
+    public final Map<String, List<Map<String, Object>>> imported = new TreeMap<>();
+    public boolean exists = true;
+    public boolean running;
 
     @Override
     public List<GroupDescription> listGroups() {

@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Nodes in memory; each look at them moves one replica away from those that are drained. For one thread. */
-final class FakeOperations implements OperationsClient {
+public final class FakeOperations implements OperationsClient {
 
-    final List<String> calls = new ArrayList<>();
-    final Map<String, Integer> replicas = new TreeMap<>(Map.of("n1", 2, "n2", 2));
-    final List<List<String>> objections = new ArrayList<>();
+    public final List<String> calls = new ArrayList<>();
+    public final Map<String, Integer> replicas = new TreeMap<>(Map.of("n1", 2, "n2", 2));
+    public final List<List<String>> objections = new ArrayList<>();
     /** A replica is on its way to the node that is drained, until somebody has looked. */
-    boolean arriving;
+    public boolean arriving;
 
     private String draining = "";
 

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Schemas in memory, of which a delivery named {@code lake} has each. For one thread. */
-final class FakeSchemas implements SchemaClient {
+public final class FakeSchemas implements SchemaClient {
 
-    final Map<String, String> columns = new TreeMap<>();
+    public final Map<String, String> columns = new TreeMap<>();
 
     @Override
     public SchemaDescription put(String name, String text) {

@@ -3,9 +3,11 @@ package io.millrace.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.cli.connection.SdkCluster;
 import io.millrace.cli.dev.DevCertificate;
 import io.millrace.cli.dev.DevCluster;
 import io.millrace.cli.dev.DevSettings;
+import io.millrace.cli.terminal.ExitCode;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.Producer;
 import io.millrace.common.auth.CallSignature;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.cli.connection.SdkCluster;
 import io.millrace.cli.dev.DevCertificate;
 import io.millrace.cli.dev.DevCluster;
 import io.millrace.cli.dev.DevSettings;

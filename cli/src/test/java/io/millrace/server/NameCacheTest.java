@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class NameCacheTest {
 
     /** What launchers, image and local clusters give to the JVM. */
-    private static final Path OPTIONS = Path.of("src/main/resources/io/millrace/local/jvm.options");
+    private static final Path OPTIONS = Path.of("../tools/support/src/main/resources/io/millrace/local/jvm.options");
 
     @Test
     void theProgramForgetsAddressesAfterASecond() throws Exception {

@@ -1,11 +1,11 @@
 package io.millrace.cli.audit;
 
-import io.millrace.cli.CommandContext;
-import io.millrace.cli.DurationConverter;
-import io.millrace.cli.ExitCode;
-import io.millrace.cli.OutputOption;
-import io.millrace.cli.ServersOptions;
+import io.millrace.cli.connection.CommandContext;
+import io.millrace.cli.input.DurationConverter;
 import io.millrace.cli.live.ServerList;
+import io.millrace.cli.option.OutputOption;
+import io.millrace.cli.server.ServersOptions;
+import io.millrace.cli.terminal.ExitCode;
 import io.millrace.common.env.DaemonThreads;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.grpc.ServerChannels;

@@ -1,8 +1,8 @@
 package io.millrace.cli.audit;
 
-import io.millrace.cli.Human;
-import io.millrace.cli.Table;
 import io.millrace.cli.audit.AuditServers.Led;
+import io.millrace.cli.terminal.Human;
+import io.millrace.cli.terminal.Table;
 import io.millrace.proto.internal.v1.AuditPass;
 import io.millrace.proto.internal.v1.AuditTotals;
 import io.millrace.proto.internal.v1.NotCompared;

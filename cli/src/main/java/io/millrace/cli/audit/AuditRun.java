@@ -1,12 +1,12 @@
 package io.millrace.cli.audit;
 
-import io.millrace.cli.CommandContext;
-import io.millrace.cli.CommandFailure;
-import io.millrace.cli.Human;
-import io.millrace.cli.Pause;
-import io.millrace.cli.ProgressDisplay;
-import io.millrace.cli.Verbosity;
 import io.millrace.cli.audit.AuditServers.Led;
+import io.millrace.cli.connection.CommandContext;
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.terminal.Human;
+import io.millrace.cli.terminal.Pause;
+import io.millrace.cli.terminal.ProgressDisplay;
+import io.millrace.cli.terminal.Verbosity;
 import io.millrace.common.env.Environment;
 import io.millrace.proto.internal.v1.AuditPass;
 import java.time.Duration;

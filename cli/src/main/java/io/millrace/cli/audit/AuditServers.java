@@ -1,8 +1,8 @@
 package io.millrace.cli.audit;
 
 import io.grpc.StatusRuntimeException;
-import io.millrace.cli.CommandFailure;
 import io.millrace.cli.live.ServerList;
+import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.Retry;

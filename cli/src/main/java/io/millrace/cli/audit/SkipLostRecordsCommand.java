@@ -1,11 +1,11 @@
 package io.millrace.cli.audit;
 
-import io.millrace.cli.CommandContext;
-import io.millrace.cli.Human;
-import io.millrace.cli.OutputOption;
-import io.millrace.cli.ServersOptions;
-import io.millrace.cli.Table;
+import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.live.ServerList;
+import io.millrace.cli.option.OutputOption;
+import io.millrace.cli.server.ServersOptions;
+import io.millrace.cli.terminal.Human;
+import io.millrace.cli.terminal.Table;
 import io.millrace.common.env.DaemonThreads;
 import io.millrace.proto.internal.v1.LostRange;
 import io.millrace.server.config.ServerConfig;

@@ -2,11 +2,11 @@ package io.millrace.cli.backup;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.millrace.cli.CommandFailure;
 import io.millrace.cli.backup.place.BackupDraft;
 import io.millrace.cli.backup.place.BackupPlace;
 import io.millrace.cli.backup.place.KeptFiles;
 import io.millrace.cli.backup.place.StoredFile;
+import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.hash.MessageDigests;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.millrace.cli.backup;
 
-import io.millrace.cli.CommandContext;
-import io.millrace.cli.ExitCode;
-import io.millrace.cli.Human;
-import io.millrace.cli.SettingsOptions;
 import io.millrace.cli.backup.place.BackupPlace;
 import io.millrace.cli.backup.place.PlaceOptions;
 import io.millrace.cli.backup.place.Scratch;
+import io.millrace.cli.connection.CommandContext;
+import io.millrace.cli.server.SettingsOptions;
+import io.millrace.cli.terminal.ExitCode;
+import io.millrace.cli.terminal.Human;
 import io.millrace.common.env.DaemonThreads;
 import io.millrace.server.config.DataConfig;
 import io.millrace.server.config.ServerConfig;

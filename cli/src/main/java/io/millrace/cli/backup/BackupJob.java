@@ -1,12 +1,12 @@
 package io.millrace.cli.backup;
 
-import io.millrace.cli.CommandFailure;
-import io.millrace.cli.Human;
-import io.millrace.cli.ProgressDisplay;
 import io.millrace.cli.backup.place.BackupDraft;
 import io.millrace.cli.backup.place.BackupPlace;
 import io.millrace.cli.backup.place.KeptFiles;
 import io.millrace.cli.backup.place.StoredFile;
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.terminal.Human;
+import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.FileTree;

@@ -1,8 +1,8 @@
 package io.millrace.cli.backup;
 
 import io.grpc.StatusRuntimeException;
-import io.millrace.cli.CommandFailure;
-import io.millrace.cli.Pause;
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.terminal.Pause;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.id.GroupId;

@@ -1,7 +1,7 @@
 package io.millrace.cli.backup;
 
-import io.millrace.cli.CommandFailure;
-import io.millrace.cli.Pause;
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.terminal.Pause;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.Channels;

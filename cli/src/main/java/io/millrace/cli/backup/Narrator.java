@@ -1,8 +1,8 @@
 package io.millrace.cli.backup;
 
-import io.millrace.cli.CommandContext;
-import io.millrace.cli.ProgressDisplay;
-import io.millrace.cli.Verbosity;
+import io.millrace.cli.connection.CommandContext;
+import io.millrace.cli.terminal.ProgressDisplay;
+import io.millrace.cli.terminal.Verbosity;
 import io.millrace.common.env.Environment;
 
 /** Tells a person how far a long work is: lines that stay, and a bar while something is copied. */

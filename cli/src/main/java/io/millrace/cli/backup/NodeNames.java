@@ -1,6 +1,6 @@
 package io.millrace.cli.backup;
 
-import io.millrace.cli.CommandFailure;
+import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.id.NodeId;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.millrace.cli.backup;
 
-import io.millrace.cli.CommandFailure;
-import io.millrace.cli.Human;
-import io.millrace.cli.ProgressDisplay;
 import io.millrace.cli.backup.place.StoredFile;
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.terminal.Human;
+import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.file.DurableFiles;

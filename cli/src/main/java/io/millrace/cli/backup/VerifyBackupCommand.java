@@ -1,13 +1,13 @@
 package io.millrace.cli.backup;
 
-import io.millrace.cli.CommandContext;
-import io.millrace.cli.ExitCode;
-import io.millrace.cli.Human;
-import io.millrace.cli.ProgressDisplay;
-import io.millrace.cli.Verbosity;
 import io.millrace.cli.backup.place.BackupPlace;
 import io.millrace.cli.backup.place.PlaceOptions;
 import io.millrace.cli.backup.place.StoredFile;
+import io.millrace.cli.connection.CommandContext;
+import io.millrace.cli.terminal.ExitCode;
+import io.millrace.cli.terminal.Human;
+import io.millrace.cli.terminal.ProgressDisplay;
+import io.millrace.cli.terminal.Verbosity;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;

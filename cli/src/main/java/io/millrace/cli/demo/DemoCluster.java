@@ -1,6 +1,6 @@
 package io.millrace.cli.demo;
 
-import io.millrace.cli.CommandFailure;
+import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.client.ClusterDescription;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.ShardDescription;

@@ -1,8 +1,8 @@
 package io.millrace.cli.demo;
 
-import io.millrace.cli.CommandContext;
-import io.millrace.cli.CommandFailure;
-import io.millrace.cli.ExitCode;
+import io.millrace.cli.connection.CommandContext;
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.terminal.ExitCode;
 import io.millrace.common.env.TimeSource;
 import io.millrace.server.log.LogOutput;
 import java.nio.file.Files;

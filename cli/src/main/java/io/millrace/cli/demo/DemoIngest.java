@@ -1,6 +1,6 @@
 package io.millrace.cli.demo;
 
-import io.millrace.cli.Pause;
+import io.millrace.cli.terminal.Pause;
 import io.millrace.client.Producer;
 import io.millrace.client.PutResult;
 import io.millrace.common.env.Environment;

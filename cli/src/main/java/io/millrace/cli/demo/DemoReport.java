@@ -1,10 +1,10 @@
 package io.millrace.cli.demo;
 
-import io.millrace.cli.Bar;
-import io.millrace.cli.Human;
-import io.millrace.cli.ShardMapPicture;
-import io.millrace.cli.Table;
-import io.millrace.cli.Terminal;
+import io.millrace.cli.stream.ShardMapPicture;
+import io.millrace.cli.terminal.Bar;
+import io.millrace.cli.terminal.Human;
+import io.millrace.cli.terminal.Table;
+import io.millrace.cli.terminal.Terminal;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.millrace.cli.demo;
 
-import io.millrace.cli.Human;
-import io.millrace.cli.Pause;
+import io.millrace.cli.terminal.Human;
+import io.millrace.cli.terminal.Pause;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.Producer;
 import io.millrace.client.ReaderOptions;

@@ -1,8 +1,8 @@
 package io.millrace.cli.demo;
 
-import io.millrace.cli.ProgressDisplay;
-import io.millrace.cli.Terminal;
-import io.millrace.cli.Verbosity;
+import io.millrace.cli.terminal.ProgressDisplay;
+import io.millrace.cli.terminal.Terminal;
+import io.millrace.cli.terminal.Verbosity;
 import io.millrace.common.env.TimeSource;
 import java.time.Duration;
 

@@ -1,6 +1,6 @@
 package io.millrace.cli.demo;
 
-import io.millrace.cli.Human;
+import io.millrace.cli.terminal.Human;
 import io.millrace.common.hash.MessageDigests;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

@@ -2,10 +2,10 @@ package io.millrace.cli.live;
 
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
-import io.millrace.cli.CommandContext;
-import io.millrace.cli.CommandFailure;
-import io.millrace.cli.ExitCode;
-import io.millrace.cli.ServersOptions;
+import io.millrace.cli.connection.CommandContext;
+import io.millrace.cli.server.ServersOptions;
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.terminal.ExitCode;
 import io.millrace.common.env.DaemonThreads;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.server.config.ServerConfig;

@@ -1,7 +1,7 @@
 package io.millrace.cli.live;
 
-import io.millrace.cli.CommandContext;
-import io.millrace.cli.ServersOptions;
+import io.millrace.cli.connection.CommandContext;
+import io.millrace.cli.server.ServersOptions;
 import io.millrace.proto.internal.v1.SetLogLevelRequest;
 import io.millrace.proto.internal.v1.SettingsServiceGrpc;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.millrace.cli.live;
 
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
-import io.millrace.cli.CommandFailure;
+import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.ClusterStatusRequest;

@@ -3,12 +3,12 @@ package io.millrace.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.cli.CommandFailure;
 import io.millrace.cli.backup.place.BackupDraft;
 import io.millrace.cli.backup.place.BackupPlace;
 import io.millrace.cli.backup.place.KeptFiles;
 import io.millrace.cli.backup.place.PlaceOptions;
 import io.millrace.cli.backup.place.StoredFile;
+import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.hash.MessageDigests;
 import java.io.IOException;
 import java.lang.reflect.Proxy;

@@ -3,7 +3,7 @@ package io.millrace.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.cli.CommandFailure;
+import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.id.NodeId;
 import java.util.Map;
 import java.util.Set;

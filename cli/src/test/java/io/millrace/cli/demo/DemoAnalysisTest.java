@@ -2,8 +2,8 @@ package io.millrace.cli.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.cli.Terminal;
-import io.millrace.cli.TerminalTraits;
+import io.millrace.cli.terminal.Terminal;
+import io.millrace.cli.terminal.TerminalTraits;
 import io.millrace.client.ShardDescription;
 import io.millrace.common.hash.HashKeyRange;
 import java.io.ByteArrayOutputStream;

@@ -1,6 +1,6 @@
 package io.millrace.cli.backup.place;
 
-import io.millrace.cli.CommandFailure;
+import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.raft.checkpoint.CheckpointCopy.Earlier;
 import java.io.IOException;
 import java.nio.file.Path;

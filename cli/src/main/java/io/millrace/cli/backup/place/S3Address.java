@@ -1,6 +1,6 @@
 package io.millrace.cli.backup.place;
 
-import io.millrace.cli.CommandFailure;
+import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.delivery.Buckets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

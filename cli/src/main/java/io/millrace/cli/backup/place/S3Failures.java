@@ -1,6 +1,6 @@
 package io.millrace.cli.backup.place;
 
-import io.millrace.cli.CommandFailure;
+import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.delivery.sink.S3Failure;
 import java.util.function.Supplier;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;

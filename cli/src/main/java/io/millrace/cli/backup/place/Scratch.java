@@ -1,7 +1,7 @@
 package io.millrace.cli.backup.place;
 
-import io.millrace.cli.CommandFailure;
-import io.millrace.cli.Human;
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.terminal.Human;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;

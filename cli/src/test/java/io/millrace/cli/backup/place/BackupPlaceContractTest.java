@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.cli.CommandFailure;
+import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.raft.checkpoint.FileHash;
 import java.io.IOException;
 import java.io.InputStream;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ForeignReadersIT {
 
     private static final Path ORDERS =
-            Path.of("../..", "cli", "src", "main", "resources", "io", "millrace", "examples", "online-retail-10k.csv");
+            Path.of("../../tools/examples/src/main/resources/io/millrace/examples/online-retail-10k.csv");
     private static final Path SCRIPT =
             Path.of("src", "test", "resources", "io", "millrace", "delivery", "parquet", "read.mjs");
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

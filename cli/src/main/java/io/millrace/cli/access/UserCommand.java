@@ -1,0 +1,202 @@
+package io.millrace.cli.access;
+
+import io.millrace.cli.connection.ConnectionOptions;
+import io.millrace.cli.option.OutputOption;
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.terminal.Json;
+import io.millrace.cli.terminal.Table;
+import io.millrace.client.AccessClient;
+import io.millrace.client.IdentityDescription;
+import io.millrace.common.auth.Callers;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code millrace user}. */
+@Command(
+        name = "user",
+        description = "Say who may do what: users, certificates, and groups of them, with their policies.",
+        synopsisSubcommandLabel = "COMMAND",
+        footer = {
+            "",
+            "A NAME without a slash is a user, whose access keys `millrace access-key create --user NAME` makes.",
+            "certificate/NAME is who shows a client certificate of that name, oidc/ISSUER/NAME who has a token of an identity provider;",
+            "group/NAME is a group, of either of them or by the provider's word."
+        })
+public final class UserCommand {
+
+    private static final String NAME = "User, certificate/NAME, oidc/ISSUER/NAME or group/NAME.";
+
+    @Command(
+            name = "create",
+            description = "Make a user, or a group.",
+            footer = {
+                "",
+                "Examples:",
+                "  millrace user create billing --policy Consumer",
+                "  millrace user create group/shops --policy Producer",
+                "  millrace user create shop-7 --group shops"
+            })
+    int create(
+            @Mixin ConnectionOptions connection,
+            @Mixin OutputOption output,
+            @Parameters(paramLabel = "NAME", description = NAME) String name,
+            @Option(
+                            names = "--policy",
+                            paramLabel = "POLICY",
+                            split = ",",
+                            description = "What it may do; `millrace policy list` shows them.")
+                    List<String> policies,
+            @Option(names = "--group", paramLabel = "GROUP", split = ",", description = "Groups that it is in.")
+                    List<String> groups)
+            throws IOException {
+        return connection.run(cluster -> {
+            String full = full(name);
+            if (find(cluster.access(), full).isPresent()) {
+                throw CommandFailure.refused(
+                        full + " exists already; `millrace user attach` gives it further policies");
+            }
+            IdentityDescription made = new IdentityDescription(full, orNone(policies), orNone(groups));
+            cluster.access().putIdentity(made);
+            if (made.policies().isEmpty() && made.groups().isEmpty()) {
+                connection.remark(
+                        full + " may do nothing yet; `millrace user attach " + name + " POLICY` changes that.");
+            }
+            return show(output, made);
+        });
+    }
+
+    @Command(
+            name = "list",
+            description = "List everybody who has policies.",
+            footer = {"", "Examples:", "  millrace user list"})
+    int list(@Mixin ConnectionOptions connection, @Mixin OutputOption output) throws IOException {
+        return connection.run(cluster -> {
+            List<IdentityDescription> all = cluster.access().identities();
+            if (all.isEmpty()) {
+                connection.remark("There are no users; access keys without one may do everything.");
+            }
+            return output.print(
+                    all.stream().map(UserCommand::json).toList(), () -> all.isEmpty() ? List.of() : table(all));
+        });
+    }
+
+    @Command(
+            name = "attach",
+            description = "Give a user or group a policy.",
+            footer = {"", "Examples:", "  millrace user attach billing ReadOnly"})
+    int attach(@Mixin ConnectionOptions connection, @Mixin OutputOption output, @Mixin Attachment attachment)
+            throws IOException {
+        return attachment.change(connection, output, (identity, policies) -> {
+            if (!policies.contains(attachment.policy)) {
+                policies.add(attachment.policy);
+            }
+        });
+    }
+
+    @Command(
+            name = "detach",
+            description = "Take a policy from a user or group.",
+            footer = {"", "Examples:", "  millrace user detach billing ReadOnly"})
+    int detach(@Mixin ConnectionOptions connection, @Mixin OutputOption output, @Mixin Attachment attachment)
+            throws IOException {
+        return attachment.change(connection, output, (identity, policies) -> {
+            if (!policies.remove(attachment.policy)) {
+                throw CommandFailure.refused(
+                        identity + " does not have policy " + attachment.policy + "; it has " + policies);
+            }
+        });
+    }
+
+    @Command(
+            name = "delete",
+            description = "Remove a user or group: it may do nothing any more.",
+            footer = {"", "Examples:", "  millrace user delete billing"})
+    int delete(
+            @Mixin ConnectionOptions connection,
+            @Mixin OutputOption output,
+            @Parameters(paramLabel = "NAME", description = NAME) String name)
+            throws IOException {
+        return connection.run(cluster -> {
+            cluster.access().deleteIdentity(full(name));
+            return output.print(
+                    Map.of("name", full(name), "status", "DELETED"), () -> List.of(full(name) + " is deleted"));
+        });
+    }
+
+    @Command(
+            name = "whoami",
+            description = "Show who the servers take this command for.",
+            footer = {"", "Examples:", "  millrace user whoami --access-key MRAK2ZJ3QWERTYUIOPAS"})
+    int whoami(@Mixin ConnectionOptions connection, @Mixin OutputOption output) throws IOException {
+        return connection.run(cluster -> {
+            String caller = cluster.access().caller();
+            return output.print(Map.of("name", caller), () -> List.of(caller));
+        });
+    }
+
+    /** One policy of one user or group. */
+    static final class Attachment {
+
+        @Parameters(index = "0", paramLabel = "NAME", description = NAME)
+        private String name = "";
+
+        @Parameters(index = "1", paramLabel = "POLICY", description = "Name of the policy.")
+        private String policy = "";
+
+        /** @param change of the policies that the identity with the name has */
+        int change(ConnectionOptions connection, OutputOption output, BiConsumer<String, List<String>> change)
+                throws IOException {
+            return connection.run(cluster -> {
+                IdentityDescription before = find(cluster.access(), full(name))
+                        .orElseThrow(() -> CommandFailure.refused(
+                                "there is no " + full(name) + "; `millrace user create " + name + "` makes it"));
+                List<String> policies = new ArrayList<>(before.policies());
+                change.accept(before.name(), policies);
+                IdentityDescription after = new IdentityDescription(before.name(), policies, before.groups());
+                cluster.access().putIdentity(after);
+                return show(output, after);
+            });
+        }
+    }
+
+    private static Optional<IdentityDescription> find(AccessClient access, String name) {
+        return access.identities().stream().filter(it -> it.name().equals(name)).findFirst();
+    }
+
+    /** A name without a slash is a user's. */
+    static String full(String name) {
+        return name.contains("/") ? name : Callers.USER + name;
+    }
+
+    /** What picocli leaves out is null. */
+    private static List<String> orNone(List<String> given) {
+        return Optional.ofNullable(given).orElse(List.of());
+    }
+
+    private static int show(OutputOption output, IdentityDescription identity) {
+        return output.print(json(identity), () -> table(List.of(identity)));
+    }
+
+    private static List<String> table(List<IdentityDescription> identities) {
+        Table table = Table.of("NAME", "POLICIES", "GROUPS");
+        identities.forEach(
+                it -> table.row(it.name(), String.join(", ", it.policies()), String.join(", ", it.groups())));
+        return table.lines();
+    }
+
+    private static Map<String, Object> json(IdentityDescription identity) {
+        Map<String, Object> json = Json.object();
+        json.put("name", identity.name());
+        json.put("policies", identity.policies());
+        json.put("groups", identity.groups());
+        return json;
+    }
+}

@@ -1,0 +1,35 @@
+package io.millrace.cli.connection;
+
+import io.millrace.client.AccessClient;
+import io.millrace.client.AdminClient;
+import io.millrace.client.DeliveryClient;
+import io.millrace.client.GroupAdmin;
+import io.millrace.client.OperationsClient;
+import io.millrace.client.Producer;
+import io.millrace.client.ProducerOptions;
+import io.millrace.client.ReaderOptions;
+import io.millrace.client.SchemaClient;
+import io.millrace.client.StreamReader;
+
+/** The cluster that a command works on; the part of the client SDK that commands use. */
+public interface Cluster extends AutoCloseable {
+
+    AdminClient admin();
+
+    AccessClient access();
+
+    OperationsClient operations();
+
+    GroupAdmin groups();
+
+    DeliveryClient deliveries();
+
+    SchemaClient schemas();
+
+    Producer producer(String stream, ProducerOptions options);
+
+    StreamReader reader(String stream, ReaderOptions options);
+
+    @Override
+    void close();
+}

@@ -1,0 +1,108 @@
+package io.millrace.cli.input;
+
+import io.millrace.common.file.TextFile;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads lines as UTF-8. The beginning of the input shows its encoding, or the caller states it; bytes of what is taken for UTF-8 stay as
+ * they are, also where they are not. A line ends with LF or CRLF, which are not part of it; the last one may lack its end. Not
+ * thread-safe.
+ */
+public final class LineReader {
+
+    private final BufferedInputStream in;
+    private final Optional<Charset> stated;
+    private final ByteArrayOutputStream line = new ByteArrayOutputStream(256);
+    private @Nullable Charset encoding;
+    private boolean lineFeedSeen;
+    private long bytesRead;
+
+    public LineReader(InputStream in) {
+        this(in, Optional.empty());
+    }
+
+    /** @param stated encoding of input without a byte-order mark, one that {@link EncodingConverter} lets through */
+    public LineReader(InputStream in, Optional<Charset> stated) {
+        this.in = in instanceof BufferedInputStream buffered ? buffered : new BufferedInputStream(in, 64 * 1024);
+        this.stated = stated;
+    }
+
+    /**
+     * The next line, or null at the end.
+     *
+     * @throws BadRecordException when it is not in the encoding of the input
+     */
+    public byte @Nullable [] next() throws IOException {
+        Charset from = encoding;
+        if (from == null) {
+            from = TextFile.encoding(in, stated);
+            encoding = from;
+        }
+        line.reset();
+        boolean isWide = from.equals(StandardCharsets.UTF_16LE) || from.equals(StandardCharsets.UTF_16BE);
+        boolean ended = isWide ? readUtf16(from.equals(StandardCharsets.UTF_16LE)) : readBytes();
+        if (!ended && line.size() == 0) {
+            return null;
+        }
+        bytesRead += line.size() + (ended ? isWide ? 2 : 1 : 0);
+        byte[] bytes = from.equals(StandardCharsets.UTF_8) ? line.toByteArray() : inUtf8(from);
+        lineFeedSeen |= ended;
+        int end = bytes.length > 0 && bytes[bytes.length - 1] == '\r' ? bytes.length - 1 : bytes.length;
+        if (!lineFeedSeen && new String(bytes, 0, end, StandardCharsets.ISO_8859_1).indexOf('\r') >= 0) {
+            throw new BadRecordException(
+                    "is the whole input: it has carriage returns and no line feed, as files of old Macs do",
+                    "save it with the line ends of Windows or Unix");
+        }
+        return Arrays.copyOf(bytes, end);
+    }
+
+    /** Bytes consumed so far, line ends included. */
+    public long bytesRead() {
+        return bytesRead;
+    }
+
+    /** Returns whether the line has its end. */
+    private boolean readBytes() throws IOException {
+        int b = in.read();
+        while (b >= 0 && b != '\n') {
+            line.write(b);
+            b = in.read();
+        }
+        return b >= 0;
+    }
+
+    private boolean readUtf16(boolean littleEndian) throws IOException {
+        for (int first = in.read(); first >= 0; first = in.read()) {
+            int second = in.read();
+            if ((littleEndian ? first : second) == '\n' && (littleEndian ? second : first) == 0) {
+                return true;
+            }
+            line.write(first);
+            if (second >= 0) {
+                line.write(second);
+            }
+        }
+        return false;
+    }
+
+    private byte[] inUtf8(Charset from) {
+        try {
+            return from.newDecoder()
+                    .decode(ByteBuffer.wrap(line.toByteArray()))
+                    .toString()
+                    .getBytes(StandardCharsets.UTF_8);
+        } catch (CharacterCodingException e) {
+            throw new BadRecordException("is not in " + from, "--encoding says what the input is in");
+        }
+    }
+}

@@ -1,0 +1,241 @@
+package io.millrace.cli.record;
+
+import io.millrace.cli.connection.CommandContext;
+import io.millrace.cli.connection.ConnectionOptions;
+import io.millrace.cli.input.BadRecordException;
+import io.millrace.cli.input.EncodingConverter;
+import io.millrace.cli.input.LineReader;
+import io.millrace.cli.option.OutputOption;
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.terminal.ExitCode;
+import io.millrace.cli.terminal.Human;
+import io.millrace.cli.terminal.ProgressDisplay;
+import io.millrace.client.Producer;
+import io.millrace.client.ProducerOptions;
+import io.millrace.common.file.TextFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code millrace put}. */
+@Command(
+        name = "put",
+        description = "Put records: the arguments, or else each line of a file or of standard input.",
+        footer = {
+            "",
+            "Without a key option every record gets a random key, which spreads them.",
+            "Each record is stored once, also when a server is lost meanwhile.",
+            "",
+            "Examples:",
+            "  millrace put orders '{\"id\":7}' --key customer-7",
+            "  millrace put access --file access.log --key-regex '^(\\S+)'",
+            "  millrace put orders --file orders.csv --skip 1 --key-field 7",
+            "  millrace put orders --file umsatz.csv --skip 1 --key-field 1 --delimiter ';' --encoding windows-1252",
+            "  journalctl -f | millrace put journal"
+        })
+public final class PutCommand implements Callable<Integer> {
+
+    /** Small, so that a slow stream slows the reading and not the delivery of what was read. */
+    private static final long BUFFER_BYTES = 2L * 1024 * 1024;
+
+    private static final Duration DELIVERY = Duration.ofMinutes(2);
+
+    @Mixin
+    private final ConnectionOptions connection;
+
+    @Mixin
+    private final OutputOption output;
+
+    @Parameters(index = "0", paramLabel = "STREAM", description = "Name of the stream.")
+    private String stream = "";
+
+    @Parameters(index = "1..*", arity = "0..*", paramLabel = "RECORD", description = "Records, as text.")
+    private List<String> records = List.of();
+
+    @Option(
+            names = {"-f", "--file"},
+            paramLabel = "FILE",
+            description = "Put each line of this file; - is standard input.")
+    private @Nullable Path file;
+
+    @ArgGroup
+    private @Nullable KeyOptions key;
+
+    @Option(
+            names = {"-d", "--delimiter"},
+            paramLabel = "TEXT",
+            description = "What separates fields for --key-field, \\t for a tab; default ','.")
+    private @Nullable String delimiter;
+
+    @Option(
+            names = "--encoding",
+            paramLabel = "NAME",
+            converter = EncodingConverter.class,
+            description =
+                    "What lines are written in, such as windows-1252; they are put as UTF-8. UTF-16 is found without it.")
+    private @Nullable Charset encoding;
+
+    @Option(
+            names = "--skip",
+            paramLabel = "N",
+            defaultValue = "0",
+            description = "Skip the first N lines, such as a header.")
+    private long skip;
+
+    private boolean bytesRemarked;
+    private @Nullable HeaderCheck header;
+
+    PutCommand(CommandContext context) {
+        connection = new ConnectionOptions(context);
+        output = new OutputOption(context);
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if (!records.isEmpty() && file != null) {
+            throw CommandFailure.usage("give either records or --file " + file + ", not both");
+        }
+        if (delimiter != null && delimiter.isEmpty()) {
+            throw CommandFailure.usage("--delimiter must not be empty");
+        }
+        records.forEach(record -> KeyOptions.readable("the record", record));
+        return connection.runOn(stream, cluster -> {
+            try (Producer producer = cluster.producer(stream, options())) {
+                Upload upload = new Upload(
+                        producer, keys(), connection.context().environment().time());
+                return records.isEmpty() ? putLines(upload) : putArguments(upload);
+            }
+        });
+    }
+
+    private static ProducerOptions options() {
+        return ProducerOptions.builder()
+                .buffer(BUFFER_BYTES, ProducerOptions.WhenFull.BLOCK)
+                .timeouts(DELIVERY, ProducerOptions.defaults().requestTimeout())
+                .build();
+    }
+
+    private PartitionKeys keys() {
+        return KeyOptions.chosen(
+                key,
+                separator().orElse(null),
+                connection.context().environment().random("put"));
+    }
+
+    private Optional<String> separator() {
+        return Optional.ofNullable(delimiter).map(text -> text.replace("\\t", "\t"));
+    }
+
+    private int putArguments(Upload upload) {
+        int number = 0;
+        for (String record : records) {
+            number++;
+            try {
+                upload.send("record " + number, record.getBytes(StandardCharsets.UTF_8));
+            } catch (BadRecordException e) {
+                throw stopped(upload, "record " + number, e);
+            }
+        }
+        return report(upload, UploadViews::records);
+    }
+
+    private int putLines(Upload upload) throws IOException {
+        Path source = file;
+        if (source != null && !source.toString().equals("-")) {
+            if (Files.isDirectory(source)) {
+                throw CommandFailure.usage("'" + source + "' is a directory; give a file");
+            }
+            try (InputStream in = Files.newInputStream(source)) {
+                return putLines(upload, in, Files.size(source));
+            }
+        }
+        if (connection.terminal().traits().inIsTerminal()) {
+            connection.remark("Reading lines; Ctrl-D ends.");
+        }
+        return putLines(upload, connection.terminal().in(), 0);
+    }
+
+    private int putLines(Upload upload, InputStream in, long size) throws IOException {
+        LineReader lines = new LineReader(in, Optional.ofNullable(encoding));
+        header = KeyOptions.areFields(key) ? new HeaderCheck(separator().orElse(PartitionKeys.COMMA)) : null;
+        try (ProgressDisplay progress = connection
+                .terminal()
+                .progress(
+                        "putting",
+                        ProgressDisplay.Unit.BYTES,
+                        connection.verbosity(),
+                        connection.context().environment().time())) {
+            long number = 1;
+            try {
+                for (byte[] line = lines.next(); line != null; line = lines.next()) {
+                    putLine(upload, number, line);
+                    progress.update(lines.bytesRead(), size, Human.count(upload.sent(), "record"));
+                    number++;
+                }
+            } catch (BadRecordException e) {
+                throw stopped(upload, "line " + number, e);
+            }
+        }
+        return report(upload, UploadViews::summary);
+    }
+
+    private void putLine(Upload upload, long number, byte[] line) {
+        if (number == skip && delimiter == null && KeyOptions.areFields(key)) {
+            PartitionKeys.requireCommas(line); // the header
+        }
+        if (number <= skip) {
+            return;
+        }
+        if (!bytesRemarked && !TextFile.isUtf8(line)) {
+            bytesRemarked = true;
+            connection.remark("Line " + number + " is not text in UTF-8. The bytes of such lines are put as they are; "
+                    + PartitionKeys.USE_ENCODING + ".");
+        }
+        try {
+            long before = upload.sent();
+            upload.send("line " + number, line);
+            HeaderCheck check = header;
+            if (check != null && upload.sent() > before) {
+                check.next(number, line).ifPresent(connection::remark);
+            }
+        } catch (BadRecordException e) {
+            boolean isTitle = upload.sent() == 0 && KeyOptions.areFields(key) && !e.hasFix();
+            throw isTitle
+                    ? new BadRecordException(String.valueOf(e.getMessage()), "--skip " + number + " leaves it out")
+                    : e;
+        }
+    }
+
+    /** What was sent before a bad line is stored; the failure says how much that is. */
+    private static CommandFailure stopped(Upload upload, String name, BadRecordException e) {
+        long stored = upload.finish().stored();
+        return CommandFailure.refused(
+                name + " " + e.getMessage() + "; stopped there, " + Human.count(stored, "record") + " put before it");
+    }
+
+    private int report(Upload upload, java.util.function.Function<UploadResult, List<String>> view) {
+        UploadResult result = upload.finish();
+        if (upload.emptyRows() > 0) {
+            connection.remark("Left out " + Human.count(upload.emptyRows(), "empty line") + ".");
+        }
+        output.print(UploadViews.json(result), () -> view.apply(result));
+        if (result.failed() > 0) {
+            throw CommandFailure.refused(Human.count(result.failed(), "record") + " of " + Human.count(result.sent())
+                    + " not put; the first one: " + result.firstFailure());
+        }
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,125 @@
+package io.millrace.cli.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.cli.CommandLineHarness;
+import io.millrace.cli.terminal.ExitCode;
+import io.millrace.client.IdentityDescription;
+import io.millrace.testkit.SavedText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AccessCommandsTest {
+
+    private static final String POLICY = "{\"Statement\": {\"Effect\": \"Allow\"}}";
+
+    private final CommandLineHarness cli = new CommandLineHarness();
+
+    @TempDir
+    Path directory;
+
+    @AfterEach
+    void close() {
+        cli.close();
+    }
+
+    @Test
+    void makesUsersAndGivesAndTakesPolicies() {
+        assertThat(cli.run("user", "create", "billing", "--policy", "Consumer,ReadOnly"))
+                .isZero();
+        assertThat(cli.run("user", "attach", "billing", "Producer")).isZero();
+        assertThat(cli.run("user", "detach", "billing", "ReadOnly")).isZero();
+        assertThat(cli.cluster.access.identities())
+                .containsExactly(new IdentityDescription("user/billing", List.of("Consumer", "Producer"), List.of()));
+        assertThat(cli.run("user", "list")).isZero();
+        assertThat(cli.out).contains("user/billing").contains("Consumer, Producer");
+    }
+
+    @Test
+    void takesNamesOfCertificatesAndGroupsAsTheyAre() {
+        assertThat(cli.run("user", "create", "group/shops", "--policy", "Producer"))
+                .isZero();
+        assertThat(cli.run("user", "create", "certificate/shop-7", "--group", "shops"))
+                .isZero();
+        assertThat(cli.run("user", "create", "shop-8", "--group", "group/shops"))
+                .isZero();
+        assertThat(cli.cluster.access.identities())
+                .containsExactly(
+                        new IdentityDescription("certificate/shop-7", List.of(), List.of("shops")),
+                        new IdentityDescription("group/shops", List.of("Producer"), List.of()),
+                        new IdentityDescription("user/shop-8", List.of(), List.of("shops")));
+    }
+
+    @Test
+    void saysWhatToDoAboutWrongNames() {
+        assertThat(cli.run("user", "attach", "nobody", "Producer")).isEqualTo(ExitCode.REFUSED);
+        assertThat(cli.err).contains("`millrace user create nobody` makes it");
+        cli.run("user", "create", "billing");
+        assertThat(cli.err).contains("may do nothing yet");
+        assertThat(cli.run("user", "create", "billing")).isEqualTo(ExitCode.REFUSED);
+        assertThat(cli.run("user", "detach", "billing", "Producer")).isEqualTo(ExitCode.REFUSED);
+        assertThat(cli.err).contains("does not have policy Producer");
+    }
+
+    /** As editors on different machines save them. */
+    @Test
+    void readsPoliciesInTheEncodingsThatPeopleSave() throws IOException {
+        for (SavedText saved : SavedText.values()) {
+            Path file = Files.write(directory.resolve("policy.json"), saved.bytes(POLICY));
+            assertThat(cli.run("policy", "put", saved.name(), file.toString())).isZero();
+            assertThat(cli.cluster.access.policies).containsEntry(saved.name(), POLICY);
+        }
+        cli.input = "\ufeff" + POLICY;
+        assertThat(cli.run("policy", "put", "piped", "-")).isZero();
+        assertThat(cli.cluster.access.policies).containsEntry("piped", POLICY);
+        Path latin = Files.write(directory.resolve("policy.json"), new byte[] {'"', (byte) 0xE4, '"'});
+        assertThat(cli.run("policy", "put", "mine", latin.toString())).isEqualTo(ExitCode.USAGE);
+        assertThat(cli.err).contains("policy.json: line 1 is not UTF-8, perhaps Windows-1252; save the file as UTF-8");
+    }
+
+    @Test
+    void escapesControlCharactersThatOthersWrote() throws IOException {
+        String hostile = "a\u001b]0;title\u0007\u009b2J\u007f\u202e\r\nb";
+        cli.run("user", "create", "billing", "--policy", hostile);
+        cli.run("stream", "create", "orders", "--shards", "1", "--tag", "note=" + hostile);
+        cli.input = "\u009b2J\u007f\u202e\n";
+        cli.run("put", "orders", "--key", hostile);
+
+        for (String command : List.of(
+                "user list",
+                "user list -o json",
+                "stream describe orders",
+                "stream describe orders -o json",
+                "get orders",
+                "get orders -o json",
+                "policy show \u009b2J")) {
+            cli.run(command.split(" "));
+            assertThat(cli.out + cli.err)
+                    .as(command)
+                    .contains("2J")
+                    .doesNotContainPattern("[\\p{Cc}\\x{202e}&&[^\\n]]");
+        }
+        cli.run("get", "orders", "-o", "json");
+        assertThat(new ObjectMapper().readTree(cli.out).path("partitionKey").asText())
+                .isEqualTo(hostile);
+        cli.run("get", "orders", "-o", "raw");
+        assertThat(cli.out).isEqualTo(cli.input);
+    }
+
+    @Test
+    void simulationEndsWithOneWhenItIsDenied() {
+        cli.run("user", "create", "billing");
+        assertThat(cli.run("policy", "simulate", "--user", "billing", "--action", "kinesis:PutRecord"))
+                .isZero();
+        assertThat(cli.out).contains("allowed by statement 1 of policy all");
+        assertThat(cli.run("policy", "simulate", "--user", "other", "--action", "kinesis:PutRecord"))
+                .isEqualTo(1);
+        assertThat(cli.out).contains("implicitly denied: no policy allows it");
+    }
+}

@@ -1,0 +1,170 @@
+package io.millrace.cli.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.cli.CommandLineHarness;
+import io.millrace.cli.terminal.ExitCode;
+import io.millrace.client.DeliveryDescription.Status;
+import io.millrace.client.DeliveryFormat;
+import io.millrace.client.NewDelivery;
+import io.millrace.client.ObjectCompression;
+import io.millrace.client.ObjectDestination;
+import io.millrace.client.RetriedErrors;
+import io.millrace.client.SearchDestination;
+import io.millrace.client.SearchDestination.Rotation;
+import io.millrace.client.StartPosition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DeliveryCommandsTest {
+
+    private final CommandLineHarness cli = new CommandLineHarness();
+
+    @AfterEach
+    void close() {
+        cli.close();
+    }
+
+    private int create(String... more) {
+        String[] begin = {"delivery", "create", "lake", "--stream", "clicks", "--bucket", "lake"};
+        String[] all = java.util.Arrays.copyOf(begin, begin.length + more.length);
+        System.arraycopy(more, 0, all, begin.length, more.length);
+        return cli.run(all);
+    }
+
+    @Test
+    void createSaysWhatIsWantedAndWaitsForTheLookAtTheBucket() {
+        assertThat(create(
+                        "--from",
+                        "trim-horizon",
+                        "--format",
+                        "text",
+                        "--compression",
+                        "gzip",
+                        "--freshness",
+                        "60s",
+                        "--key",
+                        "a/!{yyyy}",
+                        "--error-prefix",
+                        "bad",
+                        "--tag",
+                        "team=web"))
+                .isZero();
+        assertThat(cli.cluster.deliveries.made)
+                .containsEntry(
+                        "lake",
+                        new NewDelivery(
+                                "lake",
+                                "clicks",
+                                StartPosition.trimHorizon(),
+                                DeliveryFormat.TEXT,
+                                new ObjectDestination(
+                                        "lake", "a/!{yyyy}", "bad", ObjectCompression.GZIP, Duration.ofMinutes(1)),
+                                Map.of("team", "web")));
+        assertThat(cli.out).contains("delivery lake of stream clicks to lake is ACTIVE");
+    }
+
+    @Test
+    void tablesNeedASchema() {
+        assertThat(create("--schema", "clicks")).isZero();
+        NewDelivery delivery = cli.cluster.deliveries.made.get("lake");
+        assertThat(delivery.format()).isEqualTo(DeliveryFormat.PARQUET);
+        assertThat(delivery.schema()).isEqualTo("clicks");
+        assertThat(delivery.destination().compression()).isEqualTo(ObjectCompression.SNAPPY);
+        assertThat(create("--format", "Parquet")).isEqualTo(ExitCode.USAGE);
+        assertThat(cli.err).contains("--format parquet needs --schema NAME");
+        assertThat(create("--format", "json", "--schema", "clicks")).isEqualTo(ExitCode.USAGE);
+        assertThat(create("--format", "orc", "--schema", "clicks")).isEqualTo(ExitCode.USAGE);
+        assertThat(cli.err).contains("ORC is not offered").contains("Use parquet");
+    }
+
+    @Test
+    void anIndexHasTheNameOfItsStreamUnlessAnotherIsGiven(@TempDir Path directory) throws IOException {
+        Path key = Files.writeString(directory.resolve("key"), "secret\n");
+        assertThat(create("--opensearch", "https://search", "--user", "elastic", "--access-key-file", key.toString()))
+                .isZero();
+        assertThat(cli.cluster.deliveries.made.get("lake").search())
+                .contains(new SearchDestination("https://search", "clicks", Rotation.DAY, "elastic", "secret"));
+        assertThat(create("--elasticsearch", "https://search", "--index", "web", "--rotation", "week"))
+                .isZero();
+        assertThat(cli.cluster.deliveries.made.get("lake").search())
+                .contains(new SearchDestination("https://search", "web", Rotation.WEEK, "", ""));
+        assertThat(cli.run("delivery", "update", "lake", "--index", "clicks-2")).isZero();
+        assertThat(cli.cluster.deliveries.made.get("lake").search())
+                .contains(new SearchDestination("https://search", "clicks-2", Rotation.WEEK, "", ""));
+        assertThat(create("--index", "web")).isEqualTo(ExitCode.USAGE);
+        assertThat(cli.err).contains("belong to --opensearch URL");
+    }
+
+    @Test
+    void whatKeepsItFromDeliveringIsAFailure() {
+        cli.cluster.deliveries.outcome = Status.FAILED;
+        cli.cluster.deliveries.reason = "no such bucket";
+        assertThat(create()).isEqualTo(ExitCode.REFUSED);
+        assertThat(cli.out).contains("is FAILED: no such bucket");
+        cli.cluster.deliveries.outcome = Status.CREATING;
+        cli.cluster.deliveries.reason = "No running server has the role delivery";
+        assertThat(create()).isEqualTo(ExitCode.REFUSED);
+        assertThat(cli.out).contains("is CREATING: No running server has the role delivery");
+        assertThat(create("--no-wait")).isZero();
+    }
+
+    @Test
+    void deliveriesAreShownStoppedAndEnded() {
+        create();
+        assertThat(cli.run("delivery", "pause", "lake")).isZero();
+        assertThat(cli.run("delivery", "list")).isZero();
+        assertThat(cli.out).contains("NAME").contains("lake").contains("PAUSED");
+        assertThat(cli.run("delivery", "resume", "lake")).isZero();
+        assertThat(cli.out).contains("is ACTIVE");
+        assertThat(cli.run("delivery", "describe", "lake")).isZero();
+        assertThat(cli.out).contains("freshnessSeconds").contains("300").contains("group lag delivery.lake");
+        assertThat(cli.run("delivery", "describe", "lake", "-o", "json")).isZero();
+        assertThat(cli.out).contains("\"stream\" : \"clicks\"");
+        assertThat(cli.run("delivery", "delete", "lake", "--no-wait")).isZero();
+        assertThat(cli.out).contains("is DELETING");
+        assertThat(cli.run("delivery", "delete", "lake")).isZero();
+        assertThat(cli.out).contains("delivery lake is deleted");
+        assertThat(cli.cluster.deliveries.deliveries).isEmpty();
+        assertThat(cli.run("delivery", "delete", "sea")).isEqualTo(ExitCode.REFUSED);
+        assertThat(cli.err).contains("There is no delivery sea");
+    }
+
+    @Test
+    void anUpdateChangesWhatIsNamed() {
+        create("--key", "a/!{yyyy}", "--freshness", "60s");
+        assertThat(cli.run("delivery", "update", "lake", "--compression", "gzip", "--freshness", "10s"))
+                .isZero();
+        assertThat(cli.out).contains("is ACTIVE");
+        assertThat(cli.cluster.deliveries.deliveries.get("lake").destination())
+                .isEqualTo(
+                        new ObjectDestination("lake", "a/!{yyyy}", "", ObjectCompression.GZIP, Duration.ofSeconds(10)));
+        assertThat(cli.run("delivery", "update", "lake")).isEqualTo(ExitCode.USAGE);
+        assertThat(cli.err).contains("nothing to change");
+    }
+
+    @Test
+    void errorsAreDeliveredAgainAndWhatIsLeftIsSaid() {
+        create();
+        assertThat(cli.run("delivery", "retry-errors", "lake")).isZero();
+        assertThat(cli.out).contains("there is nothing among the errors of lake");
+        cli.cluster.deliveries.errors.add(new RetriedErrors("a", 3, 0, ""));
+        assertThat(cli.run("delivery", "retry-errors", "lake")).isZero();
+        assertThat(cli.out).contains("3 records of 1 objects are delivered, 0 are left");
+        cli.cluster.deliveries.errors.add(new RetriedErrors("b", 1, 2, "not JSON"));
+        assertThat(cli.run("delivery", "retry-errors", "lake")).isEqualTo(ExitCode.REFUSED);
+        assertThat(cli.out).contains("4 records of 2 objects are delivered, 2 are left: not JSON");
+    }
+
+    @Test
+    void aFreshnessOfNothingIsAWrongCommandLine() {
+        assertThat(create("--freshness", "100ms")).isEqualTo(ExitCode.USAGE);
+        assertThat(cli.err).contains("--freshness must be 1s to 15m");
+    }
+}

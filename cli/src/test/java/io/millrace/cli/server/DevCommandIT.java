@@ -1,0 +1,79 @@
+package io.millrace.cli.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.cli.dev.DevSettings;
+import io.millrace.server.MillraceMain;
+import io.millrace.testkit.Await;
+import io.millrace.testkit.Program;
+import io.millrace.testkit.TestPorts;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code millrace dev} as a newcomer sees it. */
+class DevCommandIT {
+
+    private static final Path JVM_OPTIONS =
+            Path.of("../tools/support/src/main/resources/io/millrace/local/jvm.options");
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void saysNothingBeforeItIsReadyAndThenWhatToType() throws Exception {
+        Path program = launcher();
+        int port = TestPorts.row(DevSettings.PORTS);
+        List<String> command = List.of(
+                program.toString(),
+                "dev",
+                "--port",
+                String.valueOf(port),
+                "--kinesis-port",
+                String.valueOf(port + 3),
+                "--data",
+                directory.resolve("data").toString());
+        try (Program dev = Program.start(directory.resolve("dev.log"), directory, command)) {
+            Await.until("it is ready", () -> dev.output().contains("Ctrl-C stops it"), dev::logTail);
+            assertThat(dev.output()).startsWith("Millrace is ready");
+            List<String> examples = dev.output()
+                    .lines()
+                    .dropWhile(line -> !line.equals("Try it:"))
+                    .skip(1)
+                    .takeWhile(line -> line.startsWith("  "))
+                    .toList();
+            assertThat(examples).hasSize(3);
+            String last = "";
+            for (String example : examples) {
+                last = typed(example);
+            }
+            assertThat(last).contains("world");
+        }
+    }
+
+    private String typed(String line) throws IOException, InterruptedException {
+        Process shell =
+                new ProcessBuilder("sh", "-c", line).redirectErrorStream(true).start();
+        String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(shell.waitFor()).as(output).isZero();
+        return output;
+    }
+
+    /** Says like the real ones how it was called. */
+    private Path launcher() throws IOException {
+        Path program = Files.writeString(directory.resolve("millrace"), """
+                #!/bin/sh
+                exec '%s' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xss512k '@%s' -Dmillrace.program="$0" -cp '%s' %s "$@"
+                """.formatted(
+                        Path.of(System.getProperty("java.home"), "bin", "java"),
+                        JVM_OPTIONS.toAbsolutePath(),
+                        System.getProperty("java.class.path"),
+                        MillraceMain.class.getName()));
+        assertThat(program.toFile().setExecutable(true)).isTrue();
+        return program;
+    }
+}
