@@ -6,21 +6,21 @@ import java.util.Optional;
 /** The access log. */
 public record AccessLogConfig(
         @Setting(
-                doc =
-                        "Directory of the access log, `access.log` and older files: one line of JSON for each administrative call and each"
-                                + " refused one. `access-log` in `data.dir` unless set.")
+                doc = "The directory for `access.log` and its rotated files. The log contains one line of JSON"
+                        + " for each administrative request and each rejected request. The default is `access-log`"
+                        + " in `data.dir`.")
         Optional<Path> dir,
 
         @Setting(
-                doc =
-                        "`true`: also a line for each minute in which a caller wrote to or read from a stream, with how often.",
+                doc = "If `true`, the log also contains a line, with the number of requests, for each minute in"
+                        + " which a caller wrote to or read from a stream.",
                 fallback = "false")
         boolean data,
 
-        @Setting(doc = "A file of that size is closed and kept under another name.", fallback = "10MiB")
+        @Setting(doc = "The size at which the log file is rotated.", fallback = "10MiB")
         DataSize fileSize,
 
-        @Setting(doc = "So many older files are kept.", fallback = "10")
+        @Setting(doc = "The number of rotated files to keep.", fallback = "10")
         int files) {
 
     public AccessLogConfig {

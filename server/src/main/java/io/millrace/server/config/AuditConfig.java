@@ -5,15 +5,15 @@ import java.time.Duration;
 /** Audits of replicas. */
 public record AuditConfig(
         @Setting(
-                doc =
-                        "Bytes that this server reads per second of the replicas that it leads, to compare them with the others;"
-                                + " their other replicas read as much.",
+                doc = "The number of bytes per second that this server reads to audit the groups that it leads."
+                        + " The other replicas of those groups read the same amount.",
                 fallback = "8MiB",
                 live = true)
         DataSize readRate,
 
         @Setting(
-                doc = "Time between two audits of everything; `0s`: only when `millrace cluster audit` asks for one.",
+                doc = "The interval between full audits. With `0s`, audits run only when requested with"
+                        + " `millrace cluster audit`.",
                 fallback = "1d",
                 live = true)
         Duration period) {

@@ -4,29 +4,31 @@ import java.time.Duration;
 
 /** When on-demand streams get more and fewer shards. */
 public record AutoscaleConfig(
-        @Setting(doc = "Per cent of a shard's write capacity; a shard that is used more is split.", fallback = "70")
+        @Setting(
+                doc = "The utilization, in percent of a shard's write capacity, above which the shard is split.",
+                fallback = "70")
         int splitAbove,
 
         @Setting(
-                doc =
-                        "Per cent of a shard's write capacity; neighbours that together are used less all the time are merged."
-                                + " Less than half of split-above, else the two would undo each other.",
+                doc = "The utilization, in percent of a shard's write capacity, below which the combined load"
+                        + " of two adjacent shards must stay for them to be merged. It must be less than half of"
+                        + " `split-above`, so that splits and merges do not undo each other.",
                 fallback = "30")
         int mergeBelow,
 
-        @Setting(doc = "Time constant of the average that split-above is compared with.", fallback = "10s")
+        @Setting(doc = "The time constant of the moving average that is compared with `split-above`.", fallback = "10s")
         Duration smoothing,
 
-        @Setting(doc = "A shard is watched for so long before it may be split.", fallback = "10s")
+        @Setting(doc = "The time for which a shard is observed before it can be split.", fallback = "10s")
         Duration splitAfter,
 
-        @Setting(doc = "Neighbours are watched for so long before they may be merged.", fallback = "15m")
+        @Setting(doc = "The time for which adjacent shards are observed before they can be merged.", fallback = "15m")
         Duration mergeAfter,
 
-        @Setting(doc = "Pause between two changes of a stream.", fallback = "15s")
+        @Setting(doc = "The minimum interval between two scaling operations on a stream.", fallback = "15s")
         Duration coolDown,
 
-        @Setting(doc = "A stream is not merged below so many shards.", fallback = "4")
+        @Setting(doc = "The number of shards below which a stream is not merged.", fallback = "4")
         int leastShards) {
 
     public AutoscaleConfig {

@@ -7,24 +7,33 @@ import java.util.regex.Pattern;
 
 /** The cluster, the same on all its servers. */
 public record ClusterConfig(
-        @Setting(doc = "Name of the cluster, 1 to 64 of letters, digits, `_`, `.`, `-`.", fallback = "millrace")
+        @Setting(
+                doc = "The name of the cluster, consisting of 1 to 64 letters, digits, `_`, `.` or `-`.",
+                fallback = "millrace")
         String name,
 
         @Setting(
-                doc = "Text that only servers of the cluster know, at least 16 characters; it opens the internal"
-                        + " services. Needed when a server can be reached from other machines.")
+                doc = "A shared secret of at least 16 characters that grants access to the internal services."
+                        + " Only the servers of the cluster may know it. It is required if a server is reachable"
+                        + " from other machines.")
         Secret secret,
 
-        @Setting(doc = "The 1, 3 or 5 controllers, each as `id@host:grpcPort:raftPort`. Empty: this server alone.")
+        @Setting(
+                doc = "The 1, 3 or 5 controllers, each in the form `id@host:grpcPort:raftPort`. If the list is"
+                        + " empty, this server is the only controller.")
         List<ControllerAddress> controllers,
 
-        @Setting(doc = "Replicas of each group: 1 or 3, each in another zone.", fallback = "3")
+        @Setting(
+                doc = "The number of replicas of each group, either 1 or 3. Each replica is placed in a"
+                        + " different zone.",
+                fallback = "3")
         int replicationFactor,
 
         @Setting(
-                doc = "Replica groups for every three nodes. With one, a log entry has the records of all shards, which"
-                        + " costs the least. With three, each server leads one: for more than a server can lead alone."
-                        + " Groups that exist stay.",
+                doc = "The number of replica groups for every three nodes. One group is the most efficient,"
+                        + " because a log entry can hold records of all shards. With three groups, each server leads"
+                        + " one, which supports more load than a single leader can handle. Lowering the value does"
+                        + " not remove existing groups.",
                 fallback = "1")
         int groupsPerThreeNodes) {
 

@@ -8,7 +8,7 @@ public final class ConfigDocs {
     private static final String HEAD = """
             # Configuration
 
-            `millrace server --config FILE` reads a YAML file. Nested maps and dotted keys mean the same:
+            `millrace server --config FILE` reads a YAML file. Nested maps and dotted keys are equivalent:
 
             ```yaml
             node:
@@ -16,18 +16,20 @@ public final class ConfigDocs {
             listen.grpc-port: 7400
             ```
 
-            Each setting can be overridden by an environment variable: `MILLRACE_` and its key in capitals, with `_` for
-            `.` and `-` (`listen.grpc-port` → `MILLRACE_LISTEN_GRPC_PORT`); lists are separated by commas. An unknown key
-            is refused, with the nearest known one named.
+            An environment variable can override any setting. Its name is `MILLRACE_` followed by the key in uppercase,
+            with `_` in place of `.` and `-`. For example, `MILLRACE_LISTEN_GRPC_PORT` overrides `listen.grpc-port`.
+            Separate list items with commas. An unknown key is rejected, and the error suggests the closest known key.
 
-            A duration is a whole number with ms, s, m, h or d (`500ms`, `24h`); a size is a whole number with B, KiB,
-            MiB or GiB (`64MiB`). A path may begin with `~`, the home directory. Aliases and merge keys of YAML work; a second
-            document after `---` is refused.
+            A duration is an integer with the unit ms, s, m, h or d (`500ms`, `24h`). A size is an integer with the
+            unit B, KiB, MiB or GiB (`64MiB`). A path can begin with `~`, which stands for the home directory. YAML
+            aliases and merge keys are supported. A second document after `---` is rejected.
 
-            Live settings are taken over by a running server: change the file, then `millrace cluster reload`. The others
-            need a restart. Keep what must be the same on all servers the same.
+            Settings that are marked as live can be changed on a running server: edit the file and run
+            `millrace cluster reload`. All other settings require a restart. Keep cluster-wide settings identical on
+            all servers.
 
-            This page is generated from the settings' types (`millrace config docs` prints it). Edit those.
+            This page is generated from the configuration classes, and `millrace config docs` prints it. To change the
+            page, edit those classes.
             """;
 
     private final StringBuilder out = new StringBuilder(HEAD);
@@ -59,15 +61,24 @@ public final class ConfigDocs {
 
     private void section(RecordComponent component, Section section) {
         String name = SettingKey.kebab(component.getName());
-        out.append("\n## ").append(name).append("\n\n").append(section.doc()).append("\n\n");
+        out.append("\n## ")
+                .append(name)
+                .append("\n\n")
+                .append(wrap(section.doc()))
+                .append("\n\n");
         table();
         for (SettingKey key : SettingKey.of(component.getType().asSubclass(Record.class))) {
             row(key, name + "." + key.key());
         }
     }
 
+    /** Breaks a paragraph at spaces into lines of at most 120 characters. */
+    private static String wrap(String paragraph) {
+        return paragraph.replaceAll("(.{1,120})(?: |$)", "$1\n").stripTrailing();
+    }
+
     private void table() {
-        out.append("| Key | Type | Default | Live | Meaning |\n|---|---|---|---|---|\n");
+        out.append("| Key | Type | Default | Live | Description |\n|---|---|---|---|---|\n");
     }
 
     private void row(SettingKey key, String fullKey) {

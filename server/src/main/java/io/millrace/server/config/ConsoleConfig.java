@@ -5,15 +5,15 @@ import java.util.regex.Pattern;
 /** The console: the cluster in a browser. */
 public record ConsoleConfig(
         @Setting(
-                doc =
-                        "Port of the console, 7405 for example; 0 for none. It speaks HTTPS where `tls` is set, and plain HTTP elsewhere.",
+                doc = "The port of the console, for example 7405. A value of 0 disables it. The console uses"
+                        + " HTTPS if `tls` is configured, and plain HTTP otherwise.",
                 fallback = "0")
         int port,
 
         @Setting(
-                doc =
-                        "Address at which people open the console, such as `https://streams.example.com`, where a proxy in front does"
-                                + " not pass on the header `Host`. With it, everybody has to sign in, unless `security.authentication` is `optional` or `report`.")
+                doc = "The URL at which users open the console, such as `https://streams.example.com`. Set it"
+                        + " if a proxy does not forward the `Host` header. When it is set, all users must sign in"
+                        + " unless `security.authentication` is `optional` or `report`.")
         String url) {
 
     private static final Pattern URL = Pattern.compile("https?://[^/?#\\s]+");

@@ -4,33 +4,38 @@ import java.nio.file.Path;
 
 /** Storage. */
 public record DataConfig(
-        @Setting(doc = "Directory of everything this server stores; made when missing.", fallback = "data")
+        @Setting(
+                doc = "The directory for all data of this server. It is created if it does not exist.",
+                fallback = "data")
         Path dir,
 
         @Setting(
-                doc = "When a record counts as stored. `fsync`: on the disks of a majority. `relaxed`: in the memory of"
-                        + " a majority; losing power on two servers at once may then lose acknowledged records.",
+                doc = "Determines when a record is acknowledged. With `fsync`, it must be on disk on a majority"
+                        + " of the replicas. With `relaxed`, it must be in memory on a majority, so a simultaneous"
+                        + " power failure on two servers can lose acknowledged records.",
                 fallback = "fsync")
         Durability durability,
 
-        @Setting(doc = "Files that each replica group keeps open.", fallback = "1024")
+        @Setting(doc = "The number of files that each replica group keeps open.", fallback = "1024")
         int openFilesPerGroup,
 
-        @Setting(doc = "Threads that write RocksDB's files, and as many that compact them.", fallback = "2")
+        @Setting(
+                doc = "The number of threads that flush RocksDB files. The same number of threads is used for"
+                        + " compaction.",
+                fallback = "2")
         int backgroundThreads,
 
         @Setting(
-                doc =
-                        "Percent of the disk from which on writers are slowed down: the more is used, the more of their writes are"
-                                + " refused to be tried again. The fullest disk among a group's replicas counts.",
+                doc = "The disk usage, in percent, at which writers are throttled. The fuller the disk, the"
+                        + " more writes are rejected with a retryable error. The fullest disk among a group's"
+                        + " replicas determines the rate.",
                 fallback = "85",
                 live = true)
         int slowAtPercent,
 
         @Setting(
-                doc =
-                        "Percent of the disk from which on no records are taken; the rest is for the log, for flushes and for"
-                                + " removing expired records.",
+                doc = "The disk usage, in percent, at which all writes of records are rejected. The remaining"
+                        + " space is reserved for the log, flushes and the removal of expired records.",
                 fallback = "92",
                 live = true)
         int refuseAtPercent) {

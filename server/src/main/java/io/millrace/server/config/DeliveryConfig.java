@@ -8,29 +8,34 @@ import java.util.List;
 /** Deliveries of streams to buckets. */
 public record DeliveryConfig(
         @Setting(
-                doc = "Where buckets are; the first place that has one counts, and no other store is ever called."
-                        + " `BUCKET=/directory`: files below `/directory/BUCKET`, on what all servers share. `BUCKET=https://store:9000`: a store"
-                        + " that speaks S3. `BUCKET=amazon:REGION`: Amazon S3. `*` at the end of BUCKET stands for anything; without `BUCKET=` the"
-                        + " place has all. Behind `?`, with `&` between them: `region=NAME`, `path-style=false`, `profile=NAME` for credentials of"
-                        + " the AWS tools' files. Other credentials come from the server's environment.")
+                doc = "Maps bucket names to storage locations. The first matching entry is used, and no other"
+                        + " store is ever contacted. `BUCKET=/directory` writes files under `/directory/BUCKET`,"
+                        + " which all servers must share. `BUCKET=https://store:9000` selects an S3-compatible"
+                        + " store, and `BUCKET=amazon:REGION` selects Amazon S3. A trailing `*` in BUCKET is a"
+                        + " wildcard, and an entry without `BUCKET=` matches all buckets. Options follow a `?` and"
+                        + " are separated by `&`: `region=NAME`, `path-style=false`, and `profile=NAME` to use"
+                        + " credentials from an AWS profile. Otherwise, credentials come from the server's"
+                        + " environment.")
         List<Place> places,
 
         @Setting(
-                doc =
-                        "Hosts that servers may call for users, such as HTTP endpoints; empty: none. `HOST`, `*.DOMAIN`, or `*` for all public ones,"
-                                + " with https on port 443; `:PORT` or `:*` behind it allows others, `http://` before it calls without TLS. Addresses of this"
-                                + " machine and of private networks are called only if they are named too: `10.1.2.3`, `10.0.0.0/8`, `[::1]`.")
+                doc = "The hosts that servers may contact on behalf of users, such as HTTP endpoints. An empty"
+                        + " list allows none. An entry is `HOST`, `*.DOMAIN`, or `*` for all public hosts, and"
+                        + " allows HTTPS on port 443. Append `:PORT` or `:*` to allow other ports, and prefix"
+                        + " `http://` to allow requests without TLS. Local and private network addresses are allowed"
+                        + " only if they are also listed explicitly, for example `10.1.2.3`, `10.0.0.0/8` or"
+                        + " `[::1]`.")
         List<AllowedHost> allowedHosts,
 
         @Setting(
-                doc =
-                        "Functions that transform records of delivery streams: `NAME=URL`. A delivery stream names one as `NAME`, or by the ARN of a"
-                                + " Lambda function of that name. What the URLs lead to needs no entry in `delivery.allowed-hosts`.")
+                doc = "The functions that transform the records of delivery streams, each in the form"
+                        + " `NAME=URL`. A delivery stream refers to a function by `NAME` or by the ARN of a Lambda"
+                        + " function with that name. These URLs do not need an entry in `delivery.allowed-hosts`.")
         List<NamedFunction> functions,
 
         @Setting(
-                doc =
-                        "Memory for the objects that this server gathers and writes. With half of it in use, the largest is written early.",
+                doc = "The memory for objects that this server is buffering and writing. When half of it is in"
+                        + " use, the largest object is written early.",
                 fallback = "256MiB")
         DataSize memory) {
 

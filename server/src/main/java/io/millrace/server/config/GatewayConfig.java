@@ -10,45 +10,54 @@ import java.util.Optional;
 
 /** The front door for clients of Amazon Kinesis. */
 public record GatewayConfig(
-        @Setting(doc = "Plain HTTP port, HTTP/1.1 and HTTP/2; 0 for none.", fallback = "4567")
+        @Setting(
+                doc = "The plain HTTP port, which supports HTTP/1.1 and HTTP/2. A value of 0 disables it.",
+                fallback = "4567")
         int port,
 
-        @Setting(doc = "HTTPS port; 0 for none. It needs a certificate: its own or that of `tls`.", fallback = "0")
+        @Setting(
+                doc = "The HTTPS port. A value of 0 disables it. It requires `gateway.certificate` or"
+                        + " `tls.certificate`.",
+                fallback = "0")
         int tlsPort,
 
-        @Setting(doc = "Certificate of the HTTPS port and the console with its chain, PEM; that of `tls` unless set.")
+        @Setting(
+                doc = "The certificate chain for the HTTPS port and the console, in PEM format. The default is"
+                        + " `tls.certificate`.")
         Optional<Path> certificate,
 
-        @Setting(doc = "Private key of that certificate, PEM, without a password.")
+        @Setting(doc = "The private key for `gateway.certificate`, in PEM format and without a password.")
         Optional<Path> privateKey,
 
         @Setting(
-                doc = "Whose calls are served. `required`: those that an access key has signed. `anonymous`: also calls"
-                        + " without a signature. `none`: all; signatures are not looked at.",
+                doc = "Determines which requests are accepted. `required` accepts only requests that are signed"
+                        + " with an access key. `anonymous` also accepts unsigned requests. `none` accepts all"
+                        + " requests and does not verify signatures.",
                 fallback = "required")
         GatewayAuthentication authentication,
 
         @Setting(
-                doc = "Access keys of this server, each as ID:SECRET, beside those of `millrace access-key create`,"
-                        + " which hold on all servers.")
+                doc = "Access keys that are valid on this server only, each in the form ID:SECRET. They"
+                        + " supplement the keys from `millrace access-key create`, which are valid on all servers.")
         List<Secret> accessKeys,
 
-        @Setting(doc = "Account number in ARNs, twelve digits.", fallback = "000000000000")
+        @Setting(doc = "The twelve-digit account ID used in ARNs.", fallback = "000000000000")
         String accountId,
 
-        @Setting(doc = "Region in ARNs. Calls may be signed for any region.", fallback = "us-east-1")
+        @Setting(doc = "The region used in ARNs. Requests may be signed for any region.", fallback = "us-east-1")
         String region,
 
         @Setting(
-                doc = "How long one SubscribeToShard call lasts; clients call again then, as with the five minutes of"
-                        + " the real service. From 1s to 5m.",
+                doc = "The duration of a SubscribeToShard call, from 1s to 5m. Clients then resubscribe, as"
+                        + " they do after five minutes with Amazon Kinesis.",
                 fallback = "5m")
         Duration subscriptionLife,
 
         @Setting(
-                doc =
-                        "Web pages that may call, such as `https://app.example.com` or `http://localhost:*`; `*` for all."
-                                + " Empty: all with `authentication: required`, because a page then needs an access key; otherwise none.")
+                doc = "The origins from which browsers may send requests (CORS), such as"
+                        + " `https://app.example.com` or `http://localhost:*`. `*` allows all origins. An empty list"
+                        + " allows all origins with `authentication: required`, because a page then needs an access"
+                        + " key, and none otherwise.")
         List<String> allowedOrigins) {
 
     public GatewayConfig {

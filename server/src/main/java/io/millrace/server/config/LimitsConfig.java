@@ -9,73 +9,89 @@ import java.util.stream.Collectors;
 /** Limits: a profile, and single numbers that replace the profile's. */
 public record LimitsConfig(
         @Setting(
-                doc = "`aws-2026`: what Kinesis documents. `classic`: its older, stricter numbers. `unlimited`: no"
-                        + " rates and quotas.",
+                doc = "The limit profile. `aws-2026` has the documented limits of Amazon Kinesis, `classic` has"
+                        + " its older, stricter limits, and `unlimited` has no rate limits or quotas.",
                 fallback = "aws-2026",
                 live = true)
         String profile,
 
-        @Setting(doc = "Bytes (data and partition key) a shard takes per second.", live = true)
+        @Setting(
+                doc = "The maximum number of bytes (data and partition keys) written to a shard per second.",
+                live = true)
         Optional<DataSize> shardWriteBytes,
 
-        @Setting(doc = "Records a shard takes per second.", live = true)
+        @Setting(doc = "The maximum number of records written to a shard per second.", live = true)
         Optional<Long> shardWriteRecords,
 
-        @Setting(doc = "Bytes a shard gives per second to pollers, and to each registered consumer.", live = true)
+        @Setting(
+                doc = "The maximum number of bytes read from a shard per second by all polling readers"
+                        + " together, and by each registered consumer.",
+                live = true)
         Optional<DataSize> shardReadBytes,
 
-        @Setting(doc = "GetRecords calls per second and shard.", live = true)
+        @Setting(doc = "The maximum number of GetRecords calls per second per shard.", live = true)
         Optional<Long> shardReadCalls,
 
-        @Setting(doc = "Largest record size a stream may be set to, KiB, at most 10240.", live = true)
+        @Setting(
+                doc = "The largest record size that can be configured for a stream, in KiB. The maximum is" + " 10240.",
+                live = true)
         Optional<Integer> maxRecordKib,
 
-        @Setting(doc = "Shortest retention of a stream.", live = true)
+        @Setting(doc = "The minimum retention period of a stream.", live = true)
         Optional<Duration> minRetention,
 
-        @Setting(doc = "Longest retention of a stream.", live = true)
+        @Setting(doc = "The maximum retention period of a stream.", live = true)
         Optional<Duration> maxRetention,
 
-        @Setting(doc = "Open shards of a stream.", live = true)
+        @Setting(doc = "The maximum number of open shards in a stream.", live = true)
         Optional<Integer> shardsPerStream,
 
-        @Setting(doc = "Open shards of all streams.", live = true)
+        @Setting(doc = "The maximum number of open shards across all streams.", live = true)
         Optional<Integer> shardsPerCluster,
 
-        @Setting(doc = "Registered consumers of a stream.", live = true)
+        @Setting(doc = "The maximum number of registered consumers of a stream.", live = true)
         Optional<Integer> consumersPerStream,
 
-        @Setting(doc = "UpdateShardCount calls of a stream in 24 hours.", live = true)
+        @Setting(doc = "The maximum number of UpdateShardCount calls per stream in 24 hours.", live = true)
         Optional<Integer> shardCountUpdatesPerDay,
 
-        @Setting(doc = "UpdateShardCount reaches from 1/factor to factor times the open shards.", live = true)
+        @Setting(
+                doc = "The largest factor by which one UpdateShardCount call can increase or decrease the"
+                        + " number of open shards.",
+                live = true)
         Optional<Integer> scaleFactor,
 
-        @Setting(doc = "Tags of a stream.", live = true) Optional<Integer> tagsPerStream,
+        @Setting(doc = "The maximum number of tags on a stream.", live = true)
+        Optional<Integer> tagsPerStream,
 
-        @Setting(doc = "Streams that are CREATING at once.", live = true)
+        @Setting(doc = "The maximum number of streams in the CREATING state at the same time.", live = true)
         Optional<Integer> streamsCreating,
 
-        @Setting(doc = "Streams in on-demand mode.", live = true)
+        @Setting(doc = "The maximum number of streams in on-demand mode.", live = true)
         Optional<Integer> onDemandStreams,
 
-        @Setting(doc = "Changes of a stream's mode in 24 hours.", live = true)
+        @Setting(doc = "The maximum number of changes to a stream's capacity mode in 24 hours.", live = true)
         Optional<Integer> modeChangesPerDay,
 
-        @Setting(doc = "Changes of a stream's encryption in 24 hours.", live = true)
+        @Setting(doc = "The maximum number of changes to a stream's encryption in 24 hours.", live = true)
         Optional<Integer> encryptionChangesPerDay,
 
-        @Setting(doc = "Consumer groups.", live = true) Optional<Integer> consumerGroups,
+        @Setting(doc = "The maximum number of consumer groups.", live = true)
+        Optional<Integer> consumerGroups,
 
-        @Setting(doc = "Workers of a consumer group.", live = true)
+        @Setting(doc = "The maximum number of workers in a consumer group.", live = true)
         Optional<Integer> workersPerGroup,
 
-        @Setting(doc = "Leases of all consumer groups; checked when a group takes up a stream.", live = true)
+        @Setting(
+                doc = "The maximum number of leases across all consumer groups. It is checked when a group"
+                        + " starts to consume a stream.",
+                live = true)
         Optional<Integer> leasesPerCluster,
 
         @Setting(
-                doc = "Calls per second of single operations of the Kinesis API, counted on each server, such as"
-                        + " `CreateStream:50`; 0 for no limit. `millrace limits` shows those in force.",
+                doc = "Per-server limits on the calls per second of individual Kinesis API operations, such as"
+                        + " `CreateStream:50`. A rate of 0 means unlimited. `millrace limits` shows the effective"
+                        + " rates.",
                 live = true)
         List<CallRate> callRates) {
 

@@ -4,26 +4,31 @@ import io.millrace.common.net.Endpoint;
 
 /** Listening addresses. */
 public record ListenConfig(
-        @Setting(doc = "Address of this machine to listen on; loopback unless set.", fallback = "127.0.0.1")
+        @Setting(doc = "The local address to listen on. The default is the loopback address.", fallback = "127.0.0.1")
         String host,
 
-        @Setting(doc = "Port of the gRPC API, public and internal.", fallback = "7400")
+        @Setting(doc = "The port of the public and internal gRPC APIs.", fallback = "7400")
         int grpcPort,
 
-        @Setting(doc = "Port of the replication between servers.", fallback = "7401")
+        @Setting(doc = "The port for replication between servers.", fallback = "7401")
         int raftPort,
 
-        @Setting(doc = "Port of metrics and health pages (plain HTTP; they show no records).", fallback = "7402")
+        @Setting(
+                doc = "The port of the metrics and health endpoints, which use plain HTTP and expose no" + " records.",
+                fallback = "7402")
         int adminPort,
 
-        @Setting(doc = "Address of the metrics and health pages; `listen.host` unless set.")
+        @Setting(doc = "The local address of the metrics and health endpoints. The default is `listen.host`.")
         String adminHost,
 
-        @Setting(doc = "Name or address at which other servers and clients reach this one; `listen.host` unless set.")
+        @Setting(
+                doc = "The host name or address that clients and other servers use to reach this server. The"
+                        + " default is `listen.host`.")
         String advertisedHost,
 
         @Setting(
-                doc = "`true` allows to listen beyond this machine without TLS, for networks that are trusted.",
+                doc = "If `true`, the server may listen on a non-loopback address without TLS. Use this only in"
+                        + " trusted networks.",
                 fallback = "false")
         boolean insecure) {
 

@@ -2,8 +2,11 @@ package io.millrace.server.config;
 
 /** Log output, on standard output. */
 public record LogConfig(
-        @Setting(doc = "Least severity of Millrace's own lines.", fallback = "info", live = true)
+        @Setting(doc = "The minimum severity of Millrace's own log messages.", fallback = "info", live = true)
         LogLevel level,
 
-        @Setting(doc = "`text`: short lines for people. `json`: one object per line.", fallback = "text")
+        @Setting(
+                doc = "The log format. `text` writes short, human-readable lines, and `json` writes one JSON"
+                        + " object per line.",
+                fallback = "text")
         LogFormat format) {}

@@ -2,18 +2,24 @@ package io.millrace.server.config;
 
 /** Bounds of memory. */
 public record MemoryConfig(
-        @Setting(doc = "Keys, indexes and rows read from disk.", fallback = "32MiB")
+        @Setting(doc = "The size of the cache for keys, indexes and rows that are read from disk.", fallback = "32MiB")
         DataSize blockCache,
 
-        @Setting(doc = "What is applied but not yet in RocksDB's files, of all groups together.", fallback = "256MiB")
+        @Setting(
+                doc = "The memory for data that has been applied but not yet flushed to RocksDB files, for all"
+                        + " groups together.",
+                fallback = "256MiB")
         DataSize writeBuffers,
 
-        @Setting(doc = "The same of one group.", fallback = "64MiB")
+        @Setting(
+                doc = "The memory for data that has been applied but not yet flushed to RocksDB files, for a"
+                        + " single group.",
+                fallback = "64MiB")
         DataSize groupWriteBuffer,
 
         @Setting(
-                doc =
-                        "Newest blocks of the shards that are read from this server, for readers at the tail (on the heap).",
+                doc = "The size of the on-heap cache for the newest blocks of shards that are read from this"
+                        + " server. It serves readers that are caught up.",
                 fallback = "128MiB")
         DataSize tailCache) {
 

@@ -5,11 +5,15 @@ import io.millrace.common.id.NodeId;
 /** This server. */
 public record NodeConfig(
         @Setting(
-                doc = "Name of this server, unique in the cluster and the same after each restart.",
+                doc = "The ID of this server. It must be unique in the cluster and must not change across"
+                        + " restarts.",
                 fallback = "node-1")
         NodeId id,
 
-        @Setting(doc = "Availability zone; the replicas of a group are placed in different zones.", fallback = "zone-1")
+        @Setting(
+                doc = "The availability zone of this server. The replicas of a group are placed in different"
+                        + " zones.",
+                fallback = "zone-1")
         String zone) {
 
     public NodeConfig {

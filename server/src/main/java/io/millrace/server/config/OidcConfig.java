@@ -10,46 +10,50 @@ import java.util.Optional;
 /** The identity provider whose tokens prove who calls. */
 public record OidcConfig(
         @Setting(
-                doc =
-                        "URL of an OpenID Connect provider, as its tokens have it in `iss`. Who calls the gRPC port with a token of it"
-                                + " is `oidc/URL-WITHOUT-SCHEME/NAME`. Empty: tokens prove nothing.")
+                doc = "The URL of an OpenID Connect provider, as it appears in the `iss` claim of its tokens. A"
+                        + " caller that presents such a token on the gRPC port is identified as"
+                        + " `oidc/URL-WITHOUT-SCHEME/NAME`. If it is not set, tokens do not authenticate callers.")
         String issuer,
 
-        @Setting(doc = "What tokens for this cluster have in `aud`. Needed with `issuer`.")
+        @Setting(
+                doc = "The value that the `aud` claim of tokens for this cluster must contain. It is required"
+                        + " if `issuer` is set.")
         String audience,
 
         @Setting(
-                doc =
-                        "URL of the provider's keys; unless set, `ISSUER/.well-known/openid-configuration` names it. They are fetched"
-                                + " every 5 minutes, and when a token names an unknown one.")
+                doc = "The URL of the provider's signing keys. By default, it is read from"
+                        + " `ISSUER/.well-known/openid-configuration`. The keys are fetched every 5 minutes, and"
+                        + " whenever a token refers to an unknown key.")
         String jwks,
 
         @Setting(
-                doc =
-                        "Certificates of the authorities that sign the provider's certificate, PEM; those that Java knows unless set.")
+                doc = "The CA certificates that are used to verify the provider's certificate, in PEM format."
+                        + " The default is the Java trust store.")
         Optional<Path> trustedCertificates,
 
-        @Setting(doc = "Claim that names the caller.", fallback = "sub")
+        @Setting(doc = "The claim that contains the caller's name.", fallback = "sub")
         String nameClaim,
 
         @Setting(
-                doc =
-                        "Claim with the caller's groups, a text or a list of them. Policies of `group/NAME` count for who is in NAME.",
+                doc = "The claim that contains the caller's groups, as a string or a list of strings. The"
+                        + " policies of `group/NAME` apply to the members of NAME.",
                 fallback = "groups")
         String groupsClaim,
 
         @Setting(
-                doc =
-                        "Id under which the provider knows the [console](console.md#sign-in-at-an-identity-provider), where people"
-                                + " sign in with it then. Empty: they need an access key.")
+                doc = "The client ID of the [console](console.md#sign-in-at-an-identity-provider) at the"
+                        + " provider. If it is set, users sign in to the console through the provider. Otherwise,"
+                        + " they need an access key.")
         String clientId,
 
-        @Setting(doc = "Secret that the provider has given out for `client-id`. Empty: a public client.")
+        @Setting(
+                doc = "The client secret that the provider issued for `client-id`. Leave it empty for a public"
+                        + " client.")
         Secret clientSecret,
 
         @Setting(
-                doc =
-                        "What the console asks the provider for. Some tell a person's groups only to who asks for `groups`.",
+                doc = "The scopes that the console requests. Some providers return a user's groups only if the"
+                        + " `groups` scope is requested.",
                 fallback = "openid, profile, email")
         List<String> scopes) {
 

@@ -4,36 +4,46 @@ import java.time.Duration;
 
 /** Replication. */
 public record RaftConfig(
-        @Setting(doc = "Shortest silence of a leader before another server stands for election.", fallback = "800ms")
+        @Setting(
+                doc = "The minimum time without a message from the leader before a follower starts an election.",
+                fallback = "800ms")
         Duration electionTimeoutMin,
 
-        @Setting(doc = "Longest such silence; the real one is drawn between the two.", fallback = "1200ms")
+        @Setting(
+                doc = "The maximum time without a message from the leader before a follower starts an election."
+                        + " The actual timeout is chosen at random between the minimum and the maximum.",
+                fallback = "1200ms")
         Duration electionTimeoutMax,
 
-        @Setting(doc = "The same for the first election after a start, shortest.", fallback = "300ms")
+        @Setting(doc = "The minimum timeout for the first election after startup.", fallback = "300ms")
         Duration firstElectionTimeoutMin,
 
-        @Setting(doc = "The same for the first election after a start, longest.", fallback = "600ms")
+        @Setting(doc = "The maximum timeout for the first election after startup.", fallback = "600ms")
         Duration firstElectionTimeoutMax,
 
         @Setting(
-                doc =
-                        "Size of a file of the log; the newest of each group is kept in memory. Expired records leave the disk by such files.",
+                doc = "The size of a log segment file. The newest segment of each group is kept in memory. The"
+                        + " disk space of expired records is reclaimed one segment at a time.",
                 fallback = "16MiB")
         DataSize segmentSize,
 
         @Setting(
-                doc = "Largest log entry; takes as much memory per group. May grow in the life of a data directory,"
-                        + " never shrink. Records must fit: less than 11MiB allows only smaller ones.",
+                doc = "The maximum size of a log entry. Each group uses a buffer of this size. The value can be"
+                        + " increased for an existing data directory, but never decreased. A record must fit in one"
+                        + " entry, so a value below 11MiB reduces the maximum record size.",
                 fallback = "11MiB")
         DataSize maxEntry,
 
         @Setting(
-                doc = "Log to keep per group for followers that come back; beyond it they get a checkpoint.",
+                doc = "The amount of log that each group retains for followers that need to catch up. A"
+                        + " follower that is further behind receives a checkpoint.",
                 fallback = "128MiB")
         DataSize keepLog,
 
-        @Setting(doc = "Age at which applied state is made durable and older log may go.", fallback = "1m")
+        @Setting(
+                doc = "The age at which applied state is flushed to disk, after which older log entries can be"
+                        + " removed.",
+                fallback = "1m")
         Duration flushInterval) {
 
     private static final Duration SHORTEST = Duration.ofMillis(50);

@@ -4,12 +4,12 @@ import java.time.Duration;
 
 /** Retention. */
 public record RetentionConfig(
-        @Setting(doc = "Pause between two looks for expired records.", fallback = "5s")
+        @Setting(doc = "The interval between checks for expired records.", fallback = "5s")
         Duration interval,
 
         @Setting(
-                doc =
-                        "How long after records are removed the server looks for files that it can delete. Files that the log still needs, or that mostly hold other records, stay longer.",
+                doc = "The delay between removing records and checking for files that can be deleted. Files"
+                        + " that the log still needs, or that mostly contain other records, are kept longer.",
                 fallback = "30s")
         Duration reclaimInterval) {
 

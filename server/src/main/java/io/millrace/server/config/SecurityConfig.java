@@ -5,33 +5,34 @@ import java.util.List;
 /** Who may call, and what seals secrets. */
 public record SecurityConfig(
         @Setting(
-                doc =
-                        "Calls on the gRPC port that do not prove who makes them. `required`: refused. `report`: served, counted in"
-                                + " `millrace_anonymous_calls_total` and logged. `optional`: served. `automatic`: `optional` where only"
-                                + " this machine reaches the port, `report` in a cluster that a version without authentication made, else `required`.",
+                doc = "Determines how unauthenticated requests on the gRPC port are handled. `required` rejects"
+                        + " them. `report` serves them, logs them and counts them in"
+                        + " `millrace_anonymous_calls_total`. `optional` serves them. `automatic` means `optional`"
+                        + " if the port is reachable only from this machine, `report` in a cluster that was created"
+                        + " by a version without authentication, and `required` otherwise.",
                 fallback = "automatic",
                 live = true)
         Authentication authentication,
 
         @Setting(
-                doc =
-                        "Policies of streams and consumers (PutResourcePolicy). `report`: what they deny is served, counted in"
-                                + " `millrace_resource_policy_denials_total` and logged. `enforce`: it is refused.",
+                doc = "Determines whether the policies of streams and consumers (PutResourcePolicy) are"
+                        + " enforced. `report` serves requests that a policy denies, logs them and counts them in"
+                        + " `millrace_resource_policy_denials_total`. `enforce` rejects them.",
                 fallback = "report",
                 live = true)
         ResourcePolicyRule resourcePolicies,
 
         @Setting(
-                doc =
-                        "Texts, each at least 16 characters, that make the keys which seal the secrets of access keys in logs and"
-                                + " back-ups; the same on all servers. The first seals, all open. Empty: `cluster.secret` does it; without that"
-                                + " too, a key that everybody knows.",
+                doc = "Passphrases of at least 16 characters each, from which the keys that encrypt access key"
+                        + " secrets in logs and backups are derived. The list must be the same on all servers. The"
+                        + " first passphrase is used to encrypt, and all of them can decrypt. If the list is empty,"
+                        + " `cluster.secret` is used. If that is not set either, a publicly known key is used.",
                 live = true)
         List<Secret> sealingKeys,
 
         @Setting(
-                doc =
-                        "Show hot partition keys as they are in metrics, which need no sign-in. Otherwise the labels are keyed hashes.",
+                doc = "If `true`, hot partition keys appear in plain text in metrics, which are served without"
+                        + " authentication. Otherwise, the labels contain keyed hashes.",
                 fallback = "false")
         boolean partitionKeysInMetrics,
 

@@ -15,66 +15,80 @@ import java.util.stream.Stream;
  */
 public record ServerConfig(
         @Setting(
-                doc = "What this process does. `controller`: member of the metadata quorum; it must be named in"
-                        + " `cluster.controllers`. `node`: holds replicas of data groups. `gateway`: speaks the Kinesis protocol;"
-                        + " it needs the role `node` beside it. `delivery`: writes streams to buckets, see `delivery`.",
+                doc = "The roles of this process. A `controller` is a member of the metadata quorum and must be"
+                        + " listed in `cluster.controllers`. A `node` holds replicas of data groups. A `gateway`"
+                        + " serves the Kinesis protocol and also requires the `node` role. A `delivery` server"
+                        + " writes streams to their destinations (see the `delivery` settings).",
                 fallback = "controller, node, gateway, delivery")
         List<Role> roles,
 
-        @Section(doc = "The cluster this server belongs to; the same on all its servers.")
+        @Section(doc = "These settings describe the cluster and must be the same on all of its servers.")
         ClusterConfig cluster,
 
-        @Section(doc = "This server.") NodeConfig node,
+        @Section(doc = "These settings identify this server.")
+        NodeConfig node,
 
-        @Section(doc = "Where it listens.") ListenConfig listen,
+        @Section(doc = "These settings control the addresses and ports on which the server listens.")
+        ListenConfig listen,
 
-        @Section(doc = "The Kinesis protocol: where it is spoken and to whom.")
+        @Section(doc = "These settings configure the Kinesis endpoint and access to it.")
         GatewayConfig gateway,
 
-        @Section(doc = "The cluster in a browser ([guide](console.md)).")
+        @Section(doc = "These settings configure the [web console](console.md).")
         ConsoleConfig console,
 
-        @Section(doc = "Deliveries of streams to directories and S3 stores ([guide](delivery.md)).")
+        @Section(
+                doc = "These settings configure the [delivery](delivery.md) of streams to directories, S3"
+                        + " stores and other destinations.")
         DeliveryConfig delivery,
 
-        @Section(doc = "Who may call, and what seals secrets.")
+        @Section(
+                doc = "These settings control authentication, authorization and the encryption of stored" + " secrets.")
         SecurityConfig security,
 
-        @Section(doc = "Who asked for what, and what was refused.")
+        @Section(doc = "The access log records who made which requests, and which requests were rejected.")
         AccessLogConfig accessLog,
 
         @Section(
-                doc =
-                        "Encryption of the gRPC and Raft ports, all three files as PEM or DER. They are read again each minute: replace"
-                                + " them to [renew certificates](operate.md#renew-certificates), without a restart.")
+                doc = "These settings enable TLS on the gRPC and Raft ports. All three files must be in PEM or"
+                        + " DER format. They are reread every minute, so you can [renew"
+                        + " certificates](operate.md#renew-certificates) without a restart.")
         TlsConfig tls,
 
-        @Section(doc = "Where and how it stores.") DataConfig data,
+        @Section(doc = "These settings control where and how data is stored.")
+        DataConfig data,
 
-        @Section(doc = "Limits of streams and shards: a profile, and single numbers in place of the profile's.")
+        @Section(
+                doc = "The limits of streams and shards come from a profile. The other settings override"
+                        + " individual values of that profile.")
         LimitsConfig limits,
 
-        @Section(doc = "Upper bounds of the big consumers of memory, over all replica groups.")
+        @Section(
+                doc = "These settings limit the largest uses of memory. Unless stated otherwise, they apply to"
+                        + " all replica groups together.")
         MemoryConfig memory,
 
-        @Section(doc = "Replication. The defaults suit servers whose clocks and disks behave; see the architecture.")
+        @Section(
+                doc = "These settings tune replication. The defaults are suitable for servers with reliable"
+                        + " clocks and disks. See [Architecture](architecture.md) for background.")
         RaftConfig raft,
 
-        @Section(doc = "How records are gathered into log entries, per replica group.")
+        @Section(doc = "These settings control how each replica group batches records into log entries.")
         WriteConfig write,
 
-        @Section(doc = "Removal of expired records.") RetentionConfig retention,
+        @Section(doc = "These settings control the removal of expired records.")
+        RetentionConfig retention,
 
-        @Section(doc = "Comparing the replicas of each group with each other, in the background.")
+        @Section(doc = "An audit compares the replicas of each group with each other in the background.")
         AuditConfig audit,
 
         @Section(
-                doc =
-                        "When streams in on-demand mode get more and fewer shards; read by the controllers, the same on all of"
-                                + " them.")
+                doc = "These settings determine when the shards of on-demand streams are split and merged. The"
+                        + " controllers read them, and they must be the same on all controllers.")
         AutoscaleConfig autoscale,
 
-        @Section(doc = "Log output.") LogConfig log) {
+        @Section(doc = "These settings control the server's log output.")
+        LogConfig log) {
 
     public ServerConfig {
         roles = roles.stream().distinct().sorted().toList();

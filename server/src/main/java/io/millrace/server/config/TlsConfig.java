@@ -9,19 +9,19 @@ import java.util.Optional;
 
 /** Encryption; all three files or none. */
 public record TlsConfig(
-        @Setting(doc = "This server's certificate, with its chain.")
+        @Setting(doc = "The certificate chain of this server.")
         Optional<Path> certificate,
 
-        @Setting(doc = "Private key of the certificate, without a password.")
+        @Setting(doc = "The private key for the certificate, without a password.")
         Optional<Path> privateKey,
 
-        @Setting(doc = "Certificates of the authorities that sign the servers' certificates.")
+        @Setting(doc = "The CA certificates that are used to verify the servers' certificates.")
         Optional<Path> trustedCertificates,
 
         @Setting(
-                doc = "After this time a connection takes no new calls and the other side opens another one, so that no"
-                        + " certificate stays in use for long after its end. Shorter than what certificates have left when they"
-                        + " are renewed.",
+                doc = "The age at which a connection stops accepting new requests and the peer opens a new one,"
+                        + " so that no certificate remains in use long after it expires. Set it to less than the"
+                        + " validity that certificates have left when they are renewed.",
                 fallback = "1h")
         Duration maxConnectionAge) {
 

@@ -4,26 +4,31 @@ import java.time.Duration;
 
 /** The batcher of a replica group. */
 public record WriteConfig(
-        @Setting(doc = "Bytes at which a log entry is full.", fallback = "1MiB")
+        @Setting(doc = "The size at which a log entry is considered full.", fallback = "1MiB")
         DataSize entryBytes,
 
         @Setting(
-                doc = "Size of the blocks that single records are gathered into; reading one record reads its block.",
+                doc = "The size of the blocks into which individually written records are batched. Reading one"
+                        + " record reads its entire block.",
                 fallback = "256KiB")
         DataSize blockBytes,
 
         @Setting(
-                doc = "Log entries under way at a time, 1 to 4; more raise throughput at the price of latency.",
+                doc = "The number of log entries that can be in flight at the same time, from 1 to 4. Higher"
+                        + " values increase throughput at the cost of latency.",
                 fallback = "3")
         int entriesInFlight,
 
-        @Setting(doc = "Bytes waiting and under way; beyond it puts are refused with OVERLOADED.", fallback = "32MiB")
+        @Setting(
+                doc = "The maximum number of bytes that are queued or in flight. Beyond it, puts are rejected"
+                        + " with OVERLOADED.",
+                fallback = "32MiB")
         DataSize budget,
 
         @Setting(
-                doc =
-                        "Least time between two log entries of small puts that come together: what comes meanwhile shares the next entry."
-                                + " Longer: fewer entries, which leaves more of the processors. `0s`: the next one begins when the last one is stored.",
+                doc = "The minimum interval between two log entries for small concurrent puts. Puts that arrive"
+                        + " during the interval share the next entry. A longer interval produces fewer entries and"
+                        + " uses less CPU. With `0s`, the next entry starts as soon as the previous one is stored.",
                 fallback = "5ms",
                 live = true)
         Duration linger) {
