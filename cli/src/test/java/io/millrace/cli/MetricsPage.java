@@ -21,12 +21,12 @@ final class MetricsPage {
     private static final String SERVERS = """
             # Metrics
 
-            Servers show their metrics to Prometheus at `http://SERVER:7402/metrics`. The repository has
+            Servers expose Prometheus metrics at `http://SERVER:7402/metrics`. The repository includes
             [alerts and dashboards](alerts.md) that use them. This page is generated.
 
             ## Servers
 
-            | Metric | Type | Meaning |
+            | Metric | Type | Description |
             |---|---|---|
             """;
 
@@ -34,9 +34,10 @@ final class MetricsPage {
 
             ## The Java SDK
 
-            `MillraceClient.builder().metrics(…)` hands them to Micrometer or Prometheus ([how](client-sdk.md#metrics)). Prometheus adds `_total` to counters.
+            `MillraceClient.builder().metrics(…)` exports these metrics to Micrometer or Prometheus (see
+            [Java client](client-sdk.md#metrics)). Prometheus appends `_total` to the names of counters.
 
-            | Metric | Type | By | Meaning |
+            | Metric | Type | Labels | Description |
             |---|---|---|---|
             """;
 

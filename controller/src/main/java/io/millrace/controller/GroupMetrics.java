@@ -81,7 +81,7 @@ final class GroupMetrics extends Collector {
         samples.addAll(times(
                 now,
                 "drain",
-                "Time until the group has caught up if it goes on as now; -1 = it does not.",
+                "Time until the group catches up at its current rate; -1 if it is not catching up.",
                 it -> it.lag().drainMillis().orElse(NEVER)));
         samples.add(gauge(
                 now,

@@ -54,7 +54,7 @@ final class RaftMetrics extends Collector {
                         g -> status(g).durableIndex()),
                 gauge(
                         "pending_bytes",
-                        "bytes proposed here and not yet answered",
+                        "bytes proposed here that await a response",
                         g -> g.log().pendingBytes()),
                 gauge("log_bytes", "bytes of log on disk", g -> status(g).logBytes()),
                 flushSeconds());

@@ -25,7 +25,7 @@ final class AuditGauges extends Collector {
                 "Since all replicas of the group had been compared the last time, or since audits are accounted for.");
         GaugeMetricFamily undecided = family(
                 "millrace_audit_undecided_ranges",
-                "Ranges in which replicas differ and that could not be mended, at most 32.");
+                "Ranges in which replicas differ and that could not be repaired, at most 32.");
         for (GroupAudit audit : audits.get()) {
             List<String> label = List.of(AuditMetrics.label(audit.group()));
             age.addMetric(label, audit.ageMillis() / MILLIS);
@@ -36,7 +36,7 @@ final class AuditGauges extends Collector {
                 undecided,
                 new GaugeMetricFamily(
                         "millrace_audit_period_seconds",
-                        "Setting audit.period: time between two whole audits; 0: none by themselves.",
+                        "Setting audit.period: the interval between full audits; 0 if they run only on request.",
                         settings.get().period().toMillis() / MILLIS));
     }
 

@@ -24,7 +24,7 @@ final class AuditMetrics {
         repaired = counter(
                 registry,
                 "millrace_audit_repaired_blocks_total",
-                "Divergent and damaged blocks that were replaced and looked at again.");
+                "Divergent and corrupt blocks that were replaced and verified.");
     }
 
     private static Counter counter(CollectorRegistry registry, String name, String help) {

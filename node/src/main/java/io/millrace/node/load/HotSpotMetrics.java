@@ -54,7 +54,7 @@ public final class HotSpotMetrics extends Collector {
     public List<MetricFamilySamples> collect() {
         GaugeMetricFamily shards = new GaugeMetricFamily(
                 "millrace_hot_shard_use_ratio",
-                "Part of its write capacity that a hot shard uses, above 1 when records are refused; the hottest only.",
+                "Part of its write capacity that a hot shard uses, above 1 when records are rejected; the hottest only.",
                 List.of("stream", "shard"));
         GaugeMetricFamily keys = new GaugeMetricFamily(
                 "millrace_hot_key_share_ratio",

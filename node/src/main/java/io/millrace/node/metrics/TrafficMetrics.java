@@ -39,11 +39,11 @@ public final class TrafficMetrics {
         outBytes = shardCounter(registry, "millrace_shard_out_bytes_total", "Bytes served to readers by this node.");
         outRecords =
                 shardCounter(registry, "millrace_shard_out_records_total", "Records served to readers by this node.");
-        throttled = Counter.build("millrace_shard_throttled_total", "Refusals because of the shard's rate.")
+        throttled = Counter.build("millrace_shard_throttled_total", "Rejections by the shard's rate limit.")
                 .labelNames("stream", "shard", "direction")
                 .register(registry);
-        put = latency(registry, "millrace_put_seconds", "From a put's arrival to its answer, forwarded ones included.");
-        get = latency(registry, "millrace_get_seconds", "GetRecords from arrival to answer, without long-poll waits.");
+        put = latency(registry, "millrace_put_seconds", "Put latency, including forwarded puts.");
+        get = latency(registry, "millrace_get_seconds", "GetRecords latency, excluding long-poll waits.");
         entryBytes = Histogram.build("millrace_entry_bytes", "Size of log entries with records.")
                 .exponentialBuckets(1024, 4, 8)
                 .register(registry);

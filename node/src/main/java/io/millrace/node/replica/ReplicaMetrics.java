@@ -113,7 +113,7 @@ final class ReplicaMetrics extends Collector {
                 cache.stats().missCount()));
         families.add(new CounterMetricFamily(
                 "millrace_damaged_blocks_repaired",
-                "Damaged blocks that were replaced by a peer's copy.",
+                "Corrupt blocks that were replaced by a peer's copy.",
                 repairedBlocks.sum()));
         families.add(new CounterMetricFamily(
                 "millrace_divergent_blocks_replaced",
@@ -125,7 +125,7 @@ final class ReplicaMetrics extends Collector {
                 "millrace_audit_read_bytes", "Bytes that were read from disk for audits.", auditedBytes.sum()));
         families.add(new CounterMetricFamily(
                 "millrace_damaged_stores_put_aside",
-                "Replicas whose files were damaged at the start and that were rebuilt from their peers.",
+                "Replicas whose files were corrupt at startup and that were rebuilt from their peers.",
                 storesPutAside.sum()));
         return families;
     }

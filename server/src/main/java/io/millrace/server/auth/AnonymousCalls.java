@@ -27,8 +27,7 @@ final class AnonymousCalls {
         this.cluster = cluster;
         served = Counter.build(
                         "millrace_anonymous_calls_total",
-                        "gRPC calls served without proof of who makes them, which security.authentication: required"
-                                + " refuses.")
+                        "gRPC calls served without credentials, which security.authentication: required" + " rejects.")
                 .register(metrics);
     }
 

@@ -77,7 +77,7 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
         wouldBeDenied = Counter.build(
                         "millrace_resource_policy_denials_total",
                         "Calls served that the policy of a stream or consumer denies, which security.resource-policies:"
-                                + " enforce refuses.")
+                                + " enforce rejects.")
                 .register(metrics);
     }
 

@@ -41,7 +41,7 @@ public final class DeliveryMetrics {
                 "millrace_delivery_expired_records_total",
                 "Records of interrupted writes that the stream no longer had when they were to be written again.",
                 registry);
-        retries = counter("millrace_delivery_retries_total", "Writes that failed and are tried again.", registry);
+        retries = counter("millrace_delivery_retries_total", "Writes that failed and are retried.", registry);
         freshness = Gauge.build(
                         "millrace_delivery_freshness_seconds", "Age of the oldest record that is not delivered yet.")
                 .labelNames(LABELS)

@@ -24,11 +24,11 @@ final class GatewayMetrics {
     private final Set<String> errors = ConcurrentHashMap.newKeySet();
 
     GatewayMetrics(CollectorRegistry registry, BytesInFlight bytes) {
-        requests = Counter.build("millrace_gateway_requests_total", "Answered requests of the Kinesis API.")
+        requests = Counter.build("millrace_gateway_requests_total", "Completed requests of the Kinesis API.")
                 .labelNames("operation", "error")
                 .register(registry);
         latency = Histogram.build(
-                        "millrace_gateway_request_seconds", "From a request to its answer, or its stream's end.")
+                        "millrace_gateway_request_seconds", "Time from a request to its response or its stream's end.")
                 .labelNames("operation")
                 .buckets(SECONDS)
                 .register(registry);
