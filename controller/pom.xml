@@ -71,5 +71,11 @@
       <artifactId>grpc-inprocess</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Registers the destinations whose specifications the tests create. -->
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-delivery</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

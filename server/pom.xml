@@ -105,5 +105,9 @@
       <artifactId>millrace-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-workers</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -63,7 +63,10 @@
       <artifactId>jackson-jq</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Connects to the addresses that it is given, which the JDK's client does not. -->
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-workers</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.apache.httpcomponents.client5</groupId>
       <artifactId>httpclient5</artifactId>

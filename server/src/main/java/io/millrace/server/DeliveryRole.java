@@ -7,6 +7,7 @@ import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.delivery.DeliveryArns;
 import io.millrace.common.delivery.EndpointKeys;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.metadata.MetadataImage;
@@ -59,7 +60,8 @@ final class DeliveryRole implements AutoCloseable {
                         delivery -> EndpointKeys.open(delivery, sealing.get())),
                 new DeliveryEngine.Cluster(
                         () -> Deliveries.in(image.get()),
-                        report -> report(channels, config.advertisedEndpoint(), signed(report))),
+                        report -> report(channels, config.advertisedEndpoint(), signed(report)),
+                        () -> image.get().cluster().allows(FeatureLevels.FIREHOSE_LAYOUT)),
                 this::client,
                 context.environment(),
                 context.metrics());

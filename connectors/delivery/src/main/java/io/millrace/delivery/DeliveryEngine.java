@@ -2,25 +2,18 @@ package io.millrace.delivery;
 
 import io.millrace.client.MillraceClient;
 import io.millrace.common.delivery.Deliveries;
-import io.millrace.common.env.DaemonThreads;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
-import io.millrace.common.env.Timers.Timer;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.RecordStep;
-import io.millrace.delivery.http.AllowedHost;
-import io.millrace.delivery.http.AllowedHosts;
-import io.millrace.delivery.http.BulkCalls;
-import io.millrace.delivery.http.EndpointCaller;
-import io.millrace.delivery.http.FunctionCalls;
-import io.millrace.delivery.http.NamedFunction;
+import io.millrace.delivery.function.FunctionCalls;
 import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.delivery.shard.DeliveryMemory;
 import io.millrace.delivery.shard.DeliveryWorker;
 import io.millrace.delivery.shard.ErrorRetry;
-import io.millrace.delivery.shard.Stall;
+import io.millrace.delivery.shard.Reasons;
 import io.millrace.delivery.shard.Target;
 import io.millrace.delivery.sink.Place;
 import io.millrace.delivery.sink.Places;
@@ -30,8 +23,17 @@ import io.millrace.proto.api.v1.DeliveryStatus;
 import io.millrace.proto.api.v1.ReportDeliveryRequest;
 import io.millrace.proto.api.v1.SchemaSpec;
 import io.millrace.query.Query;
+import io.millrace.workers.PeriodicTask;
+import io.millrace.workers.Worker;
+import io.millrace.workers.WorkerRunner;
+import io.millrace.workers.WorkerThreads;
+import io.millrace.workers.http.AllowedHost;
+import io.millrace.workers.http.AllowedHosts;
+import io.millrace.workers.http.EndpointCaller;
+import io.millrace.workers.http.NamedFunction;
 import io.prometheus.client.CollectorRegistry;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,10 +42,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -52,37 +51,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out deliveries on one server. It looks at the defined deliveries, has new destinations checked, and starts
- * and stops a worker for each delivery. Thread {@code millrace-delivery-1} does that, and may wait for consumer groups.
- * Thread {@code millrace-delivery-status-1} reports stalls, whatever the others wait for.
- * Threads {@code millrace-delivery-writer-N} wait for stores, {@code millrace-delivery-caller-N} for HTTP endpoints.
+ * Runs the deliveries of one server. Once a second it reads the defined deliveries, checks the destinations of new and
+ * updated ones, and has a {@link WorkerRunner} keep one worker running for each active one.
+ *
+ * <p>The thread {@code millrace-delivery-1} does this, and may wait for consumer groups. The thread
+ * {@code millrace-delivery-status-1} reports stalls, so reports continue while other threads are blocked. The threads
+ * {@code millrace-delivery-writer-N} wait for object stores, and {@code millrace-delivery-caller-N} for endpoints and
+ * functions.
  */
 public final class DeliveryEngine implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryEngine.class);
-    private static final Duration LOOK = Duration.ofSeconds(1);
-    private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
-
-    /** A worker that has failed counts as stalled until it has run for so long, or one that fails at each start would seem to work. */
-    private static final Duration PROBATION = Duration.ofSeconds(30);
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(40);
-    private static final String NO_START = "the worker cannot start: ";
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final int WRITERS = 16;
     private static final int CALLERS = 64;
     private static final int SHARE_READ_AHEAD = 32;
-    /** Three dots may follow. */
+    /** Leaves room for an ellipsis. */
     private static final int LONGEST_REASON = Deliveries.MAX_REASON - 3;
 
     /**
-     * What a server tells it.
+     * The settings of the server.
      *
-     * @param places where buckets are
-     * @param hosts what may be called for users
-     * @param functions what transforms records
-     * @param memory bytes of all objects that are gathered and written
-     * @param arn name of a delivery in AWS' APIs
-     * @param accessKey of a delivery's endpoint, opened; empty: it has none. Fails with an IllegalArgumentException when it cannot be opened
+     * @param places the locations of buckets
+     * @param hosts the hosts that may be called on behalf of users
+     * @param functions the functions that may transform records
+     * @param memory limit in bytes for all objects that are being buffered or written
+     * @param arn returns the name of a delivery in the AWS APIs
+     * @param accessKey returns the decrypted access key of a delivery's endpoint, or an empty string if it has none; throws
+     *     IllegalArgumentException if the key cannot be decrypted
      */
     public record Settings(
             List<Place> places,
@@ -93,23 +89,19 @@ public final class DeliveryEngine implements AutoCloseable {
             Function<Delivery, String> accessKey) {}
 
     /**
-     * What it knows of the cluster.
+     * The engine's view of the cluster.
      *
-     * @param deliveries all that are defined, as the server knows them now
-     * @param reports takes what was found out about one; fails with a MillraceException when nobody takes it
+     * @param deliveries returns all defined deliveries, as this server currently knows them
+     * @param reports sends a delivery's status to the controllers; throws MillraceException if none accepts it
+     * @param storesFailures whether the feature level allows leases to record that a file could not be finished
      */
-    public record Cluster(Supplier<List<Delivery>> deliveries, Consumer<ReportDeliveryRequest> reports) {}
+    public record Cluster(
+            Supplier<List<Delivery>> deliveries,
+            Consumer<ReportDeliveryRequest> reports,
+            BooleanSupplier storesFailures) {}
 
-    /** A worker and what it was started for. */
-    private record Running(String id, long version, SchemaSpec schema, DeliveryWorker worker, long startedNanos) {
-
-        boolean isOf(Delivery delivery) {
-            return id.equals(delivery.getId())
-                    && version == delivery.getVersion()
-                    && schema.equals(delivery.getSchema())
-                    && delivery.getStatus() == DeliveryStatus.DELIVERY_ACTIVE;
-        }
-    }
+    /** A worker is replaced when any of these changes. */
+    private record Revision(String id, long version, SchemaSpec schema) {}
 
     private final Settings settings;
     private final Cluster cluster;
@@ -119,26 +111,19 @@ public final class DeliveryEngine implements AutoCloseable {
     private final EndpointCaller endpoints;
     private final EndpointCaller functionCaller;
     private final FunctionCalls functions;
-    private final ThreadPoolExecutor writers;
-    private final ThreadPoolExecutor callers;
-    private final ThreadPoolExecutor thread;
+    private final ExecutorService writers;
+    private final ExecutorService callers;
     private final DeliveryWorker.Parts parts;
-    private final Timer timer;
-    private final AtomicBoolean looking = new AtomicBoolean();
+    private final WorkerRunner workers;
+    private final PeriodicTask reconciler;
+    private final PeriodicTask reporter;
     private final Set<String> checking = ConcurrentHashMap.newKeySet();
-    private final ThreadPoolExecutor statusThread;
-    private final AtomicBoolean reporting = new AtomicBoolean();
-    private final StallReports stalls;
-    // Written by the engine's thread alone.
-    private final Map<String, Running> running = new ConcurrentHashMap<>();
-    private final Map<String, Stall> failedWorkers = new ConcurrentHashMap<>();
-    private final Map<String, Long> notBefore = new HashMap<>();
     private volatile boolean closing;
 
     /**
-     * Begins.
+     * Starts the engine.
      *
-     * @param client asked for when the first delivery starts; it stays its owner's, who closes it after this
+     * @param client first called when a delivery starts; the caller owns the client and closes it after the engine
      */
     public DeliveryEngine(
             Settings settings,
@@ -157,7 +142,7 @@ public final class DeliveryEngine implements AutoCloseable {
                 environment.timers(),
                 EndpointCaller.LONGEST_REQUEST,
                 CALLERS);
-        // The operator has written their addresses, so none of them has to be allowed once more.
+        // The operator configures the addresses of functions, so the allow list does not apply to them.
         functionCaller = new EndpointCaller(
                 AllowedHosts.ALL,
                 SystemDefaultDnsResolver.INSTANCE,
@@ -165,9 +150,8 @@ public final class DeliveryEngine implements AutoCloseable {
                 EndpointCaller.LONGEST_FUNCTION,
                 CALLERS);
         functions = new FunctionCalls(settings.functions(), functionCaller);
-        writers = pool("millrace-delivery-writer-", WRITERS);
-        callers = pool("millrace-delivery-caller-", CALLERS);
-        thread = pool("millrace-delivery-", 1);
+        writers = WorkerThreads.pool("millrace-delivery-writer-", WRITERS);
+        callers = WorkerThreads.pool("millrace-delivery-caller-", CALLERS);
         DeliveryMemory memory = new DeliveryMemory(settings.memory(), writers);
         DeliveryMetrics series = new DeliveryMetrics(metrics);
         series.memory(memory::held);
@@ -181,113 +165,55 @@ public final class DeliveryEngine implements AutoCloseable {
                 writers,
                 callers,
                 environment,
-                series);
-        statusThread = pool("millrace-delivery-status-", 1);
-        stalls = new StallReports(cluster.reports(), series, environment.time());
-        timer = environment.timers().every(LOOK, this::lookSoon);
+                series,
+                cluster.storesFailures());
+        workers = new WorkerRunner("Delivery", environment.time(), DeliveryEngine::reason);
+        StallReports stalls = new StallReports(cluster.reports(), series, environment.time());
+        String failure = "Deliveries cannot be carried out for now";
+        reporter = new PeriodicTask(
+                "millrace-delivery-status-",
+                environment.timers(),
+                INTERVAL,
+                failure,
+                () -> stalls.update(cluster.deliveries().get(), workers::stall));
+        reconciler = new PeriodicTask("millrace-delivery-", environment.timers(), INTERVAL, failure, this::reconcile);
     }
 
-    /** Threads exist while there is work. The queue is bounded by a task for each shard. */
-    private static ThreadPoolExecutor pool(String prefix, int most) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                most,
-                most,
-                10,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                DaemonThreads.numbered(prefix),
-                new ThreadPoolExecutor.DiscardPolicy());
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
-    }
-
-    private void lookSoon() {
-        unlessBusy(thread, looking, this::look);
-        unlessBusy(
-                statusThread,
-                reporting,
-                () -> stalls.update(cluster.deliveries().get(), this::stall));
-    }
-
-    private static void unlessBusy(ExecutorService thread, AtomicBoolean busy, Runnable task) {
-        if (busy.compareAndSet(false, true)) {
-            thread.execute(() -> {
-                try {
-                    task.run();
-                } catch (RuntimeException e) {
-                    LOG.error("Deliveries cannot be carried out for now", e);
-                } finally {
-                    busy.set(false);
-                }
-            });
-        }
-    }
-
-    private Optional<Stall> stall(String delivery) {
-        return Optional.ofNullable(failedWorkers.get(delivery))
-                .or(() -> Optional.ofNullable(running.get(delivery))
-                        .flatMap(it -> it.worker().stall()));
-    }
-
-    private void look() {
-        Map<String, Delivery> defined = new HashMap<>();
-        cluster.deliveries().get().forEach(delivery -> defined.put(delivery.getName(), delivery));
-        for (Map.Entry<String, Running> entry : List.copyOf(running.entrySet())) {
-            boolean wanted = Optional.ofNullable(defined.get(entry.getKey()))
-                    .filter(entry.getValue()::isOf)
-                    .isPresent();
-            Optional<String> failure = entry.getValue().worker().failure();
-            if (!wanted || failure.isPresent()) {
-                running.remove(entry.getKey());
-                entry.getValue().worker().close();
-            }
-            if (failure.isPresent()) {
-                pause(entry.getKey(), failure.get());
-            } else if (environment.time().monotonicNanos() - entry.getValue().startedNanos() > PROBATION.toNanos()) {
-                failedWorkers.remove(entry.getKey());
-            }
-        }
-        failedWorkers
-                .keySet()
-                .removeIf(name ->
-                        !defined.containsKey(name) || defined.get(name).getStatus() != DeliveryStatus.DELIVERY_ACTIVE);
-        notBefore.keySet().retainAll(defined.keySet());
-        for (Delivery delivery : defined.values()) {
-            if (closing) {
-                return;
-            }
+    private void reconcile() {
+        Map<String, WorkerRunner.Definition> active = new HashMap<>();
+        List<Delivery> unchecked = new ArrayList<>();
+        for (Delivery delivery : cluster.deliveries().get()) {
             switch (delivery.getStatus()) {
-                case DELIVERY_CREATING, DELIVERY_UPDATING -> checkSoon(delivery);
-                case DELIVERY_ACTIVE -> start(delivery);
+                case DELIVERY_CREATING, DELIVERY_UPDATING -> unchecked.add(delivery);
+                case DELIVERY_ACTIVE ->
+                    active.put(
+                            delivery.getName(),
+                            new WorkerRunner.Definition(
+                                    new Revision(delivery.getId(), delivery.getVersion(), delivery.getSchema()),
+                                    () -> start(delivery)));
                 default -> {
-                    // nothing is to be done
+                    // Paused, failed and deleted deliveries have no worker.
                 }
             }
         }
+        workers.reconcile(active);
+        if (!closing) {
+            unchecked.forEach(this::checkSoon);
+        }
     }
 
-    private void start(Delivery delivery) {
-        String name = delivery.getName();
-        long now = environment.time().monotonicNanos();
-        boolean pauses = now - notBefore.getOrDefault(name, now) < 0;
-        if (running.containsKey(name) || pauses) {
-            return;
-        }
-        try {
-            DeliveryWorker worker = DeliveryWorker.start(
-                    parts,
-                    DeliveryTargets.of(delivery, settings.arn(), settings.accessKey()),
-                    new DeliveryWorker.Source(
-                            Deliveries.group(name),
-                            delivery.getSpec().getStreamName(),
-                            DeliveryTargets.start(delivery)));
-            running.put(name, new Running(delivery.getId(), delivery.getVersion(), delivery.getSchema(), worker, now));
-            notBefore.remove(name);
-            failedWorkers.computeIfPresent(name, (key, stall) -> stall.reason().startsWith(NO_START) ? null : stall);
-        } catch (RuntimeException e) {
-            pause(name, NO_START + (e instanceof IllegalArgumentException ? e.getMessage() : Stall.reason(e)));
-            LOG.warn("Delivery {} cannot begin on this server, trying again: {}", name, e.getMessage());
-        }
+    private Worker start(Delivery delivery) {
+        return DeliveryWorker.start(
+                parts,
+                DeliveryTargets.of(delivery, settings.arn(), settings.accessKey()),
+                new DeliveryWorker.Source(
+                        Deliveries.group(delivery.getName()),
+                        delivery.getSpec().getStreamName(),
+                        DeliveryTargets.start(delivery)));
+    }
+
+    private static String reason(Throwable e) {
+        return e instanceof IllegalArgumentException ? String.valueOf(e.getMessage()) : Reasons.of(e);
     }
 
     private void checkSoon(Delivery delivery) {
@@ -302,16 +228,7 @@ public final class DeliveryEngine implements AutoCloseable {
         }
     }
 
-    /** Before the next start. */
-    private void pause(String delivery, String reason) {
-        long since = Optional.ofNullable(failedWorkers.get(delivery))
-                .map(Stall::sinceMillis)
-                .orElseGet(environment.time()::wallMillis);
-        failedWorkers.put(delivery, new Stall(Stall.Cause.WORKER, since, reason));
-        notBefore.put(delivery, environment.time().monotonicNanos() + AFTER_FAILURE.toNanos());
-    }
-
-    /** Puts an object where the first ones would be, deletes it, and says how that went. An HTTP endpoint is not called. */
+    /** Checks the destination, writes and deletes a test object in each bucket, and reports the result. No records are sent. */
     private void check(Delivery delivery) {
         ReportDeliveryRequest.Builder report = ReportDeliveryRequest.newBuilder()
                 .setName(delivery.getName())
@@ -319,24 +236,20 @@ public final class DeliveryEngine implements AutoCloseable {
                 .setVersion(delivery.getVersion());
         try {
             Target target = DeliveryTargets.of(delivery, settings.arn(), settings.accessKey());
-            target.endpoint().ifPresent(endpoint -> endpoints.check(endpoint.url()));
-            if (target.index().isPresent()) {
-                target.endpoint().ifPresent(cluster -> BulkCalls.check(endpoints, cluster));
-            }
+            target.output().recipient().ifPresent(recipient -> recipient.check(endpoints));
             target.steps().forEach(this::check);
             for (Target.Check object : target.checks(
                     delivery.getSpec().getStreamName(), environment.time().wallMillis(), random.nextLong())) {
                 Sink sink = places.sink(object.bucket());
-                sink.write(object.key(), new ObjectBytes(), target.traits());
+                sink.write(object.key(), new ObjectBytes(), target.route().traits());
                 sink.delete(object.key());
             }
             report.setStatus(DeliveryStatus.DELIVERY_ACTIVE);
         } catch (RuntimeException | StackOverflowError e) {
             if (closing) {
-                return; // another server will check it
+                return; // Another server will check it.
             }
-            String reason = e instanceof IllegalArgumentException ? String.valueOf(e.getMessage()) : Stall.reason(e);
-            report.setStatus(DeliveryStatus.DELIVERY_FAILED).setReason(QuotedText.shortened(reason, LONGEST_REASON));
+            report.setStatus(DeliveryStatus.DELIVERY_FAILED).setReason(QuotedText.shortened(reason(e), LONGEST_REASON));
         }
         try {
             cluster.reports().accept(report.build());
@@ -346,7 +259,7 @@ public final class DeliveryEngine implements AutoCloseable {
         }
     }
 
-    /** What the controllers cannot know: functions are the servers' setting, and queries are read here. */
+    /** Checks what the controllers cannot: that this server has the function and can parse the query. */
     private void check(RecordStep step) {
         if (step.kind() == RecordStep.Kind.CALL_FUNCTION) {
             var unused = functions.url(step.text());
@@ -356,10 +269,11 @@ public final class DeliveryEngine implements AutoCloseable {
     }
 
     /**
-     * Delivers again what the next object among a delivery's errors has.
+     * Redelivers the records of the next object in a delivery's error output.
      *
-     * @param after name of the object before; empty: from the first
-     * @return empty: there is none. Fails with a SinkException or an IllegalArgumentException that says why nothing could be done
+     * @param after name of the previous object, or an empty string to start with the first
+     * @return the outcome, or empty if there is no further object; completes exceptionally, with a message for the user, if the
+     *     store fails or the delivery does not exist
      */
     public CompletableFuture<Optional<ErrorRetry.Outcome>> retryErrors(String name, String after) {
         return CompletableFuture.supplyAsync(
@@ -375,41 +289,17 @@ public final class DeliveryEngine implements AutoCloseable {
                 callers);
     }
 
-    /** Writes what the stores take now, and gives all shards to other servers. */
+    /** Writes what the stores currently accept, and hands all shards over to other servers. */
     @Override
     public void close() {
         closing = true;
-        timer.cancel();
-        thread.execute(() -> {
-            List<Running> all = List.copyOf(running.values());
-            running.clear();
-            closeAll(all);
-        });
-        statusThread.shutdownNow();
-        end(thread);
-        end(callers);
-        end(writers);
+        workers.stopStarting();
+        reporter.cancel();
+        reconciler.finish(workers::stopAll);
+        WorkerThreads.stop(callers);
+        WorkerThreads.stop(writers);
         endpoints.close();
         functionCaller.close();
         places.close();
-    }
-
-    /** At the same time, for each may wait for its store. */
-    private static void closeAll(List<Running> all) {
-        ExecutorService closers = pool("millrace-delivery-close-", Math.max(1, all.size()));
-        all.forEach(one -> closers.execute(one.worker()::close));
-        end(closers);
-    }
-
-    private static void end(ExecutorService executor) {
-        executor.shutdown();
-        try {
-            if (!executor.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-                executor.shutdownNow();
-            }
-        } catch (InterruptedException e) {
-            executor.shutdownNow();
-            Thread.currentThread().interrupt();
-        }
     }
 }

@@ -6,7 +6,6 @@ import io.millrace.client.MillraceClient;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.delivery.http.AllowedHost;
 import io.millrace.delivery.sink.Place;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliverySpec;
@@ -18,6 +17,7 @@ import io.millrace.proto.api.v1.RecordFormat;
 import io.millrace.proto.api.v1.ReportDeliveryRequest;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestPorts;
+import io.millrace.workers.http.AllowedHost;
 import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -90,7 +90,8 @@ class DeliveryEngineTest {
                                 1 << 25,
                                 delivery -> "arn/" + delivery.getId(),
                                 delivery -> ""),
-                        new DeliveryEngine.Cluster(() -> deliveries, report -> reports.put(report.getName(), report)),
+                        new DeliveryEngine.Cluster(
+                                () -> deliveries, report -> reports.put(report.getName(), report), () -> true),
                         () -> client,
                         environment,
                         new CollectorRegistry())) {
@@ -127,7 +128,8 @@ class DeliveryEngineTest {
         try (SystemEnvironment environment = new SystemEnvironment();
                 DeliveryEngine engine = new DeliveryEngine(
                         new DeliveryEngine.Settings(List.of(), List.of(), List.of(), 1 << 25, it -> "arn", it -> ""),
-                        new DeliveryEngine.Cluster(() -> deliveries, report -> reports.put(report.getName(), report)),
+                        new DeliveryEngine.Cluster(
+                                () -> deliveries, report -> reports.put(report.getName(), report), () -> true),
                         () -> {
                             throw new MillraceException(ErrorCode.UNAVAILABLE, "no server answers");
                         },

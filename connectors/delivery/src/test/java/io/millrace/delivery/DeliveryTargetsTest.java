@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.client.StartPosition;
 import io.millrace.common.delivery.KeyTemplate;
+import io.millrace.delivery.destination.http.HttpRecipient;
+import io.millrace.delivery.destination.search.SearchIndex;
+import io.millrace.delivery.destination.search.SearchRecipient;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.RecordFormat;
-import io.millrace.delivery.http.Endpoint;
 import io.millrace.delivery.name.ChannelNames;
 import io.millrace.delivery.name.ObjectNames;
-import io.millrace.delivery.name.SearchIndex;
 import io.millrace.delivery.shard.Target;
 import io.millrace.delivery.sink.Sink;
 import io.millrace.proto.api.v1.Delivery;
@@ -23,6 +24,7 @@ import io.millrace.proto.api.v1.ObjectDestination;
 import io.millrace.proto.api.v1.SchemaSpec;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StartingPosition;
+import io.millrace.workers.http.Endpoint;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -57,19 +59,20 @@ class DeliveryTargetsTest {
                 DeliveryTargets.of(delivery(object().setErrorPrefix("bad/")), it -> "arn/" + it.getId(), it -> "");
 
         assertThat(target.arn()).isEqualTo("arn/d-1");
-        assertThat(target.bucket()).isEqualTo("logs");
-        ChannelNames names = (ChannelNames) target.names();
+        assertThat(target.route().bucket()).isEqualTo("logs");
+        ChannelNames names = (ChannelNames) target.route().names();
         assertThat(names.key()).hasToString(KeyTemplate.DEFAULT.toString());
         assertThat(names.deadLetterKey()).hasToString("bad/!{yyyy}/!{MM}/!{dd}/!{HH}/!{channel-name}!{extension}");
-        assertThat(target.traits()).isEqualTo(new Sink.Traits("123456789012", "STANDARD_IA"));
-        assertThat(target.format()).isEqualTo(RecordFormat.TEXT);
-        assertThat(target.compression()).isEqualTo(Compression.ZSTD);
-        assertThat(target.freshness()).isEqualTo(Duration.ofSeconds(20));
+        assertThat(target.route().traits()).isEqualTo(new Sink.Traits("123456789012", "STANDARD_IA"));
+        assertThat(target.output().format()).isEqualTo(RecordFormat.TEXT);
+        assertThat(target.route().compression()).isEqualTo(Compression.ZSTD);
+        assertThat(target.route().freshness()).isEqualTo(Duration.ofSeconds(20));
     }
 
     @Test
     void deadLettersAlwaysHaveAPlace() {
         assertThat(DeliveryTargets.of(delivery(object()), Delivery::getId, it -> "")
+                        .route()
                         .names()
                         .deadLetters(new ObjectNames.Origin("s", 0, "-1")))
                 .startsWith("kinesis-channel-errors/archive/1970/");
@@ -123,17 +126,18 @@ class DeliveryTargetsTest {
                 .build();
         Target target = DeliveryTargets.of(delivery, Delivery::getId, it -> "secret");
 
-        assertThat(target.format()).isEqualTo(RecordFormat.REQUEST);
-        assertThat(target.bucket()).isEqualTo("lake");
+        assertThat(target.output().format()).isEqualTo(RecordFormat.REQUEST);
+        assertThat(target.route().bucket()).isEqualTo("lake");
         ObjectNames.Origin origin = new ObjectNames.Origin("s", 0, "-1");
-        assertThat(target.names().records(origin)).startsWith("in/http-endpoint-failed/1970/01/01/00/archive-");
-        assertThat(target.names().deadLetters(origin)).startsWith("in/processing-failed/1970/01/01/00/archive-");
-        Endpoint endpoint = target.endpoint().orElseThrow();
+        assertThat(target.route().names().records(origin)).startsWith("in/http-endpoint-failed/1970/01/01/00/archive-");
+        assertThat(target.route().names().deadLetters(origin))
+                .startsWith("in/processing-failed/1970/01/01/00/archive-");
+        Endpoint endpoint = ((HttpRecipient) target.output().recipient().orElseThrow()).endpoint();
         assertThat(endpoint.headers())
                 .containsEntry("X-Amz-Firehose-Access-Key", "secret")
                 .containsEntry("X-Amz-Firehose-Common-Attributes", "{\"commonAttributes\":{\"team\":\"ads\"}}");
-        assertThat(endpoint.compression()).isEqualTo(Compression.GZIP);
-        assertThat(endpoint.timeout()).isEqualTo(Duration.ofMinutes(1));
+        assertThat(endpoint.gzip()).isTrue();
+        assertThat(target.output().retryDuration()).isEqualTo(Duration.ofMinutes(1));
         assertThat(target).asString().doesNotContain("secret");
     }
 
@@ -155,14 +159,17 @@ class DeliveryTargetsTest {
                 .build();
         Target target = DeliveryTargets.of(delivery, Delivery::getId, it -> "secret");
 
-        assertThat(target.format()).isEqualTo(RecordFormat.DOCUMENT);
-        assertThat(target.index()).contains(new SearchIndex("logs", SearchIndex.Rotation.DAY, "", true));
-        Endpoint endpoint = target.endpoint().orElseThrow();
+        assertThat(target.output().format()).isEqualTo(RecordFormat.DOCUMENT);
+        SearchRecipient recipient =
+                (SearchRecipient) target.output().recipient().orElseThrow();
+        assertThat(recipient.index()).isEqualTo(new SearchIndex("logs", SearchIndex.Rotation.DAY, "", true));
+        Endpoint endpoint = recipient.endpoint();
         assertThat(endpoint.url()).asString().startsWith("https://search.example:9200/_bulk?");
         assertThat(endpoint.headers()).containsExactly(Map.entry("Authorization", "Basic ZWxhc3RpYzpzZWNyZXQ="));
         ObjectNames.Origin origin = new ObjectNames.Origin("s", 0, "-1");
-        assertThat(target.names().records(origin)).startsWith("in/AmazonOpenSearchService-failed/1970/");
-        assertThat(target.backup().orElseThrow().names().records(origin)).startsWith("in/1970/01/01/00/archive-");
+        assertThat(target.route().names().records(origin)).startsWith("in/AmazonOpenSearchService-failed/1970/");
+        assertThat(target.route().backup().orElseThrow().names().records(origin))
+                .startsWith("in/1970/01/01/00/archive-");
         assertThat(target.checks("s", 0, 0xabc))
                 .containsExactly(
                         new Target.Check("lake", "in/AmazonOpenSearchService-failed/1970/01/01/00/_check-abc"),
@@ -188,8 +195,9 @@ class DeliveryTargetsTest {
         Target target = DeliveryTargets.of(delivery, Delivery::getId, it -> "");
         ObjectNames.Origin origin = new ObjectNames.Origin("s", 0, "-1");
 
-        assertThat(target.names().records(origin)).endsWith(".parquet");
-        assertThat(target.backup().orElseThrow().names().records(origin)).doesNotContain("parquet");
+        assertThat(target.route().names().records(origin)).endsWith(".parquet");
+        assertThat(target.route().backup().orElseThrow().names().records(origin))
+                .doesNotContain("parquet");
     }
 
     @Test
@@ -200,12 +208,14 @@ class DeliveryTargetsTest {
                 .setFormat(io.millrace.proto.api.v1.RecordFormat.FORMAT_PARQUET)
                 .setSchemaName("orders");
         assertThat(DeliveryTargets.of(delivery.build(), Delivery::getId, it -> "")
+                        .output()
                         .schema()
                         .orElseThrow())
                 .hasToString("id integer, weight double");
 
         delivery.getSpecBuilder().setFirehoseLayout(true);
         assertThat(DeliveryTargets.of(delivery.build(), Delivery::getId, it -> "")
+                        .output()
                         .schema()
                         .orElseThrow())
                 .hasToString("id int, weight float");

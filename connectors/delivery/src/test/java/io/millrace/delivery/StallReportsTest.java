@@ -3,12 +3,12 @@ package io.millrace.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.delivery.metrics.DeliveryMetrics;
-import io.millrace.delivery.shard.Stall;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliveryProgress;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.DeliveryStatus;
 import io.millrace.testkit.SimulatedEnvironment;
+import io.millrace.workers.Stall;
 import io.prometheus.client.CollectorRegistry;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,12 +1,18 @@
 package io.millrace.controller.api;
 
-import io.millrace.common.delivery.Buckets;
+import static io.millrace.common.delivery.FieldChecks.between;
+import static io.millrace.common.delivery.FieldChecks.checkLength;
+import static io.millrace.common.delivery.FieldChecks.invalid;
+import static io.millrace.common.delivery.FieldChecks.matching;
+
+import io.millrace.common.delivery.BucketChecks;
 import io.millrace.common.delivery.Deliveries;
+import io.millrace.common.delivery.DestinationRules;
+import io.millrace.common.delivery.Destinations;
+import io.millrace.common.delivery.EndpointChecks;
 import io.millrace.common.delivery.EndpointKeys;
 import io.millrace.common.delivery.EndpointUrls;
 import io.millrace.common.delivery.FirehosePrefix;
-import io.millrace.common.delivery.KeyTemplate;
-import io.millrace.common.error.ConstraintMessages;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
@@ -15,9 +21,7 @@ import io.millrace.proto.api.v1.CreateDeliveryRequest;
 import io.millrace.proto.api.v1.CreateStreamRequest;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.DeliveryStatus;
-import io.millrace.proto.api.v1.FirehoseNames;
 import io.millrace.proto.api.v1.ObjectCompression;
-import io.millrace.proto.api.v1.ObjectDestination;
 import io.millrace.proto.api.v1.RecordFormat;
 import io.millrace.proto.api.v1.RecordProcessor;
 import io.millrace.proto.api.v1.RecordStep;
@@ -42,14 +46,6 @@ import java.util.regex.Pattern;
 final class DeliveryRequests {
 
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9_.-]{1,64}");
-    private static final Pattern PREFIX = Pattern.compile("[A-Za-z0-9._/-]{0,512}");
-    private static final Pattern ACCOUNT = Pattern.compile("|\\d{12}");
-    private static final Pattern STORAGE_CLASS = Pattern.compile("[A-Z_]{0,64}");
-    private static final String DEFAULT_ERROR_PREFIX = "kinesis-channel-errors/";
-    static final int DEFAULT_FRESHNESS = 300;
-    static final int MAX_FRESHNESS = 900;
-    private static final int MAX_TEXT = 2048;
-    private static final int MAX_SIZE = 128;
     private static final int MAX_THROUGHPUT = 100;
     private static final int MAX_PROCESSORS = 10;
     private static final int MAX_DELIMITER = 128;
@@ -60,7 +56,6 @@ final class DeliveryRequests {
     private static final int DEFAULT_BATCH = 1 << 20;
     private static final int MIN_BATCH = 200 << 10;
     private static final int MAX_BATCH = 3 << 20;
-    private static final Pattern EXTENSION = Pattern.compile("|\\.[0-9a-z!\\-_.*'()]{1,127}");
 
     private DeliveryRequests() {}
 
@@ -78,7 +73,7 @@ final class DeliveryRequests {
         DeliverySpec given = storable(request.getSpec(), cluster)
                 .setFirehoseLayout(cluster.allows(FeatureLevels.FIREHOSE_LAYOUT))
                 .build();
-        DeliverySpec spec = keys.sealed(id, checked(request.getName(), given), Optional.empty());
+        DeliverySpec spec = keys.sealed(id, checked(request.getName(), given, cluster), Optional.empty());
         checkQueries(spec, DeliverySpec.getDefaultInstance());
         PutDefinitionCommand.Builder command =
                 put(request.getName(), spec).setId(id).putAllTags(AdminCommands.tags(request.getTagsMap()));
@@ -97,9 +92,6 @@ final class DeliveryRequests {
             }
             if (spec.hasBackup()) {
                 spec.getBackupBuilder().clearRoleArn().clearLoggingConfiguration();
-            }
-            if (spec.getHttp().hasIndex()) {
-                spec.getHttpBuilder().getIndexBuilder().clearIdOptionsNamed();
             }
         }
         return spec;
@@ -135,7 +127,8 @@ final class DeliveryRequests {
                 request.getName(),
                 storable(EndpointUrls.restored(request.getSpec(), before), cluster)
                         .setFirehoseLayout(before.getFirehoseLayout())
-                        .build());
+                        .build(),
+                cluster);
         checkQueries(spec, before);
         if (!spec.getStart().equals(before.getStart())) {
             throw new MillraceException(
@@ -154,16 +147,18 @@ final class DeliveryRequests {
         if (!destination(spec).equals(destination(before))) {
             throw new MillraceException(
                     ErrorCode.INVALID_ARGUMENT,
-                    "Delivery " + request.getName() + " goes to " + destination(before)
-                            + ", and that cannot be changed. Make another one.");
+                    "Delivery " + request.getName() + " goes to "
+                            + destination(before).description() + ", and that cannot be changed. Make another one.");
         }
         return put(request.getName(), keys.sealed(present.getId(), spec, Optional.of(before)))
                 .setSeenVersion(request.getVersion())
                 .build();
     }
 
-    private static String destination(DeliverySpec spec) {
-        return spec.hasObject() ? "a bucket" : spec.getHttp().hasIndex() ? "a search index" : "an HTTP endpoint";
+    private static DestinationRules destination(DeliverySpec spec) {
+        return Destinations.find(spec)
+                .orElseThrow(() -> invalid(
+                        "destination", spec.getDestinationCase(), "be an object destination or an HTTP endpoint"));
     }
 
     private static PutDefinitionCommand.Builder put(String name, DeliverySpec spec) {
@@ -204,7 +199,7 @@ final class DeliveryRequests {
                 .build();
     }
 
-    private static DeliverySpec checked(String name, DeliverySpec given) {
+    private static DeliverySpec checked(String name, DeliverySpec given, ClusterInfo cluster) {
         DeliverySpec spec = given;
         if (given.getDeliveryStream().getDirectPut()) {
             String own = Deliveries.ownStream(name);
@@ -224,10 +219,7 @@ final class DeliveryRequests {
                 || spec.getFormat() == RecordFormat.UNRECOGNIZED) {
             throw invalid("format", spec.getFormat(), "be FORMAT_JSON, FORMAT_TEXT, FORMAT_BYTES or FORMAT_PARQUET");
         }
-        if (!spec.hasObject() && !spec.hasHttp()) {
-            throw invalid("destination", spec.getDestinationCase(), "be an object destination or an HTTP endpoint");
-        }
-        EndpointChecks.checkFormat(spec);
+        DestinationRules destination = destination(spec);
         if (spec.hasBackup() && (spec.hasHttp() || !spec.getBackup().hasNames())) {
             throw invalid("backup", "", "have names, and belong to a delivery to a bucket");
         }
@@ -251,13 +243,11 @@ final class DeliveryRequests {
         checkLength("source_role_arn", spec.getDeliveryStream().getSourceRoleArn());
         checkLength("logging_configuration", spec.getLoggingConfiguration());
         if (spec.hasBackup()) {
-            spec = spec.toBuilder().setBackup(checked(name, spec.getBackup())).build();
+            spec = spec.toBuilder()
+                    .setBackup(BucketChecks.checked(name, spec.getBackup()))
+                    .build();
         }
-        return spec.hasHttp()
-                ? spec.toBuilder()
-                        .setHttp(EndpointChecks.checked(name, spec.getHttp()))
-                        .build()
-                : spec.toBuilder().setObject(checked(name, spec.getObject())).build();
+        return destination.checked(name, spec, cluster);
     }
 
     private static void checkSchema(DeliverySpec spec) {
@@ -295,7 +285,7 @@ final class DeliveryRequests {
         if (processor.getStep() == RecordStep.CALL_FUNCTION) {
             matching(FUNCTION, "processors.function", processor.getFunction());
             between("processors.retries", processor.getRetries(), MAX_FUNCTION_RETRIES);
-            between("processors.interval_seconds", processor.getIntervalSeconds(), MAX_FRESHNESS);
+            between("processors.interval_seconds", processor.getIntervalSeconds(), BucketChecks.MAX_FRESHNESS);
             checkLength("processors.role_arn", processor.getRoleArn());
             int bytes = processor.getBatchBytes();
             if (bytes != 0 && (bytes < MIN_BATCH || bytes > MAX_BATCH)) {
@@ -370,81 +360,5 @@ final class DeliveryRequests {
                         "have 1 to " + MAX_DELIMITER + " bytes");
             }
         }
-    }
-
-    static void between(String member, int value, int most) {
-        if (value < 0 || value > most) {
-            throw invalid(member, Integer.toUnsignedLong(value), "be from 0 to " + most);
-        }
-    }
-
-    static ObjectDestination checked(String name, ObjectDestination object) {
-        matching(Buckets.NAME, "bucket", object.getBucket());
-        matching(PREFIX, "error_prefix", object.getErrorPrefix());
-        matching(ACCOUNT, "expected_bucket_owner", object.getExpectedBucketOwner());
-        matching(STORAGE_CLASS, "storage_class", object.getStorageClass());
-        if (object.getErrorPrefix().startsWith("/") || object.getErrorPrefix().contains("..")) {
-            throw invalid("error_prefix", object.getErrorPrefix(), "not begin with '/' and have no '..'");
-        }
-        if (object.getCompression() == ObjectCompression.UNRECOGNIZED) {
-            throw invalid("compression", object.getCompressionValue(), "be one that this version knows");
-        }
-        between("size_mib", object.getSizeMib(), MAX_SIZE);
-        int freshness = object.getFreshnessSeconds();
-        between("freshness_seconds", freshness, MAX_FRESHNESS);
-        ObjectDestination.Builder usual =
-                object.toBuilder().setFreshnessSeconds(object.hasFreshnessSeconds() ? freshness : DEFAULT_FRESHNESS);
-        if (object.hasNames()) {
-            checkNames(object);
-            return usual.build();
-        }
-        return usual.setKeyTemplate(keyTemplate(object.getKeyTemplate()))
-                .setErrorPrefix(
-                        object.getErrorPrefix().isEmpty() ? DEFAULT_ERROR_PREFIX + name : object.getErrorPrefix())
-                .build();
-    }
-
-    private static void checkNames(ObjectDestination object) {
-        if (!object.getKeyTemplate().isEmpty() || !object.getErrorPrefix().isEmpty()) {
-            throw invalid("names", "", "not be there beside key_template or error_prefix");
-        }
-        FirehoseNames names = object.getNames();
-        matching(EXTENSION, "names.file_extension", names.getFileExtension());
-        checkLength("names.prefix", names.getPrefix());
-        checkLength("names.error_output_prefix", names.getErrorOutputPrefix());
-        try {
-            FirehosePrefix.ofRecords(names.getPrefix());
-            FirehosePrefix.ofErrors(names.getErrorOutputPrefix(), names.getPrefix());
-            FirehosePrefix.zone(names.getTimeZone());
-        } catch (IllegalArgumentException wrong) {
-            throw new MillraceException(ErrorCode.INVALID_ARGUMENT, String.valueOf(wrong.getMessage()), wrong);
-        }
-    }
-
-    private static String keyTemplate(String text) {
-        if (text.isEmpty()) {
-            return KeyTemplate.DEFAULT.toString();
-        }
-        try {
-            return KeyTemplate.parse(text).toString();
-        } catch (IllegalArgumentException wrong) {
-            throw new MillraceException(ErrorCode.INVALID_ARGUMENT, "The " + wrong.getMessage() + ".", wrong);
-        }
-    }
-
-    static void matching(Pattern pattern, String member, String value) {
-        if (!pattern.matcher(value).matches()) {
-            throw invalid(member, value, "satisfy regular expression pattern: " + pattern);
-        }
-    }
-
-    static void checkLength(String member, String text) {
-        if (text.length() > MAX_TEXT) {
-            throw invalid(member, text, "have length less than or equal to " + MAX_TEXT);
-        }
-    }
-
-    static MillraceException invalid(String member, Object value, String constraint) {
-        return new MillraceException(ErrorCode.VALIDATION, ConstraintMessages.violation(member, value, constraint));
     }
 }

@@ -1,8 +1,8 @@
 package io.millrace.server.config;
 
-import io.millrace.delivery.http.AllowedHost;
-import io.millrace.delivery.http.NamedFunction;
 import io.millrace.delivery.sink.Place;
+import io.millrace.workers.http.AllowedHost;
+import io.millrace.workers.http.NamedFunction;
 import java.util.List;
 
 /** Deliveries of streams to buckets. */

@@ -2,9 +2,9 @@ package io.millrace.server.config;
 
 import io.millrace.common.file.UserPath;
 import io.millrace.common.id.NodeId;
-import io.millrace.delivery.http.AllowedHost;
-import io.millrace.delivery.http.NamedFunction;
 import io.millrace.delivery.sink.Place;
+import io.millrace.workers.http.AllowedHost;
+import io.millrace.workers.http.NamedFunction;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.nio.file.Path;

@@ -22,7 +22,7 @@ import java.util.zip.ZipOutputStream;
 public enum Compression {
     NONE("") {
         @Override
-        OutputStream over(ObjectBytes target, String name) {
+        public OutputStream over(ObjectBytes target, String name) {
             return target;
         }
 
@@ -33,7 +33,7 @@ public enum Compression {
     },
     GZIP(".gz") {
         @Override
-        OutputStream over(ObjectBytes target, String name) throws IOException {
+        public OutputStream over(ObjectBytes target, String name) throws IOException {
             return new GZIPOutputStream(target, BUFFER);
         }
 
@@ -44,7 +44,7 @@ public enum Compression {
     },
     ZSTD(".zst") {
         @Override
-        OutputStream over(ObjectBytes target, String name) throws IOException {
+        public OutputStream over(ObjectBytes target, String name) throws IOException {
             return new ZstdOutputStream(target);
         }
 
@@ -56,7 +56,7 @@ public enum Compression {
     /** One entry with the name of the object, without its extension. */
     ZIP(".zip") {
         @Override
-        OutputStream over(ObjectBytes target, String name) throws IOException {
+        public OutputStream over(ObjectBytes target, String name) throws IOException {
             String file = name.substring(name.lastIndexOf('/') + 1);
             int end = file.lastIndexOf('.');
             ZipEntry entry = new ZipEntry(end > 0 ? file.substring(0, end) : file);
@@ -78,7 +78,7 @@ public enum Compression {
     /** In Google's framing format, which other tools call Snappy's stream format. */
     SNAPPY(".snappy") {
         @Override
-        OutputStream over(ObjectBytes target, String name) throws IOException {
+        public OutputStream over(ObjectBytes target, String name) throws IOException {
             return new SnappyFramedOutputStream(target);
         }
 
@@ -90,7 +90,7 @@ public enum Compression {
     /** In the blocks of Hadoop's SnappyCodec. */
     HADOOP_SNAPPY(".hsnappy") {
         @Override
-        OutputStream over(ObjectBytes target, String name) throws IOException {
+        public OutputStream over(ObjectBytes target, String name) throws IOException {
             return new SnappyHadoopStreams().createOutputStream(target);
         }
 
@@ -158,5 +158,5 @@ public enum Compression {
         }
     }
 
-    abstract OutputStream over(ObjectBytes target, String name) throws IOException;
+    public abstract OutputStream over(ObjectBytes target, String name) throws IOException;
 }

@@ -3,23 +3,19 @@ package io.millrace.delivery.format;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
 
 /**
- * Records for an HTTP endpoint. While they are gathered each is a line, {@code ARRIVAL BASE64}: the body of a request can be made of it as well as lines
- * for those who look after what was not delivered. Either is shorter than these lines and {@link #MAX_FRAME} bytes.
+ * Records of any bytes for a remote destination. While they are gathered each is a line, {@code ARRIVAL BASE64}: the body of a request can be made of it as well as lines
+ * for those who look after what was not delivered.
  */
 public final class RequestRecords {
 
     /** Most records of a request. */
     public static final int MAX = 10_000;
-
-    /** What a body has beside its records, at most. */
-    public static final int MAX_FRAME = 1024;
 
     private RequestRecords() {}
 
@@ -34,32 +30,6 @@ public final class RequestRecords {
         return line;
     }
 
-    /**
-     * The body of a request.
-     *
-     * @param lines stay as they are
-     * @param nowMillis when the request is made
-     * @param compression none or gzip
-     */
-    public static ObjectBytes body(ObjectBytes lines, String requestId, long nowMillis, Compression compression) {
-        ObjectBytes body = new ObjectBytes();
-        try (OutputStream out = compression.over(body, requestId)) {
-            out.write(ascii("{\"requestId\":\"" + requestId + "\",\"timestamp\":" + nowMillis + ",\"records\":["));
-            byte[][] separator = {ascii("{\"data\":\""), ascii(",{\"data\":\"")};
-            byte[] end = ascii("\"}");
-            int[] count = {0};
-            each(lines, (arrivalMillis, data) -> {
-                out.write(separator[Math.min(1, count[0]++)]);
-                out.write(ascii(data));
-                out.write(end);
-            });
-            out.write(ascii("]}"));
-        } catch (IOException e) {
-            throw new UncheckedIOException("memory cannot be written", e);
-        }
-        return body;
-    }
-
     /** Lines of JSON, one for each record, with its payload. */
     public static ObjectBytes failed(ObjectBytes lines, Failure failure) {
         ObjectBytes failed = new ObjectBytes();
@@ -71,12 +41,14 @@ public final class RequestRecords {
         return failed;
     }
 
-    private interface Visitor {
+    /** Receives buffered records in order. */
+    public interface Visitor {
         /** @param data payload, in base64 */
         void visit(long arrivalMillis, String data) throws IOException;
     }
 
-    private static void each(ObjectBytes lines, Visitor visitor) throws IOException {
+    /** Reads buffered records, which stay unchanged. */
+    public static void each(ObjectBytes lines, Visitor visitor) throws IOException {
         try (BufferedReader reader =
                 new BufferedReader(new InputStreamReader(lines.open(), StandardCharsets.ISO_8859_1))) {
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {

@@ -8,7 +8,7 @@ import java.io.OutputStream;
 import java.util.Map;
 
 /** A record that nobody has taken, as a line of JSON with its payload, in the members that Amazon Data Firehose has. */
-final class UndeliveredLine {
+public final class UndeliveredLine {
 
     private static final JsonFactory JSON =
             JsonFactory.builder().disable(StreamWriteFeature.AUTO_CLOSE_TARGET).build();
@@ -22,7 +22,8 @@ final class UndeliveredLine {
      * @param data payload, in base64
      * @param more further members
      */
-    static void write(OutputStream out, Failure failure, long arrivalMillis, String data, Map<String, String> more)
+    public static void write(
+            OutputStream out, Failure failure, long arrivalMillis, String data, Map<String, String> more)
             throws IOException {
         try (JsonGenerator json = JSON.createGenerator(out)) {
             json.writeStartObject();

@@ -11,10 +11,12 @@ import io.millrace.client.StartPosition;
 import io.millrace.common.env.Environment;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.delivery.http.EndpointCalls;
-import io.millrace.delivery.http.FunctionCalls;
+import io.millrace.delivery.function.FunctionCalls;
 import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.delivery.sink.Places;
+import io.millrace.workers.Stall;
+import io.millrace.workers.Worker;
+import io.millrace.workers.http.EndpointCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +24,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A delivery's work on this server: one worker of the consumer group that shares the stream's shards among all servers. Any thread.
  */
-public final class DeliveryWorker implements AutoCloseable {
+public final class DeliveryWorker implements Worker {
 
     /** Less than the hand-over time of the group, so that a shard is never taken away while its last object is written. */
     private static final Duration LEAVING = Duration.ofSeconds(20);
@@ -54,6 +57,7 @@ public final class DeliveryWorker implements AutoCloseable {
      * @param writers runs what waits for stores
      * @param callers runs what waits for endpoints and functions, so that one that hangs holds up no store
      * @param readAhead bytes that each worker reads ahead
+     * @param storesFailures whether leases may record that a file could not be finished
      */
     public record Parts(
             Supplier<MillraceClient> client,
@@ -65,7 +69,8 @@ public final class DeliveryWorker implements AutoCloseable {
             Executor writers,
             Executor callers,
             Environment environment,
-            DeliveryMetrics metrics) {}
+            DeliveryMetrics metrics,
+            BooleanSupplier storesFailures) {}
 
     /**
      * What to read.
@@ -104,10 +109,11 @@ public final class DeliveryWorker implements AutoCloseable {
 
     private void stop(HeldShard shard) {
         stopped = Optional.of(shard.stream() + "/" + shard.shardId() + ": "
-                + shard.failure().map(Stall::reason).orElse("it cannot be read"));
+                + shard.failure().map(Reasons::of).orElse("it cannot be read"));
     }
 
     /** Why it must be started anew: it has left the group, or one of its shards stands still. Empty: it works. */
+    @Override
     public Optional<String> failure() {
         ConsumerGroup joined = group;
         return shards.stream()
@@ -120,6 +126,7 @@ public final class DeliveryWorker implements AutoCloseable {
     }
 
     /** What keeps one of its shards from making progress; empty: nothing does. Called every few seconds. */
+    @Override
     public synchronized Optional<Stall> stall() {
         ConsumerGroup joined = group;
         // The shards share what is read ahead, so one that takes no records can keep the others from reading.
@@ -188,7 +195,8 @@ public final class DeliveryWorker implements AutoCloseable {
                             parts.memory(),
                             parts.environment(),
                             target.calls() ? parts.callers() : parts.writers(),
-                            series),
+                            series,
+                            parts.storesFailures()),
                     lease,
                     prepared.map(range -> new Prepared(
                             new Mark(

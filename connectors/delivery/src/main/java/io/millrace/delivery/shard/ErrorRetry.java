@@ -47,7 +47,8 @@ public final class ErrorRetry {
                 shared.memory(),
                 shared.environment(),
                 shared.callers(),
-                shared.metrics().of(target.name(), stream)));
+                shared.metrics().of(target.name(), stream),
+                shared.storesFailures()));
     }
 
     ErrorRetry(ShardDelivery.Parts parts) {
@@ -73,7 +74,7 @@ public final class ErrorRetry {
      * @throws io.millrace.delivery.sink.SinkException when the store does not do its part; everything is as it was, or can be tried again
      */
     public Optional<Outcome> next(String stream, String after) {
-        Sink sink = parts.sinks().apply(parts.target().bucket());
+        Sink sink = parts.sinks().apply(parts.target().route().bucket());
         return parts.target().errorBeginnings(stream).stream()
                 .flatMap(beginning -> first(sink, beginning, after).stream())
                 .min(Comparator.naturalOrder())
@@ -85,7 +86,8 @@ public final class ErrorRetry {
         while (true) {
             List<String> page = sink.list(beginning, last, PAGE);
             Optional<String> own = page.stream()
-                    .filter(key -> parts.target().names().idOfErrors(key).isPresent())
+                    .filter(key ->
+                            parts.target().route().names().idOfErrors(key).isPresent())
                     .findFirst();
             if (own.isPresent() || page.size() < PAGE) {
                 return own;
@@ -124,7 +126,9 @@ public final class ErrorRetry {
             sink.delete(object);
         } else {
             sink.write(
-                    object, compression.compress(left, object), parts.target().traits());
+                    object,
+                    compression.compress(left, object),
+                    parts.target().route().traits());
         }
         return new Outcome(object, lines.size() - Math.min(leftCount, lines.size()), leftCount, reason);
     }

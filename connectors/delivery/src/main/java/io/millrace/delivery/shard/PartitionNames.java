@@ -115,7 +115,7 @@ final class PartitionNames {
         try {
             sink.write(test, new ObjectBytes(), traits());
         } catch (RuntimeException e) {
-            return Optional.of(Stall.reason(e));
+            return Optional.of(Reasons.of(e));
         }
         sink.delete(test);
         return Optional.empty();

@@ -128,12 +128,11 @@ final class Range {
     }
 
     /** The endpoint was asked by an earlier holder, and an object has what it refused. */
-    void answeredBefore() {
+    void answeredBefore(boolean allOrNothing) {
         sorted = true;
         records = new ObjectBytes();
-        deadLetterCount = plan.index() == null
-                ? count
-                : deadLetterCount; // an index refuses some of them, and nobody knows how many
+        // If the recipient rejects single records, their number is unknown here.
+        deadLetterCount = allOrNothing ? count : deadLetterCount;
         answered();
     }
 

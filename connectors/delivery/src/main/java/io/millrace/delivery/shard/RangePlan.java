@@ -1,8 +1,10 @@
 package io.millrace.delivery.shard;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.format.Compression;
@@ -10,7 +12,6 @@ import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.format.RecordFormat;
 import io.millrace.delivery.format.RecordStep;
-import io.millrace.delivery.name.SearchIndex;
 import io.millrace.delivery.parquet.JsonRows;
 import io.millrace.delivery.parquet.ParquetFile;
 import java.io.ByteArrayInputStream;
@@ -38,9 +39,10 @@ import org.jspecify.annotations.Nullable;
  * @param records how many records the range has
  * @param steps what is done with each record first
  * @param requestId of the request that the records are posted in; then {@code key} is where they go if they cannot be delivered. Null: there is none
- * @param index that gets the records as documents. Null: there is none
+ * @param options settings of the recipient, or null; stored as {@code index}, because a search index was the first to have any
  * @param backup object that has the records as they came in. Null: there is none
  * @param columns schema of the Parquet file that the records are rows of; then {@code compression} is that of its pages. Null: they are no rows
+ * @param finishFailures how often a file of the range could not be finished; stored from feature level 6
  */
 record RangePlan(
         String bucket,
@@ -53,9 +55,16 @@ record RangePlan(
         long records,
         List<RecordStep> steps,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String requestId,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable SearchIndex index,
+
+        @JsonInclude(JsonInclude.Include.NON_NULL) @JsonProperty("index") @Nullable
+        JsonNode options,
+
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ObjectPlan backup,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String columns) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String columns,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int finishFailures) {
+
+    /** After this many failures to finish a file, the records of the range go to the error output. */
+    static final int MAX_FINISH_FAILURES = 3;
 
     private static final JsonMapper JSON = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -66,19 +75,28 @@ record RangePlan(
     }
 
     RangePlan withRecords(long count) {
-        return with(count, steps, requestId);
+        return with(count, steps, requestId, finishFailures);
     }
 
     RangePlan withRequestId(String id) {
-        return with(records, steps, id);
+        return with(records, steps, id, finishFailures);
     }
 
     /** For records with which everything is done. */
     RangePlan withoutSteps() {
-        return with(records, List.of(), requestId);
+        return with(records, List.of(), requestId, finishFailures);
     }
 
-    private RangePlan with(long count, List<RecordStep> left, @Nullable String id) {
+    RangePlan withFinishFailure() {
+        return with(records, steps, requestId, finishFailures + 1);
+    }
+
+    /** Whether all records of the range go to the error output, because its file cannot be finished. */
+    boolean givesUp() {
+        return finishFailures >= MAX_FINISH_FAILURES;
+    }
+
+    private RangePlan with(long count, List<RecordStep> left, @Nullable String id, int failures) {
         return new RangePlan(
                 bucket,
                 key,
@@ -90,14 +108,15 @@ record RangePlan(
                 count,
                 left,
                 id,
-                index,
+                options,
                 backup,
-                columns);
+                columns,
+                failures);
     }
 
     /** Whether a second try can put records into other objects than the first. What an endpoint has refused is not asked for again. */
     boolean canSortAnew() {
-        return requestId == null && !RecordStep.late(steps).isEmpty();
+        return requestId == null && (givesUp() || !RecordStep.late(steps).isEmpty());
     }
 
     /** What is made of payloads. */

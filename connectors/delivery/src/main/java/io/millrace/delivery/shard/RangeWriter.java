@@ -16,10 +16,12 @@ final class RangeWriter {
     RangeWriter(ShardDelivery.Parts parts) {
         this.parts = parts;
         requests = parts.target()
-                .endpoint()
-                .map(endpoint -> new RequestWriter(
+                .output()
+                .recipient()
+                .map(recipient -> new RequestWriter(
                         parts.target().name(),
-                        endpoint,
+                        recipient,
+                        parts.target().output().retryDuration(),
                         parts.endpoints(),
                         parts.memory(),
                         parts.environment(),

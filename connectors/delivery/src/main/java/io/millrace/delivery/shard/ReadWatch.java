@@ -2,6 +2,7 @@ package io.millrace.delivery.shard;
 
 import io.millrace.client.ConsumerGroup.HeldShard;
 import io.millrace.common.env.TimeSource;
+import io.millrace.workers.Stall;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

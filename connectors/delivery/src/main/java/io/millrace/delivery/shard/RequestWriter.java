@@ -1,21 +1,23 @@
 package io.millrace.delivery.shard;
 
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
+import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.format.Failure;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.Receipt;
-import io.millrace.delivery.http.Endpoint;
-import io.millrace.delivery.http.EndpointCalls;
-import io.millrace.delivery.http.EndpointException;
-import io.millrace.delivery.http.EndpointException.Kind;
 import io.millrace.delivery.metrics.DeliveryMetrics;
+import io.millrace.workers.http.EndpointCalls;
+import io.millrace.workers.http.EndpointException;
+import io.millrace.workers.http.EndpointException.Kind;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Posts the records of ranges to an endpoint, until it has them or its delivery's patience is over. Any thread. */
+/** Sends the records of ranges to a recipient until it accepts them or the retry duration is over. Thread-safe. */
 final class RequestWriter {
 
     private static final Logger LOG = LoggerFactory.getLogger(RequestWriter.class);
@@ -39,7 +41,8 @@ final class RequestWriter {
     }
 
     private final String delivery;
-    private final Endpoint endpoint;
+    private final Recipient recipient;
+    private final Duration retryDuration;
     private final EndpointCalls calls;
     private final DeliveryMemory memory;
     private final Environment environment;
@@ -48,13 +51,15 @@ final class RequestWriter {
 
     RequestWriter(
             String delivery,
-            Endpoint endpoint,
+            Recipient recipient,
+            Duration retryDuration,
             EndpointCalls calls,
             DeliveryMemory memory,
             Environment environment,
             DeliveryMetrics.Series series) {
         this.delivery = delivery;
-        this.endpoint = endpoint;
+        this.recipient = recipient;
+        this.retryDuration = retryDuration;
         this.calls = calls;
         this.memory = memory;
         this.environment = environment;
@@ -68,13 +73,16 @@ final class RequestWriter {
      * @throws TryAgainException when it has to be made again
      */
     void write(Range range, String requestId) {
-        Recipient recipient = Recipient.of(range.plan(), requestId, endpoint, calls);
-        ObjectBytes body = recipient.body(range.records(), environment.time().wallMillis());
+        Recipient.Batch batch = new Recipient.Batch(
+                requestId,
+                Objects.requireNonNullElse(range.plan().options(), MissingNode.getInstance()),
+                range.records(),
+                range.attempts().made() + 1);
+        ObjectBytes body = recipient.encode(batch, environment.time().wallMillis());
         long allocated = body.allocated();
         memory.resize(0, allocated);
         try {
-            Receipt receipt =
-                    recipient.give(range.records(), body, range.attempts().made() + 1, environment.time()::wallMillis);
+            Receipt receipt = recipient.send(calls, batch, body, environment.time()::wallMillis);
             series.object(body.length());
             range.taken(receipt);
             if (receipt.left().length() > 0) {
@@ -85,14 +93,14 @@ final class RequestWriter {
             }
             range.answered();
         } catch (EndpointException e) {
-            failed(range, recipient, e);
+            failed(range, e, batch);
         } finally {
             memory.resize(allocated, 0);
         }
     }
 
-    private void failed(Range range, Recipient recipient, EndpointException e) {
-        Duration timeout = e.kind().canChange() ? endpoint.timeout() : Duration.ZERO;
+    private void failed(Range range, EndpointException e, Recipient.Batch batch) {
+        Duration timeout = e.kind().canChange() ? retryDuration : Duration.ZERO;
         Optional<Duration> pause = range.attempts().failed(timeout, random);
         if (pause.isPresent()) {
             throw new TryAgainException(e, pause.get());
@@ -103,13 +111,23 @@ final class RequestWriter {
                 range.records().lines(),
                 e.getMessage());
         ObjectBytes failed = recipient.undelivered(
-                range.records(),
+                new Recipient.Batch(batch.id(), batch.options(), range.records(), batch.attempt()),
                 new Failure(
                         range.attempts().made(),
-                        e.kind().code(),
+                        errorCode(e.kind()),
                         String.valueOf(e.getMessage()),
                         environment.time().wallMillis()));
         range.taken(new Receipt(new ObjectBytes(), failed, range.records().lines(), ""));
         range.answered();
+    }
+
+    /** Returns the code of Amazon Data Firehose ("Troubleshooting HTTP Endpoints"). */
+    private static String errorCode(Kind kind) {
+        return switch (kind) {
+            case REFUSED, TOO_LARGE, INVALID -> "HttpEndpoint.DestinationException";
+            case WRONG_ANSWER -> "HttpEndpoint.InvalidResponseFromDestination";
+            case TIMEOUT -> "HttpEndpoint.RequestTimeout";
+            case NO_ANSWER -> "HttpEndpoint.ConnectionFailed";
+        };
     }
 }

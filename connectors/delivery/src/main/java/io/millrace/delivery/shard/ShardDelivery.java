@@ -6,45 +6,55 @@ import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.Timers.Timer;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.format.RecordContents;
-import io.millrace.delivery.http.EndpointCalls;
-import io.millrace.delivery.http.FunctionCalls;
+import io.millrace.delivery.function.FunctionCalls;
 import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.delivery.shard.Range.Entry;
 import io.millrace.delivery.shard.RequestWriter.TryAgainException;
 import io.millrace.delivery.sink.Sink;
+import io.millrace.workers.Stall;
+import io.millrace.workers.http.EndpointCalls;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the records of one shard to a store, each exactly once. It gathers records into a range, which ends by time,
- * by size, or when memory is needed. Then it stores the range's end (<em>prepares</em> it), writes the objects, and
- * moves the shard's checkpoint behind the range. A worker that finds a prepared range first writes exactly that one
- * again, under the same names. So it does not matter where the worker before it was interrupted.
+ * Writes the records of one shard to a destination exactly once. It buffers records in a range, which ends after a time,
+ * at a size, or when memory is needed. It then stores the end of the range in the lease (<em>prepares</em> it), writes
+ * the objects, and moves the shard's checkpoint past the range. A worker that finds a prepared range first writes exactly
+ * that range again, under the same names, so it does not matter where the previous worker was interrupted.
  *
- * <p>The next range grows while one is written. If the store is away, it tries again without end, and takes records as
- * long as there is memory. One lock guards all that changes. Neither the store nor the group is called under it.
+ * <p>The next range grows while one is being written. If the store is unavailable, the write is retried indefinitely, and
+ * records are accepted as long as there is memory. If a file cannot be compressed or converted, its range is read again;
+ * after three such failures its records go to the error output.
+ *
+ * <p>One lock guards all mutable state. It is never held during a call to the store or the consumer group.
  */
 final class ShardDelivery implements DeliveryMemory.Holder {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardDelivery.class);
+    private static final String UNFINISHED =
+            "the file with this record could not be finished in " + RangePlan.MAX_FINISH_FAILURES
+                    + " attempts; the server log has the cause. Correct it, then run `millrace delivery retry-errors`";
 
     /**
-     * What the shards of a delivery work with.
+     * The collaborators that all shards of a delivery share.
      *
-     * @param target what is done with records
-     * @param sinks finds the sink of a bucket
-     * @param endpoints makes the requests of deliveries that have an endpoint
-     * @param functions transform records
-     * @param writers runs what waits for stores and endpoints
-     * @param series counts
+     * @param target defines what is done with records
+     * @param sinks returns the sink of a bucket
+     * @param endpoints sends the requests of remote destinations
+     * @param functions calls the functions that transform records
+     * @param writers runs the tasks that wait for stores and endpoints
+     * @param series the metrics of the delivery
+     * @param storesFailures whether leases may record that a file could not be finished
      */
     record Parts(
             Target target,
@@ -54,7 +64,8 @@ final class ShardDelivery implements DeliveryMemory.Holder {
             DeliveryMemory memory,
             Environment environment,
             Executor writers,
-            DeliveryMetrics.Series series) {}
+            DeliveryMetrics.Series series,
+            BooleanSupplier storesFailures) {}
 
     private final String shard;
     private final Parts parts;
@@ -63,12 +74,12 @@ final class ShardDelivery implements DeliveryMemory.Holder {
     private final RangeWriter writer;
     private final PayloadFormat payloads;
 
-    /** Of the range that is to be written again. */
+    /** The format of the prepared range that must be written again. */
     private final PayloadFormat repeatedPayloads;
 
     private final Object lock = new Object();
     // Guarded by lock.
-    /** To be written again before anything else; its records are being gathered. */
+    /** The prepared range that must be written before any other, while its records are being read. */
     private @Nullable Prepared repeated;
 
     private @Nullable Range growing;
@@ -77,10 +88,10 @@ final class ShardDelivery implements DeliveryMemory.Holder {
     /** Ends the growing range. */
     private @Nullable Timer freshness;
 
-    /** Begins the next try of the range that is being written. */
+    /** Starts the next attempt for the range that is being written. */
     private @Nullable Timer retry;
 
-    /** The growing range ends as soon as the one before it is written. */
+    /** Whether the growing range ends as soon as the previous one is written. */
     private boolean due;
 
     private boolean trying;
@@ -89,17 +100,17 @@ final class ShardDelivery implements DeliveryMemory.Holder {
     private boolean hurried;
     private final StallWatch watch;
 
-    /** Arrival of the record that has found no room. */
+    /** The arrival time of the record for which there was no room. */
     private OptionalLong refusedArrival = OptionalLong.empty();
 
     /** Why the shard must be read again from its checkpoint. */
     private @Nullable String broken;
 
     /**
-     * Begins.
+     * Starts delivering a shard.
      *
-     * @param shard stream and id, for people
-     * @param prepared what the holder before has begun to write
+     * @param shard the stream and shard id, for messages
+     * @param prepared the range that the previous holder began to write
      */
     ShardDelivery(String shard, Parts parts, Lease lease, Optional<Prepared> prepared) {
         this.shard = shard;
@@ -115,11 +126,12 @@ final class ShardDelivery implements DeliveryMemory.Holder {
         parts.memory().enter(this);
     }
 
-    // ---- gathering
+    // ---- buffering
 
     /**
-     * Takes the next record; one that it has already is left out. False: there is no room now, or the shard was given up, and the record must be given
-     * again.
+     * Buffers the next record, or skips it if it is buffered already.
+     *
+     * @return false if there is no room or the shard was abandoned; the record must then be offered again
      */
     boolean take(ConsumerRecord record) {
         Mark mark = Mark.of(record);
@@ -132,16 +144,18 @@ final class ShardDelivery implements DeliveryMemory.Holder {
                 return true;
             }
             if (repeated != null && mark.compareTo(repeated.end()) > 0) {
-                endRepeated(); // the stream has forgotten the range's end
+                endRepeated(); // The end of the range has expired.
             }
             first = Optional.ofNullable(repeated);
         }
         Target target = parts.target();
-        RecordContents contents = RecordContents.of(
-                record,
-                first.map(Prepared::plan).map(RangePlan::steps).orElse(target.steps()),
-                first.isPresent() ? repeatedPayloads : payloads,
-                target.arn());
+        RecordContents contents = first.filter(it -> it.plan().givesUp()).isPresent()
+                ? RecordContents.deadLetter(record, target.arn(), UNFINISHED)
+                : RecordContents.of(
+                        record,
+                        first.map(Prepared::plan).map(RangePlan::steps).orElse(target.steps()),
+                        first.isPresent() ? repeatedPayloads : payloads,
+                        target.arn());
         Entry entry = new Entry(record, fitting(record, contents));
         synchronized (lock) {
             boolean added = first.isPresent() ? addRepeated(first.get(), entry) : add(entry);
@@ -156,7 +170,7 @@ final class ShardDelivery implements DeliveryMemory.Holder {
         }
     }
 
-    /** A record that needs most of the memory might never find room, so it goes to the error output as it came in. */
+    /** A record that needs most of the memory might never find room, so it goes to the error output unchanged. */
     private RecordContents fitting(ConsumerRecord record, RecordContents contents) {
         return contents.isDeadLetter() || contents.bytes() <= parts.memory().limit() / 2
                 ? contents
@@ -169,11 +183,15 @@ final class ShardDelivery implements DeliveryMemory.Holder {
 
     private boolean add(Entry entry) {
         Target target = parts.target();
-        if (growing != null && growing.isFullFor(entry, target.size(), target.mostPayloads())) {
+        if (growing != null
+                && growing.isFullFor(
+                        entry, target.route().size(), target.output().maxPayloads())) {
             cut();
         }
-        if (growing != null && growing.isFullFor(entry, target.largest(), target.mostPayloads())) {
-            return false; // the one before it is still being written
+        if (growing != null
+                && growing.isFullFor(
+                        entry, target.output().maxBytes(), target.output().maxPayloads())) {
+            return false; // The previous range is still being written.
         }
         Range range = growing == null ? new Range(target.plan(entry.record()), entry.record()) : growing;
         if (!parts.memory().grow(range.growth(entry))) {
@@ -182,7 +200,7 @@ final class ShardDelivery implements DeliveryMemory.Holder {
         range.add(entry);
         if (growing == null) {
             growing = range;
-            freshness = parts.environment().timers().after(target.freshness(), this::cutEarly);
+            freshness = parts.environment().timers().after(target.route().freshness(), this::cutEarly);
         }
         return true;
     }
@@ -199,7 +217,7 @@ final class ShardDelivery implements DeliveryMemory.Holder {
         return true;
     }
 
-    /** All that is left of the range is gathered. Of nothing nothing is written: the next range takes its place. */
+    /** Ends the repeated range. If all its records have expired, nothing is written, and the next range takes its place. */
     private void endRepeated() {
         if (repeated == null) {
             return;
@@ -232,7 +250,7 @@ final class ShardDelivery implements DeliveryMemory.Holder {
         }
     }
 
-    /** Ends the growing range, now or as soon as the one before it is written. Under the lock. */
+    /** Ends the growing range, now or as soon as the previous one is written. The caller holds the lock. */
     private void cut() {
         if (growing == null || over) {
             return;
@@ -287,7 +305,7 @@ final class ShardDelivery implements DeliveryMemory.Holder {
     private void writeObjects(Range range) {
         RangePlan plan = range.plan();
         boolean again = plan.records() > 0;
-        // Also before each new try: a shard that has another holder by now is not written any more.
+        // Every attempt prepares the range again, so a worker that has lost the lease stops writing.
         prepare(range);
         long before = range.allocated();
         try {
@@ -304,23 +322,31 @@ final class ShardDelivery implements DeliveryMemory.Holder {
     }
 
     private void prepare(Range range) {
+        lease.prepare(range.last(), countedPlan(range).toBytes());
+    }
+
+    private static RangePlan countedPlan(Range range) {
         RangePlan plan = range.plan();
-        lease.prepare(range.last(), (plan.records() > 0 ? plan : plan.withRecords(range.count())).toBytes());
+        return plan.records() > 0 ? plan : plan.withRecords(range.count());
     }
 
     /**
-     * Gives the records to the endpoint, if there is one. The holder before may have given them up and written them to the bucket: then they are
-     * where they belong, and the endpoint must not get them, too.
+     * Sends the records to the recipient, if there is one. If the previous holder gave up on them and wrote them to the bucket,
+     * they are not sent again.
      */
     private void give(Range range, boolean again) {
         boolean isForEndpoint = range.plan().requestId() != null && !range.isAnswered();
         if (isForEndpoint && again && writer.sink(range).exists(range.plan().key())) {
-            range.answeredBefore();
+            range.answeredBefore(parts.target()
+                    .output()
+                    .recipient()
+                    .filter(Recipient::isAllOrNothing)
+                    .isPresent());
             return;
         }
         writer.give(range);
         if (isForEndpoint && range.records().length() > 0) {
-            prepare(range); // the last try may have taken minutes, and the next holder may have had more luck
+            prepare(range); // The last attempt may have taken minutes, and a new holder may have succeeded meanwhile.
         }
     }
 
@@ -341,6 +367,19 @@ final class ShardDelivery implements DeliveryMemory.Holder {
         }
     }
 
+    /** Stores the failure in the lease, so that all later holders agree on whether the records go to the error output. */
+    private void countFinishFailure(Range range) {
+        RangePlan plan = countedPlan(range);
+        // A recipient may have the records already, so they must not go to the error output as well.
+        if (plan.requestId() == null && parts.storesFailures().getAsBoolean()) {
+            try {
+                lease.prepare(range.last(), plan.withFinishFailure().toBytes());
+            } catch (RuntimeException e) {
+                LOG.warn("The failure to finish an object of {} is not counted: {}", shard, Reasons.of(e));
+            }
+        }
+    }
+
     private void ended(Range range) {
         synchronized (lock) {
             trying = false;
@@ -351,6 +390,9 @@ final class ShardDelivery implements DeliveryMemory.Holder {
 
     private void failed(Range range, Throwable e) {
         parts.series().retried();
+        if (range.isDamaged()) {
+            countFinishFailure(range);
+        }
         synchronized (lock) {
             if (over) {
                 ended(range);
@@ -365,7 +407,7 @@ final class ShardDelivery implements DeliveryMemory.Holder {
                         parts.target().name(),
                         shard,
                         e);
-                broken = shard + ": an object cannot be finished: " + Stall.reason(e);
+                broken = shard + ": an object cannot be finished: " + Reasons.of(e);
                 abandon();
                 return;
             }
@@ -375,7 +417,7 @@ final class ShardDelivery implements DeliveryMemory.Holder {
                         "Delivery {} waits with {}, and tries again until it can go on: {}",
                         parts.target().name(),
                         shard,
-                        Stall.reason(e));
+                        Reasons.of(e));
             }
             retry = parts.environment().timers().after(pause, () -> {
                 synchronized (lock) {
@@ -388,12 +430,12 @@ final class ShardDelivery implements DeliveryMemory.Holder {
         }
     }
 
-    // ---- coming to an end
+    // ---- stopping
 
     /**
-     * The shard has no more records: writes everything, however long the store is away.
+     * Writes all remaining records at the end of the shard, however long the store is unavailable.
      *
-     * @return false when that was not possible because the shard was lost, or the server stops while the store is away
+     * @return false if the lease was lost, or the server is stopping while the store is unavailable
      */
     boolean finish() throws InterruptedException {
         synchronized (lock) {
@@ -408,7 +450,7 @@ final class ShardDelivery implements DeliveryMemory.Holder {
         }
     }
 
-    /** The server stops: the end of a shard waits no longer for a store that is away. */
+    /** Signals that the server is stopping, so that {@link #finish} no longer waits for an unavailable store. */
     void hurry() {
         synchronized (lock) {
             hurried = true;
@@ -416,7 +458,7 @@ final class ShardDelivery implements DeliveryMemory.Holder {
         }
     }
 
-    /** Another worker will go on: writes what the store takes in that time, and leaves the rest to it. */
+    /** Hands the shard over: writes what the store accepts within the timeout, and leaves the rest to the next holder. */
     void leave(Duration timeout) throws InterruptedException {
         long end = parts.environment().time().monotonicNanos() + timeout.toNanos();
         synchronized (lock) {
@@ -430,7 +472,7 @@ final class ShardDelivery implements DeliveryMemory.Holder {
         }
     }
 
-    /** Writes nothing more; what is not written is the next holder's. */
+    /** Stops writing. The next holder delivers the unwritten records. */
     void abandon() {
         synchronized (lock) {
             if (over) {
@@ -452,7 +494,7 @@ final class ShardDelivery implements DeliveryMemory.Holder {
         }
     }
 
-    /** When the oldest record that is not written came in; empty: all are written. */
+    /** Returns the arrival time of the oldest unwritten record, or empty if all are written. */
     OptionalLong oldestArrival() {
         synchronized (lock) {
             Range oldest = writing != null ? writing : growing;
@@ -463,21 +505,21 @@ final class ShardDelivery implements DeliveryMemory.Holder {
         }
     }
 
-    /** Whether its last record has found no room. */
+    /** Returns whether there was no room for the last record. */
     boolean isFull() {
         synchronized (lock) {
             return !over && refusedArrival.isPresent();
         }
     }
 
-    /** What keeps it from making progress; empty: nothing does. */
+    /** Returns what keeps the shard from making progress, or empty if nothing does. */
     Optional<Stall> stall() {
         synchronized (lock) {
             return over ? Optional.empty() : watch.stall(writer.steps());
         }
     }
 
-    /** Why it cannot go on, and the shard must be read again from its checkpoint; empty: it can. */
+    /** Returns why the shard must be read again from its checkpoint, or empty if it can continue. */
     Optional<String> broken() {
         synchronized (lock) {
             return Optional.ofNullable(broken);

@@ -2,7 +2,8 @@ package io.millrace.delivery.shard;
 
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.MillraceException;
-import io.millrace.delivery.shard.Stall.Cause;
+import io.millrace.workers.Stall;
+import io.millrace.workers.Stall.Cause;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,7 @@ final class StallWatch {
         failure = new Stall(
                 e instanceof MillraceException ? Cause.CHECKPOINT : Cause.DESTINATION,
                 failure == null ? time.wallMillis() : failure.sinceMillis(),
-                shard + ": " + Stall.reason(e));
+                shard + ": " + Reasons.of(e));
     }
 
     void written() {

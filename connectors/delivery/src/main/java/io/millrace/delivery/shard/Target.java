@@ -3,18 +3,15 @@ package io.millrace.delivery.shard;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.hash.MessageDigests;
 import io.millrace.common.schema.Schema;
+import io.millrace.delivery.destination.Output;
+import io.millrace.delivery.destination.Recipient;
+import io.millrace.delivery.destination.Route;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.PayloadFormat;
-import io.millrace.delivery.format.RecordFormat;
 import io.millrace.delivery.format.RecordStep;
-import io.millrace.delivery.format.RequestRecords;
-import io.millrace.delivery.http.Endpoint;
 import io.millrace.delivery.name.ObjectNames;
-import io.millrace.delivery.name.SearchIndex;
 import io.millrace.delivery.parquet.JsonRows;
-import io.millrace.delivery.sink.Sink;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -22,46 +19,16 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What a delivery does with the records that it gets from now on.
+ * What a delivery does with the records that it reads from now on.
  *
- * @param name name of the delivery
- * @param id id of the delivery, which no other one ever has
- * @param arn how AWS' APIs name the delivery
- * @param bucket where objects go
- * @param names names of objects
- * @param traits what the store is told beside the names
- * @param steps what is done with each record first
- * @param format what payloads are then
- * @param compression of all objects
- * @param freshness longest time from an object's first record to its end
- * @param size bytes of records after which an object ends, unless the one before it is still being written
- * @param endpoint where records are posted to; empty: they are written to the bucket. Otherwise that has those alone that cannot be delivered
- * @param index that the endpoint puts the records into, as documents; empty: it takes them as Amazon Data Firehose delivers them
- * @param backup where records go as they came in, too; empty: nowhere
- * @param schema columns of the Parquet files that the records become; empty: they are written as they are
+ * @param name the name of the delivery
+ * @param id the id of the delivery, which is never reused
+ * @param arn the name of the delivery in the AWS APIs
+ * @param steps applied to each record first
+ * @param route where the results go, as the delivery's destination defines it
  */
-public record Target(
-        String name,
-        String id,
-        String arn,
-        String bucket,
-        ObjectNames names,
-        Sink.Traits traits,
-        List<RecordStep> steps,
-        RecordFormat format,
-        Compression compression,
-        Duration freshness,
-        long size,
-        Optional<Endpoint> endpoint,
-        Optional<SearchIndex> index,
-        Optional<Backup> backup,
-        Optional<Schema> schema) {
+public record Target(String name, String id, String arn, List<RecordStep> steps, Route route) {
 
-    /** Bytes of records after which an object ends, before compression. */
-    static final long LARGEST_OBJECT = 128L << 20;
-
-    private static final long LARGEST_REQUEST = (64L << 20) - RequestRecords.MAX_FRAME;
-    private static final long LARGEST_BULK = 100L << 20;
     private static final int HASH_BYTES = 4;
 
     /** They have no two-digit part in common: 1970-01-01T00:00, 2001-09-09T01:46:40, 2033-05-18T03:33:20, 2222-12-22T22:22:22. */
@@ -71,61 +38,25 @@ public record Target(
     /** A lease holds 4 KiB; the names of a range have what tells it from others, too. */
     private static final int LONGEST_PLAN = 4096 - 256;
 
-    /** Without an index, a back-up and a schema. */
-    public Target(
-            String name,
-            String id,
-            String arn,
-            String bucket,
-            ObjectNames names,
-            Sink.Traits traits,
-            List<RecordStep> steps,
-            RecordFormat format,
-            Compression compression,
-            Duration freshness,
-            long size,
-            Optional<Endpoint> endpoint) {
-        this(
-                name,
-                id,
-                arn,
-                bucket,
-                names,
-                traits,
-                steps,
-                format,
-                compression,
-                freshness,
-                size,
-                endpoint,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
-    }
-
-    /** Bytes that a range has at most, unless it is one record; until the one before it is written, it may grow to that. */
-    long largest() {
-        return endpoint.isEmpty() ? LARGEST_OBJECT : index.isPresent() ? LARGEST_BULK : LARGEST_REQUEST;
-    }
-
-    /** Payloads that a range has at most. */
-    long mostPayloads() {
-        return endpoint.isPresent() ? RequestRecords.MAX : Long.MAX_VALUE;
+    /** The form in which records leave. */
+    public Output output() {
+        return route.output();
     }
 
     /** What is made of payloads. */
     PayloadFormat payloads() {
-        return schema.<PayloadFormat>map(JsonRows::new).orElse(format);
+        return output().schema().<PayloadFormat>map(JsonRows::new).orElse(output().format());
     }
 
     /** How objects with undelivered records are compressed. */
     Compression errorCompression() {
-        return schema.isPresent() ? Compression.NONE : compression;
+        return output().schema().isPresent() ? Compression.NONE : route.compression();
     }
 
-    /** Whether somebody is called over HTTP who may take his time. */
+    /** Whether a recipient or a function is called, which may take minutes. */
     boolean calls() {
-        return endpoint.isPresent() || steps.stream().anyMatch(step -> step.kind() == RecordStep.Kind.CALL_FUNCTION);
+        return output().recipient().isPresent()
+                || steps.stream().anyMatch(step -> step.kind() == RecordStep.Kind.CALL_FUNCTION);
     }
 
     /** How the objects of a range that begins with this record are made. */
@@ -146,40 +77,25 @@ public record Target(
 
     /** The same, but nobody is asked twice, and nothing is backed up. */
     Target once() {
-        return new Target(
-                name,
-                id,
-                arn,
-                bucket,
-                names,
-                traits,
-                steps.stream().map(RecordStep::once).toList(),
-                format,
-                compression,
-                freshness,
-                size,
-                endpoint.map(it -> new Endpoint(it.url(), it.headers(), it.compression(), Duration.ZERO)),
-                index,
-                Optional.empty(),
-                schema);
+        return new Target(name, id, arn, steps.stream().map(RecordStep::once).toList(), route.forRedelivery());
     }
 
     /** What the names of objects with undelivered records begin with, as far as that is always the same. */
     List<String> errorBeginnings(String stream) {
         return Stream.concat(
-                        Stream.of(beginning(stream, names::deadLetters)),
-                        endpoint.stream().map(it -> beginning(stream, names::records)))
+                        Stream.of(beginning(stream, route.names()::deadLetters)),
+                        output().recipient().stream().map(it -> beginning(stream, route.names()::records)))
                 .distinct()
                 .toList();
     }
 
     /** The request that an object among the errors was made of; empty: it was not made of a request. */
     Optional<String> requestOf(String stream, String object) {
-        String ofRequests = beginning(stream, names::records);
-        return endpoint.isPresent()
+        String ofRequests = beginning(stream, route.names()::records);
+        return output().recipient().isPresent()
                         && object.startsWith(ofRequests)
-                        && !beginning(stream, names::deadLetters).startsWith(ofRequests)
-                ? names.idOfErrors(object)
+                        && !beginning(stream, route.names()::deadLetters).startsWith(ofRequests)
+                ? route.names().idOfErrors(object)
                 : Optional.empty();
     }
 
@@ -201,20 +117,26 @@ public record Target(
     }
 
     private RangePlan plan(ObjectNames.Origin origin) {
+        Optional<Recipient> recipient = output().recipient();
         return new RangePlan(
-                bucket,
-                names.records(origin),
-                names.deadLetters(origin),
-                traits.bucketOwner(),
-                traits.storageClass(),
-                format,
-                compression,
+                route.bucket(),
+                route.names().records(origin),
+                route.names().deadLetters(origin),
+                route.traits().bucketOwner(),
+                route.traits().storageClass(),
+                output().format(),
+                route.compression(),
                 0,
                 steps,
-                endpoint.isPresent() ? origin.uuid(id, ObjectNames.RECORDS).toString() : null,
-                index.orElse(null),
-                backup.map(it -> it.plan(origin)).orElse(null),
-                schema.map(Schema::toString).orElse(null));
+                recipient
+                        .map(it -> origin.uuid(id, ObjectNames.RECORDS).toString())
+                        .orElse(null),
+                recipient.flatMap(Recipient::options).orElse(null),
+                route.backup()
+                        .map(it -> new ObjectPlan(it.bucket(), it.key(origin), it.compression()))
+                        .orElse(null),
+                output().schema().map(Schema::toString).orElse(null),
+                0);
     }
 
     /**
@@ -240,8 +162,8 @@ public record Target(
         }
         String name = "_check-" + Long.toHexString(unique);
         return Stream.concat(
-                        Stream.of(new Check(bucket, folder(names.records(origin)) + name)),
-                        backup.stream().map(it -> new Check(it.bucket(), folder(it.key(origin)) + name)))
+                        Stream.of(new Check(route.bucket(), folder(route.names().records(origin)) + name)),
+                        route.backup().stream().map(it -> new Check(it.bucket(), folder(it.key(origin)) + name)))
                 .distinct()
                 .toList();
     }

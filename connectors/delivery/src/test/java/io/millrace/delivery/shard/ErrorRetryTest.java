@@ -4,15 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.delivery.FirehosePrefix;
+import io.millrace.delivery.destination.Output;
+import io.millrace.delivery.destination.Route;
+import io.millrace.delivery.destination.search.SearchIndex;
+import io.millrace.delivery.destination.search.SearchIndex.Rotation;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.RecordFormat;
-import io.millrace.delivery.http.EndpointException.Kind;
 import io.millrace.delivery.name.DeliveryStreamNames;
-import io.millrace.delivery.name.SearchIndex;
-import io.millrace.delivery.name.SearchIndex.Rotation;
 import io.millrace.delivery.shard.ErrorRetry.Outcome;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.testkit.SimulatedEnvironment;
+import io.millrace.workers.http.EndpointException.Kind;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -37,15 +39,16 @@ class ErrorRetryTest {
                 json.name(),
                 json.id(),
                 json.arn(),
-                json.bucket(),
-                json.names(),
-                json.traits(),
                 json.steps(),
-                format,
-                json.compression(),
-                json.freshness(),
-                json.size(),
-                json.endpoint());
+                new Route(
+                        new Output.Plain(format),
+                        json.route().bucket(),
+                        json.route().names(),
+                        json.route().traits(),
+                        json.route().compression(),
+                        json.route().freshness(),
+                        json.route().size(),
+                        Optional.empty()));
     }
 
     @Test
@@ -124,23 +127,24 @@ class ErrorRetryTest {
                 plain.name(),
                 plain.id(),
                 plain.arn(),
-                plain.bucket(),
-                new DeliveryStreamNames(
-                        "d",
-                        "d-1",
-                        1,
-                        FirehosePrefix.ofErrors("bad/", "", FirehosePrefix.HTTP_ENDPOINT_FAILED),
-                        FirehosePrefix.ofErrors("bad/", ""),
-                        ZoneOffset.UTC,
-                        "",
-                        ""),
-                plain.traits(),
                 plain.steps(),
-                plain.format(),
-                plain.compression(),
-                plain.freshness(),
-                plain.size(),
-                plain.endpoint());
+                new Route(
+                        plain.output(),
+                        plain.route().bucket(),
+                        new DeliveryStreamNames(
+                                "d",
+                                "d-1",
+                                1,
+                                FirehosePrefix.ofErrors("bad/", "", FirehosePrefix.HTTP_ENDPOINT_FAILED),
+                                FirehosePrefix.ofErrors("bad/", ""),
+                                ZoneOffset.UTC,
+                                "",
+                                ""),
+                        plain.route().traits(),
+                        plain.route().compression(),
+                        plain.route().freshness(),
+                        plain.route().size(),
+                        Optional.empty()));
         shard.endpoint.refuses = Optional.of(Kind.TOO_LARGE);
         deliver(target);
         assertThat(shard.store.lines("bad/http-endpoint-failed/")).hasSize(6);

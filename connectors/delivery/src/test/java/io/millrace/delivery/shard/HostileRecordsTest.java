@@ -11,21 +11,25 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.delivery.FirehosePrefix;
 import io.millrace.common.schema.Schema;
+import io.millrace.delivery.destination.Output;
+import io.millrace.delivery.destination.Route;
+import io.millrace.delivery.destination.http.HttpRecipient;
+import io.millrace.delivery.destination.search.SearchIndex;
+import io.millrace.delivery.destination.search.SearchRecipient;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.RecordFormat;
 import io.millrace.delivery.format.RecordStep;
 import io.millrace.delivery.format.RecordStep.Kind;
-import io.millrace.delivery.http.Endpoint;
-import io.millrace.delivery.http.EndpointAnswer;
-import io.millrace.delivery.http.EndpointRequest;
 import io.millrace.delivery.name.DeliveryStreamNames;
-import io.millrace.delivery.name.SearchIndex;
 import io.millrace.delivery.parquet.ParquetContents;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.delivery.sink.Place;
 import io.millrace.delivery.sink.Places;
 import io.millrace.delivery.sink.Sink;
 import io.millrace.testkit.SimulatedEnvironment;
+import io.millrace.workers.http.Endpoint;
+import io.millrace.workers.http.EndpointAnswer;
+import io.millrace.workers.http.EndpointRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -165,40 +169,49 @@ class HostileRecordsTest {
                     "d",
                     "d-1",
                     "arn:aws:firehose:eu-1:123456789012:deliverystream/d",
-                    "archive",
-                    new DeliveryStreamNames(
-                            "d",
-                            "d-1",
-                            1,
-                            FirehosePrefix.ofRecords(prefix),
-                            FirehosePrefix.ofErrors("bad/", prefix),
-                            ZoneOffset.UTC,
-                            "",
-                            ""),
-                    Sink.Traits.NONE,
                     steps,
-                    switch (destination) {
-                        case BYTES -> RecordFormat.BYTES;
-                        case TEXT -> RecordFormat.TEXT;
-                        case JSON_LINES, PARQUET -> RecordFormat.JSON;
-                        case ENDPOINT -> RecordFormat.REQUEST;
-                        case INDEX -> RecordFormat.DOCUMENT;
-                    },
-                    payloads.any(
-                            destination == Destination.PARQUET
-                                    ? List.of(Compression.NONE, Compression.GZIP, Compression.ZSTD, Compression.SNAPPY)
-                                    : List.of(Compression.values())),
-                    TestShard.FRESHNESS,
-                    payloads.any(List.of(8L << 10, Target.LARGEST_OBJECT)),
-                    isBucket
-                            ? Optional.empty()
-                            : Optional.of(new Endpoint(
-                                    URI.create("https://a.example"), Map.of(), Compression.NONE, Duration.ZERO)),
-                    destination == Destination.INDEX
-                            ? Optional.of(new SearchIndex("logs", SearchIndex.Rotation.DAY, "", true))
-                            : Optional.empty(),
-                    Optional.empty(),
-                    destination == Destination.PARQUET ? Optional.of(Schema.parse(COLUMNS)) : Optional.empty());
+                    new Route(
+                            switch (destination) {
+                                case BYTES -> new Output.Plain(RecordFormat.BYTES);
+                                case TEXT -> new Output.Plain(RecordFormat.TEXT);
+                                case JSON_LINES -> new Output.Plain(RecordFormat.JSON);
+                                case PARQUET -> new Output.Parquet(Schema.parse(COLUMNS));
+                                case ENDPOINT ->
+                                    new Output.Remote(
+                                            new HttpRecipient(Endpoint.of(URI.create("https://a.example"))),
+                                            Duration.ZERO);
+                                case INDEX ->
+                                    new Output.Remote(
+                                            SearchRecipient.of(
+                                                    "https://a.example",
+                                                    "",
+                                                    "",
+                                                    false,
+                                                    new SearchIndex("logs", SearchIndex.Rotation.DAY, "", true)),
+                                            Duration.ZERO);
+                            },
+                            "archive",
+                            new DeliveryStreamNames(
+                                    "d",
+                                    "d-1",
+                                    1,
+                                    FirehosePrefix.ofRecords(prefix),
+                                    FirehosePrefix.ofErrors("bad/", prefix),
+                                    ZoneOffset.UTC,
+                                    "",
+                                    ""),
+                            Sink.Traits.NONE,
+                            payloads.any(
+                                    destination == Destination.PARQUET
+                                            ? List.of(
+                                                    Compression.NONE,
+                                                    Compression.GZIP,
+                                                    Compression.ZSTD,
+                                                    Compression.SNAPPY)
+                                            : List.of(Compression.values())),
+                            TestShard.FRESHNESS,
+                            payloads.any(List.of(8L << 10, Output.MAX_OBJECT_BYTES)),
+                            Optional.empty()));
         }
 
         /** Drops and fails some records, and gives the others hostile partition keys. */
@@ -305,7 +318,7 @@ class HostileRecordsTest {
                             .filter(row -> row.getFieldRepetitionCount("id") > 0)
                             .forEach(row -> delivered.add(row.getString("id", 0)));
                 } else {
-                    delivered.addAll(marks(new String(plain(key, target.compression()), ISO_8859_1)));
+                    delivered.addAll(marks(new String(plain(key, target.route().compression()), ISO_8859_1)));
                 }
             }
         }

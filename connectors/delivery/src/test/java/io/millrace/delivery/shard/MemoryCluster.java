@@ -2,10 +2,10 @@ package io.millrace.delivery.shard;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.millrace.delivery.http.Endpoint;
-import io.millrace.delivery.http.EndpointAnswer;
-import io.millrace.delivery.http.EndpointCalls;
-import io.millrace.delivery.http.EndpointRequest;
+import io.millrace.workers.http.Endpoint;
+import io.millrace.workers.http.EndpointAnswer;
+import io.millrace.workers.http.EndpointCalls;
+import io.millrace.workers.http.EndpointRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

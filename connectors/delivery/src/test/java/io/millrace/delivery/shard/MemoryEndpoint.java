@@ -2,13 +2,12 @@ package io.millrace.delivery.shard;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.millrace.delivery.format.ObjectBytes;
-import io.millrace.delivery.http.Endpoint;
-import io.millrace.delivery.http.EndpointAnswer;
-import io.millrace.delivery.http.EndpointCalls;
-import io.millrace.delivery.http.EndpointException;
-import io.millrace.delivery.http.EndpointException.Kind;
-import io.millrace.delivery.http.EndpointRequest;
+import io.millrace.workers.http.Endpoint;
+import io.millrace.workers.http.EndpointAnswer;
+import io.millrace.workers.http.EndpointCalls;
+import io.millrace.workers.http.EndpointException;
+import io.millrace.workers.http.EndpointException.Kind;
+import io.millrace.workers.http.EndpointRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -42,7 +41,7 @@ final class MemoryEndpoint implements EndpointCalls {
         return new EndpointAnswer(200, "application/json", "", "{\"requestId\": \"" + requestId + "\"}");
     }
 
-    private static List<String> payloads(String requestId, ObjectBytes body) {
+    private static List<String> payloads(String requestId, EndpointRequest.Body body) {
         try (InputStream in = body.open()) {
             JsonNode request = JSON.readTree(in);
             if (!request.path("requestId").asText().equals(requestId)) {

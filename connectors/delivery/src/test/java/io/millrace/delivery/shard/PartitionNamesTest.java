@@ -3,6 +3,8 @@ package io.millrace.delivery.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.delivery.FirehosePrefix;
+import io.millrace.delivery.destination.Output;
+import io.millrace.delivery.destination.Route;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.RecordFormat;
@@ -52,23 +54,24 @@ class PartitionNamesTest {
                 "d",
                 "d-1",
                 "arn:aws:firehose:eu-1:123456789012:deliverystream/d",
-                "archive",
-                new DeliveryStreamNames(
-                        "d",
-                        "d-1",
-                        1,
-                        FirehosePrefix.ofRecords(prefix),
-                        FirehosePrefix.ofErrors(errorPrefix, prefix),
-                        ZoneOffset.UTC,
-                        "",
-                        ""),
-                Sink.Traits.NONE,
                 List.of(RecordStep.keys("{k: .k}")),
-                RecordFormat.JSON,
-                Compression.NONE,
-                TestShard.FRESHNESS,
-                Target.LARGEST_OBJECT,
-                Optional.empty());
+                new Route(
+                        new Output.Plain(RecordFormat.JSON),
+                        "archive",
+                        new DeliveryStreamNames(
+                                "d",
+                                "d-1",
+                                1,
+                                FirehosePrefix.ofRecords(prefix),
+                                FirehosePrefix.ofErrors(errorPrefix, prefix),
+                                ZoneOffset.UTC,
+                                "",
+                                ""),
+                        Sink.Traits.NONE,
+                        Compression.NONE,
+                        TestShard.FRESHNESS,
+                        Output.MAX_OBJECT_BYTES,
+                        Optional.empty()));
     }
 
     private static String json(String value) {

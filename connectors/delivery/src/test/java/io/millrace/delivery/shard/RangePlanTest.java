@@ -2,6 +2,7 @@ package io.millrace.delivery.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.delivery.destination.search.SearchIndex;
 import io.millrace.delivery.format.Compression;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;
@@ -21,6 +22,18 @@ class RangePlanTest {
         assertThat(plan.requestId()).isNull();
         assertThat(plan.compression()).isEqualTo(Compression.GZIP);
         assertThat(new String(plan.toBytes(), StandardCharsets.UTF_8)).isEqualTo(WRITTEN);
+    }
+
+    @Test
+    void plansOfIndexesStayAsTheyAre() {
+        String index = "\"index\":{\"name\":\"logs\",\"rotation\":\"DAY\",\"type\":\"\",\"hasIds\":true}";
+        RangePlan plan = TestShard.indexTarget(
+                        "https://search.example", new SearchIndex("logs", SearchIndex.Rotation.DAY, "", true))
+                .plan(new TestShard(1).records.get(0));
+        assertThat(new String(plan.toBytes(), StandardCharsets.UTF_8)).contains("\"," + index + ",\"backup\":");
+        assertThat(RangePlan.of(plan.toBytes())).isEqualTo(plan);
+        assertThat(RangePlan.of(WRITTEN.getBytes(StandardCharsets.UTF_8)).options())
+                .isNull();
     }
 
     /** The group stores no more than 4 KiB of it. */

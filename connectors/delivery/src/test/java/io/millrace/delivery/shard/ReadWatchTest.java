@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.ConsumerGroup.HeldShard;
 import io.millrace.testkit.SimulatedEnvironment;
+import io.millrace.workers.Stall;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

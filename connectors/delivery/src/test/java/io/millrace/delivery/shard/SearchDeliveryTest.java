@@ -5,13 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.millrace.delivery.http.BulkCalls;
-import io.millrace.delivery.http.Endpoint;
-import io.millrace.delivery.name.SearchIndex;
-import io.millrace.delivery.name.SearchIndex.Rotation;
+import io.millrace.delivery.destination.search.BulkCalls;
+import io.millrace.delivery.destination.search.SearchIndex;
+import io.millrace.delivery.destination.search.SearchIndex.Rotation;
 import io.millrace.delivery.shard.TestShard.Steps;
-import io.millrace.delivery.sink.SinkException;
 import io.millrace.testkit.SimulatedEnvironment;
+import io.millrace.workers.http.Endpoint;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,14 +100,12 @@ class SearchDeliveryTest {
 
     @Test
     void aClusterThatLetsNobodyInIsNoticedBeforeTheDeliveryBegins() {
-        Endpoint endpoint = TestShard.indexTarget("https://search.example", INDEX)
-                .endpoint()
-                .orElseThrow();
+        Endpoint endpoint = Endpoint.of(BulkCalls.url("https://search.example"));
         cluster.status = 400; // there are no documents in the request
         BulkCalls.check(cluster, endpoint);
         cluster.status = 401;
         assertThatThrownBy(() -> BulkCalls.check(cluster, endpoint))
-                .isInstanceOf(SinkException.class)
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("correct the user and the access key");
         cluster.status = 404;
         assertThatThrownBy(() -> BulkCalls.check(cluster, endpoint)).hasMessageContaining("correct the URL");

@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.common.env.SystemEnvironment;
-import io.millrace.delivery.http.AllowedHost;
-import io.millrace.delivery.http.AllowedHosts;
-import io.millrace.delivery.http.BulkCalls;
-import io.millrace.delivery.http.EndpointCaller;
-import io.millrace.delivery.name.SearchIndex;
-import io.millrace.delivery.name.SearchIndex.Rotation;
+import io.millrace.delivery.destination.search.SearchIndex;
+import io.millrace.delivery.destination.search.SearchIndex.Rotation;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.testkit.SimulatedEnvironment;
+import io.millrace.workers.http.AllowedHost;
+import io.millrace.workers.http.AllowedHosts;
+import io.millrace.workers.http.EndpointCaller;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +58,7 @@ class SearchIT {
                 shard.calls = caller;
                 shard.records.set(7, TestShard.record(2, 1, "{\"n\": \"seven\"}"));
                 Target target = TestShard.indexTarget(cluster.url(), new SearchIndex(name, Rotation.NONE, "", true));
-                BulkCalls.check(caller, target.endpoint().orElseThrow());
+                target.output().recipient().orElseThrow().check(caller);
                 killed += killedAt(step, shard, target);
                 deliver(shard, target, Steps.NONE);
                 check(cluster, name, shard);

@@ -8,6 +8,7 @@ import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.SimulatedEnvironment;
+import io.millrace.workers.Stall;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -256,8 +257,7 @@ class ShardDeliveryTest {
     }
 
     /** Parquet has no pages in ZIP, so finishing the file fails. */
-    @Test
-    void anObjectThatCannotBeFinishedIsNeverWrittenAsItIs() {
+    private static TestShard unfinishable() {
         TestShard shard = new TestShard(1);
         RangePlan plan = TestShard.parquetTarget("n integer").plan(shard.records.get(0));
         shard.prepared = new Prepared(
@@ -267,6 +267,41 @@ class ShardDeliveryTest {
                         .toString()
                         .replace("\"NONE\"", "\"ZIP\"")
                         .getBytes(StandardCharsets.UTF_8)));
+        return shard;
+    }
+
+    @Test
+    void theRecordsOfAFileThatRepeatedlyCannotBeFinishedGoToTheErrorOutput() {
+        TestShard shard = unfinishable();
+        for (int i = 0; i < RangePlan.MAX_FINISH_FAILURES; i++) {
+            failToFinish(shard);
+        }
+        ShardDelivery delivery = hold(shard);
+        delivery.take(shard.records.get(0));
+        delivery.take(TestShard.record(1, 0, "{}"));
+        delivery.cutEarly();
+
+        assertThat(shard.store.lines("dead/"))
+                .singleElement()
+                .asString()
+                .contains("could not be finished in 3 attempts", "rawData");
+        assertThat(shard.store.lines("data/")).containsExactly("{}");
+        assertThat(shard.count("millrace_delivery_failed_records_total")).isEqualTo(1);
+        assertThat(shard.prepared).isNull();
+    }
+
+    @Test
+    void failuresAreNotStoredBeforeTheUpgradeIsFinalized() {
+        TestShard shard = unfinishable();
+        shard.storesFailures = false;
+        Prepared before = shard.prepared;
+        for (int i = 0; i <= RangePlan.MAX_FINISH_FAILURES; i++) {
+            failToFinish(shard);
+        }
+        assertThat(shard.prepared).isEqualTo(before);
+    }
+
+    private void failToFinish(TestShard shard) {
         ShardDelivery delivery = hold(shard);
         delivery.take(shard.records.get(0));
         environment.runFor(Duration.ofMinutes(5));

@@ -7,26 +7,29 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.common.schema.Schema;
+import io.millrace.delivery.destination.Backup;
+import io.millrace.delivery.destination.Output;
+import io.millrace.delivery.destination.Route;
+import io.millrace.delivery.destination.http.HttpRecipient;
+import io.millrace.delivery.destination.search.SearchIndex;
+import io.millrace.delivery.destination.search.SearchRecipient;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.RecordFormat;
-import io.millrace.delivery.http.BulkCalls;
-import io.millrace.delivery.http.Endpoint;
-import io.millrace.delivery.http.EndpointAnswer;
-import io.millrace.delivery.http.EndpointCalls;
-import io.millrace.delivery.http.FunctionCalls;
-import io.millrace.delivery.http.NamedFunction;
+import io.millrace.delivery.function.FunctionCalls;
 import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.delivery.name.ChannelNames;
-import io.millrace.delivery.name.SearchIndex;
 import io.millrace.delivery.sink.Sink;
+import io.millrace.workers.http.Endpoint;
+import io.millrace.workers.http.EndpointAnswer;
+import io.millrace.workers.http.EndpointCalls;
+import io.millrace.workers.http.NamedFunction;
 import io.prometheus.client.CollectorRegistry;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +63,9 @@ final class TestShard {
     @Nullable
     Prepared prepared;
 
+    /** Whether the feature level lets leases count failures. */
+    boolean storesFailures = true;
+
     private int epoch;
 
     /** Records whose payloads are their numbers, from 0; three of them are in one aggregated record. */
@@ -86,21 +92,22 @@ final class TestShard {
                 "d",
                 "d-1",
                 "arn:aws:kinesis:us-east-1:000000000000:channel/d-1",
-                "archive",
-                new ChannelNames(
-                        "d",
-                        "d-1",
-                        KeyTemplate.parse("data/!{stream-name}/!{channel-name}!{extension}"),
-                        KeyTemplate.parse("dead/!{stream-name}/!{channel-name}!{extension}"),
-                        compression.extension(),
-                        compression.extension()),
-                Sink.Traits.NONE,
                 List.of(),
-                RecordFormat.JSON,
-                compression,
-                FRESHNESS,
-                Target.LARGEST_OBJECT,
-                Optional.empty());
+                new Route(
+                        new Output.Plain(RecordFormat.JSON),
+                        "archive",
+                        new ChannelNames(
+                                "d",
+                                "d-1",
+                                KeyTemplate.parse("data/!{stream-name}/!{channel-name}!{extension}"),
+                                KeyTemplate.parse("dead/!{stream-name}/!{channel-name}!{extension}"),
+                                compression.extension(),
+                                compression.extension()),
+                        Sink.Traits.NONE,
+                        compression,
+                        FRESHNESS,
+                        Output.MAX_OBJECT_BYTES,
+                        Optional.empty()));
     }
 
     /** Writes Parquet files with these columns. */
@@ -110,18 +117,16 @@ final class TestShard {
                 objects.name(),
                 objects.id(),
                 objects.arn(),
-                objects.bucket(),
-                objects.names(),
-                objects.traits(),
                 objects.steps(),
-                objects.format(),
-                objects.compression(),
-                objects.freshness(),
-                objects.size(),
-                objects.endpoint(),
-                objects.index(),
-                objects.backup(),
-                Optional.of(Schema.parse(columns)));
+                new Route(
+                        new Output.Parquet(Schema.parse(columns)),
+                        objects.route().bucket(),
+                        objects.route().names(),
+                        objects.route().traits(),
+                        objects.route().compression(),
+                        objects.route().freshness(),
+                        objects.route().size(),
+                        objects.route().backup()));
     }
 
     /** Posts the records, and has the bucket for what the endpoint does not take. */
@@ -131,16 +136,17 @@ final class TestShard {
                 objects.name(),
                 objects.id(),
                 objects.arn(),
-                objects.bucket(),
-                objects.names(),
-                objects.traits(),
                 objects.steps(),
-                RecordFormat.REQUEST,
-                objects.compression(),
-                objects.freshness(),
-                5 << 20,
-                Optional.of(new Endpoint(
-                        URI.create("https://hooks.example/records"), Map.of(), Compression.NONE, timeout)));
+                new Route(
+                        new Output.Remote(
+                                new HttpRecipient(Endpoint.of(URI.create("https://hooks.example/records"))), timeout),
+                        objects.route().bucket(),
+                        objects.route().names(),
+                        objects.route().traits(),
+                        objects.route().compression(),
+                        objects.route().freshness(),
+                        5 << 20,
+                        Optional.empty()));
     }
 
     /** Puts the records into an index, and has the bucket for what is not indexed. */
@@ -150,31 +156,27 @@ final class TestShard {
                 endpoint.name(),
                 endpoint.id(),
                 endpoint.arn(),
-                endpoint.bucket(),
-                endpoint.names(),
-                endpoint.traits(),
                 endpoint.steps(),
-                RecordFormat.DOCUMENT,
-                endpoint.compression(),
-                endpoint.freshness(),
-                endpoint.size(),
-                Optional.of(new Endpoint(
-                        BulkCalls.url(cluster),
-                        Endpoint.credentials("elastic", "secret"),
-                        Compression.NONE,
-                        Duration.ofSeconds(300))),
-                Optional.of(index),
-                Optional.of(new Backup(
-                        "archive",
-                        new ChannelNames(
-                                "d",
-                                "d-1",
-                                KeyTemplate.parse("all/!{stream-name}/!{yyyy}!{extension}"),
-                                KeyTemplate.parse("none/!{stream-name}!{extension}"),
-                                "",
-                                ""),
-                        Compression.NONE)),
-                Optional.empty());
+                new Route(
+                        new Output.Remote(
+                                SearchRecipient.of(cluster, "elastic", "secret", false, index),
+                                Duration.ofSeconds(300)),
+                        endpoint.route().bucket(),
+                        endpoint.route().names(),
+                        endpoint.route().traits(),
+                        endpoint.route().compression(),
+                        endpoint.route().freshness(),
+                        endpoint.route().size(),
+                        Optional.of(new Backup(
+                                "archive",
+                                new ChannelNames(
+                                        "d",
+                                        "d-1",
+                                        KeyTemplate.parse("all/!{stream-name}/!{yyyy}!{extension}"),
+                                        KeyTemplate.parse("none/!{stream-name}!{extension}"),
+                                        "",
+                                        ""),
+                                Compression.NONE))));
     }
 
     List<String> payloads() {
@@ -214,7 +216,8 @@ final class TestShard {
                 budget,
                 environment,
                 Runnable::run,
-                series);
+                series,
+                () -> storesFailures);
     }
 
     /** Sees each call to the group or the store before and after it is done. */

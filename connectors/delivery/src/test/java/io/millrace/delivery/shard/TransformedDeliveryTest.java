@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.common.delivery.FirehosePrefix;
+import io.millrace.delivery.destination.Output;
+import io.millrace.delivery.destination.Route;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.RecordFormat;
 import io.millrace.delivery.format.RecordStep;
@@ -35,23 +37,24 @@ class TransformedDeliveryTest {
                 "d",
                 "d-1",
                 "arn:aws:firehose:eu-1:123456789012:deliverystream/d",
-                "archive",
-                new DeliveryStreamNames(
-                        "d",
-                        "d-1",
-                        1,
-                        FirehosePrefix.ofRecords(prefix),
-                        FirehosePrefix.ofErrors("bad/", prefix),
-                        ZoneOffset.UTC,
-                        "",
-                        ""),
-                Sink.Traits.NONE,
                 List.of(steps),
-                RecordFormat.BYTES,
-                Compression.NONE,
-                TestShard.FRESHNESS,
-                Target.LARGEST_OBJECT,
-                Optional.empty());
+                new Route(
+                        new Output.Plain(RecordFormat.BYTES),
+                        "archive",
+                        new DeliveryStreamNames(
+                                "d",
+                                "d-1",
+                                1,
+                                FirehosePrefix.ofRecords(prefix),
+                                FirehosePrefix.ofErrors("bad/", prefix),
+                                ZoneOffset.UTC,
+                                "",
+                                ""),
+                        Sink.Traits.NONE,
+                        Compression.NONE,
+                        TestShard.FRESHNESS,
+                        Output.MAX_OBJECT_BYTES,
+                        Optional.empty()));
     }
 
     private void deliver(Target target, Steps steps) {

@@ -1,0 +1,66 @@
+package io.millrace.delivery.destination;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.delivery.format.DocumentLines;
+import io.millrace.delivery.format.Failure;
+import io.millrace.delivery.format.ObjectBytes;
+import io.millrace.delivery.format.Receipt;
+import io.millrace.delivery.format.RecordFormat;
+import io.millrace.delivery.format.RequestRecords;
+import io.millrace.workers.http.EndpointCaller;
+import io.millrace.workers.http.EndpointCalls;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/**
+ * Sends batches of records to another system. The engine does the buffering, retries, checkpoints and error output.
+ * Implementations are thread-safe, may block, and show no secret in {@code toString}.
+ */
+public interface Recipient {
+
+    /**
+     * The records of one range that have not been accepted yet.
+     *
+     * @param id identical whenever the range is sent again, even by another server, so that duplicates can be detected
+     * @param options the result of {@link Recipient#options()} when the range began, or a missing node
+     * @param lines one line per record, which must not be modified; {@link RequestRecords#each} or {@link DocumentLines#each} reads them
+     * @param attempt the number of this attempt, starting at 1
+     */
+    record Batch(String id, JsonNode options, ObjectBytes lines, int attempt) {}
+
+    /** How records are buffered: {@code REQUEST} for any bytes, or {@code DOCUMENT} for JSON objects with an id. */
+    RecordFormat format();
+
+    /** Limit on the bytes of a batch's lines. */
+    long maxBytes();
+
+    /** Settings that are stored with each range, so that an update of the delivery does not affect a range that is sent again. */
+    default Optional<JsonNode> options() {
+        return Optional.empty();
+    }
+
+    /** Whether a batch is always accepted or rejected as a whole. */
+    boolean isAllOrNothing();
+
+    /**
+     * Checks, without sending records, that the system may be called.
+     *
+     * @throws IllegalArgumentException with the cause and the fix, if it cannot be used
+     */
+    void check(EndpointCaller caller);
+
+    /** Encodes a batch for sending. The result counts against {@code delivery.memory}. */
+    ObjectBytes encode(Batch batch, long nowMillis);
+
+    /**
+     * Sends a batch once, and returns which records must be retried and which were rejected.
+     *
+     * @param body the result of {@link #encode}
+     * @param clock returns milliseconds since the epoch
+     * @throws EndpointException if no record is known to have been accepted
+     */
+    Receipt send(EndpointCalls calls, Batch batch, ObjectBytes body, LongSupplier clock);
+
+    /** Returns the lines of the error output for a batch that the engine has given up on. */
+    ObjectBytes undelivered(Batch batch, Failure failure);
+}

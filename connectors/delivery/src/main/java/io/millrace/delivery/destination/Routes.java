@@ -1,0 +1,95 @@
+package io.millrace.delivery.destination;
+
+import io.millrace.common.delivery.FirehosePrefix;
+import io.millrace.delivery.format.Compression;
+import io.millrace.delivery.name.DeliveryStreamNames;
+import io.millrace.delivery.name.ObjectNames;
+import io.millrace.delivery.parquet.ParquetFile;
+import io.millrace.delivery.sink.Sink;
+import io.millrace.proto.api.v1.Delivery;
+import io.millrace.proto.api.v1.DeliverySpec;
+import io.millrace.proto.api.v1.FirehoseNames;
+import io.millrace.proto.api.v1.HttpDestination;
+import io.millrace.proto.api.v1.ObjectDestination;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Builds the parts of a {@link Route} that destinations share. */
+public final class Routes {
+
+    private Routes() {}
+
+    /**
+     * Returns the route to a remote system, with the buffering, retries and error bucket of the delivery's {@code http} message.
+     *
+     * @param errorType names the folder of the records that the recipient does not accept
+     */
+    public static Route remote(Delivery delivery, Recipient recipient, String errorType) {
+        HttpDestination http = delivery.getSpec().getHttp();
+        ObjectDestination failed = http.getFailed();
+        return new Route(
+                new Output.Remote(recipient, Duration.ofSeconds(http.getRetrySeconds())),
+                failed.getBucket(),
+                names(delivery, failed, errors(failed, errorType)),
+                new Sink.Traits(failed.getExpectedBucketOwner(), failed.getStorageClass()),
+                compression(failed),
+                Duration.ofSeconds(Math.max(1, http.getFreshnessSeconds())),
+                (long) http.getSizeMib() << 20,
+                http.getAllRecords() ? Optional.of(backup(delivery, failed)) : Optional.empty());
+    }
+
+    /** Returns a backup, which holds the original records even if the delivery converts them to Parquet. */
+    public static Backup backup(Delivery delivery, ObjectDestination object) {
+        DeliverySpec.Builder plain =
+                delivery.getSpec().toBuilder().setFormat(io.millrace.proto.api.v1.RecordFormat.FORMAT_BYTES);
+        return new Backup(
+                object.getBucket(),
+                names(
+                        delivery.toBuilder().setSpec(plain).build(),
+                        object,
+                        FirehosePrefix.ofRecords(object.getNames().getPrefix())),
+                compression(object));
+    }
+
+    /** Whether the objects of this bucket are Parquet files. */
+    public static boolean isParquet(Delivery delivery, ObjectDestination object) {
+        return delivery.getSpec().getFormat() == io.millrace.proto.api.v1.RecordFormat.FORMAT_PARQUET
+                && object.equals(delivery.getSpec().getObject());
+    }
+
+    private static FirehosePrefix errors(ObjectDestination object, String type) {
+        FirehoseNames names = object.getNames();
+        return FirehosePrefix.ofErrors(names.getErrorOutputPrefix(), names.getPrefix(), type);
+    }
+
+    /** Returns object names in the notation of Amazon Data Firehose. */
+    public static ObjectNames names(Delivery delivery, ObjectDestination object, FirehosePrefix records) {
+        FirehoseNames names = object.getNames();
+        boolean isParquet = isParquet(delivery, object);
+        String usual = isParquet ? ParquetFile.EXTENSION : compression(object).extension();
+        String extension = names.getFileExtension().isEmpty() ? usual : names.getFileExtension();
+        return new DeliveryStreamNames(
+                delivery.getName(),
+                delivery.getId(),
+                delivery.getVersion(),
+                records,
+                errors(object, isParquet ? FirehosePrefix.FORMAT_CONVERSION_FAILED : FirehosePrefix.PROCESSING_FAILED),
+                FirehosePrefix.zone(names.getTimeZone()),
+                extension,
+                isParquet ? "" : extension);
+    }
+
+    /** Returns the compression of a bucket's objects. */
+    public static Compression compression(ObjectDestination object) {
+        return switch (object.getCompression()) {
+            case COMPRESSION_NONE -> Compression.NONE;
+            case COMPRESSION_GZIP -> Compression.GZIP;
+            case COMPRESSION_ZSTD -> Compression.ZSTD;
+            case COMPRESSION_ZIP -> Compression.ZIP;
+            case COMPRESSION_SNAPPY -> Compression.SNAPPY;
+            case COMPRESSION_HADOOP_SNAPPY -> Compression.HADOOP_SNAPPY;
+            case UNRECOGNIZED ->
+                throw new IllegalArgumentException("this server's version knows no such compression; update it");
+        };
+    }
+}

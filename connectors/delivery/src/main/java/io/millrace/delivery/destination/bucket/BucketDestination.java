@@ -1,0 +1,109 @@
+package io.millrace.delivery.destination.bucket;
+
+import io.millrace.common.delivery.BucketChecks;
+import io.millrace.common.delivery.FirehosePrefix;
+import io.millrace.common.delivery.KeyTemplate;
+import io.millrace.common.metadata.ClusterInfo;
+import io.millrace.common.schema.Schema;
+import io.millrace.delivery.destination.Destination;
+import io.millrace.delivery.destination.Output;
+import io.millrace.delivery.destination.Route;
+import io.millrace.delivery.destination.Routes;
+import io.millrace.delivery.format.RecordFormat;
+import io.millrace.delivery.name.ChannelNames;
+import io.millrace.delivery.name.ObjectNames;
+import io.millrace.delivery.parquet.ParquetFile;
+import io.millrace.delivery.sink.Sink;
+import io.millrace.proto.api.v1.Delivery;
+import io.millrace.proto.api.v1.DeliverySpec;
+import io.millrace.proto.api.v1.ObjectDestination;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Objects in a bucket: the payloads one after the other, or Parquet files. */
+public final class BucketDestination implements Destination {
+
+    /** The error output of deliveries that name none, so that undelivered records are never lost. */
+    private static final String DEAD_LETTERS = "kinesis-channel-errors/!{channel-name}";
+
+    @Override
+    public String description() {
+        return "a bucket";
+    }
+
+    @Override
+    public boolean handles(DeliverySpec spec) {
+        return spec.hasObject();
+    }
+
+    @Override
+    public DeliverySpec checked(String name, DeliverySpec spec, ClusterInfo cluster) {
+        return spec.toBuilder()
+                .setObject(BucketChecks.checked(name, spec.getObject()))
+                .build();
+    }
+
+    @Override
+    public Route route(Delivery delivery, String arn, String accessKey) {
+        DeliverySpec spec = delivery.getSpec();
+        ObjectDestination object = spec.getObject();
+        return new Route(
+                schema(delivery).<Output>map(Output.Parquet::new).orElseGet(() -> new Output.Plain(format(spec))),
+                object.getBucket(),
+                object.hasNames()
+                        ? Routes.names(
+                                delivery,
+                                object,
+                                FirehosePrefix.ofRecords(object.getNames().getPrefix(), spec.getFirehoseLayout()))
+                        : channelNames(delivery, object),
+                new Sink.Traits(object.getExpectedBucketOwner(), object.getStorageClass()),
+                Routes.compression(object),
+                Duration.ofSeconds(Math.max(1, object.getFreshnessSeconds())),
+                object.getSizeMib() == 0 ? Output.MAX_OBJECT_BYTES : (long) object.getSizeMib() << 20,
+                spec.hasBackup() ? Optional.of(Routes.backup(delivery, spec.getBackup())) : Optional.empty());
+    }
+
+    /** Returns the columns of the Parquet files, or empty if the delivery writes another format. */
+    private static Optional<Schema> schema(Delivery delivery) {
+        String name = delivery.getSpec().getSchemaName();
+        if (!name.isEmpty() && !delivery.hasSchema()) {
+            throw new IllegalArgumentException("there is no schema " + name + " any more; write it again with `millrace"
+                    + " schema put " + name + " FILE`");
+        }
+        if (name.isEmpty()) {
+            return Optional.empty();
+        }
+        Schema schema = Schema.parse(delivery.getSchema().getColumns());
+        // The files of an earlier delivery have numbers of 64 bits, and readers expect the same types in all of them.
+        return Optional.of(delivery.getSpec().getFirehoseLayout() ? schema : schema.widened());
+    }
+
+    private static ObjectNames channelNames(Delivery delivery, ObjectDestination object) {
+        return new ChannelNames(
+                delivery.getName(),
+                delivery.getId(),
+                KeyTemplate.parse(object.getKeyTemplate()),
+                deadLetters(object.getErrorPrefix()),
+                Routes.isParquet(delivery, object)
+                        ? ParquetFile.EXTENSION
+                        : Routes.compression(object).extension(),
+                Routes.isParquet(delivery, object)
+                        ? ""
+                        : Routes.compression(object).extension());
+    }
+
+    private static KeyTemplate deadLetters(String prefix) {
+        String folder = prefix.isEmpty() ? DEAD_LETTERS : prefix.replaceAll("/+$", "");
+        return KeyTemplate.parse(folder + "/!{yyyy}/!{MM}/!{dd}/!{HH}/!{channel-name}!{extension}");
+    }
+
+    private static RecordFormat format(DeliverySpec spec) {
+        return switch (spec.getFormat()) {
+            case FORMAT_JSON, FORMAT_PARQUET -> RecordFormat.JSON;
+            case FORMAT_TEXT -> RecordFormat.TEXT;
+            case FORMAT_BYTES -> RecordFormat.BYTES;
+            case RECORD_FORMAT_UNSPECIFIED, UNRECOGNIZED ->
+                throw new IllegalArgumentException("this server's version knows no such format; update it");
+        };
+    }
+}

@@ -1,0 +1,22 @@
+package io.millrace.delivery.shard;
+
+import io.millrace.common.error.MillraceException;
+import io.millrace.delivery.shard.RequestWriter.TryAgainException;
+import io.millrace.delivery.sink.SinkException;
+import io.millrace.workers.http.HostException;
+
+/** Turns failures into the text that statuses and logs show. */
+public final class Reasons {
+
+    private Reasons() {}
+
+    /** Returns the message of an expected failure, and the class name with the message for any other. */
+    public static String of(Throwable e) {
+        return e instanceof SinkException
+                        || e instanceof HostException
+                        || e instanceof MillraceException
+                        || e instanceof TryAgainException
+                ? String.valueOf(e.getMessage())
+                : e.toString();
+    }
+}

@@ -1,0 +1,28 @@
+package io.millrace.common.delivery;
+
+import io.millrace.common.metadata.ClusterInfo;
+import io.millrace.proto.api.v1.DeliverySpec;
+
+/** What a controller needs to know about a kind of destination. {@link Destinations} finds the implementations. */
+public interface DestinationRules {
+
+    /** Names the kind in messages, such as "a search index". No two kinds have the same description. */
+    String description();
+
+    /** Whether a specification has this kind of destination. */
+    boolean handles(DeliverySpec spec);
+
+    /** Whether this kind applies only if no other handles the specification. */
+    default boolean isFallback() {
+        return false;
+    }
+
+    /**
+     * Validates the destination and fills in its defaults. A new kind also requires its feature level here.
+     *
+     * @param name the name of the delivery
+     * @return the specification to store, with the access key still unsealed
+     * @throws io.millrace.common.error.MillraceException naming the invalid value and the fix
+     */
+    DeliverySpec checked(String name, DeliverySpec spec, ClusterInfo cluster);
+}

@@ -1,0 +1,35 @@
+package io.millrace.workers.http;
+
+import io.millrace.common.error.QuotedText;
+import io.millrace.workers.http.EndpointException.Kind;
+
+/**
+ * What an endpoint has answered.
+ *
+ * @param status HTTP status
+ * @param contentType header of that name; empty: there is none
+ * @param contentEncoding header of that name; empty: there is none
+ * @param body what is in it
+ */
+public record EndpointAnswer(int status, String contentType, String contentEncoding, String body) {
+
+    private static final int TOO_LARGE = 413;
+    private static final int MAX_SHOWN = 1000;
+
+    /** What another status than 200 means. */
+    public EndpointException refusal() {
+        return new EndpointException(
+                status == TOO_LARGE ? Kind.TOO_LARGE : Kind.REFUSED,
+                "the endpoint answered with status " + status
+                        + (status / 100 == 3 ? ", and redirects are not followed; give its final URL" : shownBody()));
+    }
+
+    private String shownBody() {
+        return body.isBlank() ? "" : ": " + shown(body.strip());
+    }
+
+    /** What a message shows of an endpoint's words. */
+    public static String shown(String text) {
+        return QuotedText.shortened(text, MAX_SHOWN);
+    }
+}

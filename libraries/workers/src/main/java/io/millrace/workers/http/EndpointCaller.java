@@ -1,0 +1,195 @@
+package io.millrace.workers.http;
+
+import io.millrace.common.env.Timers;
+import io.millrace.workers.http.EndpointException.Kind;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.apache.hc.client5.http.DnsResolver;
+import org.apache.hc.client5.http.classic.methods.HttpPost;
+import org.apache.hc.client5.http.config.ConnectionConfig;
+import org.apache.hc.client5.http.config.RequestConfig;
+import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
+import org.apache.hc.client5.http.impl.classic.HttpClients;
+import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.ContentType;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpEntity;
+import org.apache.hc.core5.http.HttpHeaders;
+import org.apache.hc.core5.http.HttpStatus;
+import org.apache.hc.core5.http.io.entity.InputStreamEntity;
+import org.apache.hc.core5.io.CloseMode;
+import org.apache.hc.core5.util.TimeValue;
+import org.apache.hc.core5.util.Timeout;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls endpoints over the network, and none that {@link AllowedHosts} does not let through: the client connects to the very addresses that were
+ * checked, knows no proxy and follows no redirect. Any thread.
+ */
+public final class EndpointCaller implements EndpointCalls, AutoCloseable {
+
+    /** As long as Amazon Data Firehose waits. */
+    public static final Duration LONGEST_REQUEST = Duration.ofMinutes(3);
+
+    /** The same, with functions. */
+    public static final Duration LONGEST_FUNCTION = Duration.ofMinutes(5);
+
+    private static final Timeout CONNECTING = Timeout.ofSeconds(10);
+    private static final TimeValue CONNECTION_LIFE = TimeValue.ofMinutes(5);
+
+    private final AllowedHosts hosts;
+    private final DnsResolver names;
+    private final Timers timers;
+    private final Duration longest;
+    private final int connections;
+    // Guarded by this.
+    private @Nullable CloseableHttpClient client;
+    private boolean closed;
+
+    /**
+     * Calls nobody yet.
+     *
+     * @param names finds the addresses of names
+     * @param longest time that a request may take
+     * @param connections how many there can be at once
+     */
+    public EndpointCaller(AllowedHosts hosts, DnsResolver names, Timers timers, Duration longest, int connections) {
+        this.hosts = hosts;
+        this.names = names;
+        this.timers = timers;
+        this.longest = longest;
+        this.connections = connections;
+    }
+
+    /** Made for the first call: many servers never make one. */
+    private synchronized CloseableHttpClient client() {
+        if (closed) {
+            throw new IllegalStateException("no more endpoints are called: the server is stopping");
+        }
+        if (client == null) {
+            client = makeClient();
+        }
+        return client;
+    }
+
+    private CloseableHttpClient makeClient() {
+        Timeout timeout = Timeout.of(longest);
+        return HttpClients.custom()
+                .setConnectionManager(PoolingHttpClientConnectionManagerBuilder.create()
+                        .setDnsResolver(new Guarded())
+                        .setMaxConnTotal(connections)
+                        .setMaxConnPerRoute(connections)
+                        .setDefaultConnectionConfig(ConnectionConfig.custom()
+                                .setConnectTimeout(CONNECTING)
+                                .setSocketTimeout(timeout)
+                                .setTimeToLive(CONNECTION_LIFE)
+                                .build())
+                        .build())
+                .setDefaultRequestConfig(RequestConfig.custom()
+                        .setRedirectsEnabled(false)
+                        .setResponseTimeout(timeout)
+                        .setProtocolUpgradeEnabled(false)
+                        .build())
+                .setUserAgent("Millrace")
+                .disableRedirectHandling()
+                .disableAutomaticRetries()
+                .disableCookieManagement()
+                .disableContentCompression()
+                .disableAuthCaching()
+                .build();
+    }
+
+    /** The client asks it for each connection, and connects to what it answers. */
+    private final class Guarded implements DnsResolver {
+
+        @Override
+        public InetAddress[] resolve(String host) throws UnknownHostException {
+            return hosts.reachable(host, List.of(names.resolve(host))).toArray(InetAddress[]::new);
+        }
+
+        @Override
+        public String resolveCanonicalHostname(String host) {
+            return host;
+        }
+    }
+
+    /**
+     * Whether an endpoint may be called, as far as that can be told without a call.
+     *
+     * @throws HostException when not, or when its name has no address
+     */
+    public void check(URI url) {
+        hosts.requireAllowed(url);
+        try {
+            var unused = hosts.reachable(url.getHost(), List.of(names.resolve(url.getHost())));
+        } catch (UnknownHostException e) {
+            throw new HostException("the host '" + url.getHost() + "' has no address; correct the endpoint's URL", e);
+        }
+    }
+
+    @Override
+    public EndpointAnswer call(Endpoint endpoint, EndpointRequest wanted) {
+        hosts.requireAllowed(endpoint.url());
+        HttpPost request = new HttpPost(endpoint.url());
+        endpoint.headers().forEach(request::setHeader);
+        wanted.headers().forEach(request::setHeader);
+        request.setEntity(new InputStreamEntity(
+                wanted.body().open(),
+                wanted.body().length(),
+                ContentType.create(wanted.contentType()),
+                endpoint.gzip() ? "gzip" : null));
+        Timers.Timer end = timers.after(longest, request::cancel);
+        try {
+            return client().execute(request, response -> answer(endpoint, response, wanted.maxResponseBytes()));
+        } catch (IOException e) {
+            boolean late = request.isCancelled() || e instanceof SocketTimeoutException;
+            throw new EndpointException(
+                    late ? Kind.TIMEOUT : Kind.NO_ANSWER,
+                    late
+                            ? "the endpoint " + endpoint + " has not answered in time"
+                            : "no answer from the endpoint " + endpoint + " ("
+                                    + e.getClass().getSimpleName() + ": "
+                                    + EndpointSecrets.without(endpoint, String.valueOf(e.getMessage())) + ")");
+        } finally {
+            end.cancel();
+        }
+    }
+
+    private static EndpointAnswer answer(Endpoint endpoint, ClassicHttpResponse response, int most) throws IOException {
+        HttpEntity entity = response.getEntity();
+        byte[] body = entity == null ? new byte[0] : entity.getContent().readNBytes(most + 1);
+        if (body.length > most) {
+            throw new IOException("its answer has more than " + most + " bytes");
+        }
+        String text = new String(body, StandardCharsets.UTF_8);
+        // An answer with status 200 is data, and is not quoted.
+        return new EndpointAnswer(
+                response.getCode(),
+                header(response, HttpHeaders.CONTENT_TYPE),
+                header(response, HttpHeaders.CONTENT_ENCODING),
+                response.getCode() == HttpStatus.SC_OK ? text : EndpointSecrets.without(endpoint, text));
+    }
+
+    private static String header(ClassicHttpResponse response, String name) {
+        return Optional.ofNullable(response.getFirstHeader(name))
+                .map(Header::getValue)
+                .orElse("");
+    }
+
+    /** Requests that are under way end without an answer. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        if (client != null) {
+            client.close(CloseMode.IMMEDIATE);
+        }
+    }
+}

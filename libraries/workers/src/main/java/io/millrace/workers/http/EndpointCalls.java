@@ -1,0 +1,14 @@
+package io.millrace.workers.http;
+
+/** Sends requests to HTTP endpoints. Implementations are thread-safe, and calls block until the response arrives. */
+public interface EndpointCalls {
+
+    /**
+     * Sends a request once.
+     *
+     * @return the response, whatever its status
+     * @throws EndpointException if there was no response
+     * @throws HostException if the endpoint must not be called
+     */
+    EndpointAnswer call(Endpoint endpoint, EndpointRequest request);
+}

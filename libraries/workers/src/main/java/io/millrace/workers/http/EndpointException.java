@@ -1,0 +1,39 @@
+package io.millrace.workers.http;
+
+/** An endpoint has not taken a request. The message is a sentence for people. */
+public final class EndpointException extends RuntimeException {
+
+    private static final long serialVersionUID = 1;
+
+    /** The cause of the failure. */
+    public enum Kind {
+        /** Another status than 200. */
+        REFUSED,
+        /** The request is too large, which it will be the next time. */
+        TOO_LARGE,
+        /** The request is wrong, which it will be the next time. */
+        INVALID,
+        /** Status 200, but not the answer to this request. */
+        WRONG_ANSWER,
+        /** Nobody has answered in time. */
+        TIMEOUT,
+        /** There was no connection, or it has ended. */
+        NO_ANSWER;
+
+        /** Whether the same request can be taken later. */
+        public boolean canChange() {
+            return this != TOO_LARGE && this != INVALID;
+        }
+    }
+
+    private final Kind kind;
+
+    public EndpointException(Kind kind, String message) {
+        super(message);
+        this.kind = kind;
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+}

@@ -1,0 +1,25 @@
+package io.millrace.workers.http;
+
+import java.io.InputStream;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * One POST request to an endpoint.
+ *
+ * @param headers sent in addition to the headers of the endpoint
+ * @param contentType media type of the body
+ * @param body the bytes as they are sent
+ * @param maxResponseBytes a longer response fails the request
+ */
+public record EndpointRequest(Map<String, String> headers, String contentType, Body body, int maxResponseBytes) {
+
+    /** A request body of known length, which is streamed and not copied. */
+    public record Body(long length, Supplier<InputStream> source) {
+
+        /** Reads the body from its beginning. */
+        public InputStream open() {
+            return source.get();
+        }
+    }
+}
