@@ -1,7 +1,10 @@
 /**
- * The Java client of Millrace. Kept apart from the sources and added to the jar: gRPC and Protocol Buffers are automatic
- * modules, so the build itself stays on the class path. A modular application puts grpc-netty-shaded on the class path,
- * where gRPC finds it: its jar carries the module descriptor of a library inside it and exports nothing.
+ * The Java client for Millrace.
+ *
+ * <p>This descriptor is kept apart from the sources and added to the jar, because gRPC and Protocol Buffers are
+ * automatic modules and the build itself therefore uses the class path. A modular application must put
+ * grpc-netty-shaded on the class path, where gRPC finds it, because that jar contains the module descriptor of a
+ * bundled library and exports nothing.
  */
 module io.millrace.client {
     requires transitive io.millrace.common;
@@ -10,7 +13,7 @@ module io.millrace.client {
     requires io.grpc.stub;
     requires io.grpc.protobuf;
     requires com.google.protobuf;
-    // What gRPC, being automatic modules, needs and cannot say.
+    // gRPC needs these modules but, as a set of automatic modules, cannot declare them.
     requires com.google.common;
     requires com.google.gson;
     requires org.pcollections;

@@ -4,70 +4,72 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Manages who may call and what they may do. Every method blocks until the answer comes or the client's admin timeout
- * ends, and throws {@link io.millrace.common.error.MillraceException}. Any thread.
+ * Manages identities and the policies that determine what they may do.
+ *
+ * <p>Every method blocks until the response arrives or the client's admin timeout expires, and reports failures by
+ * throwing {@link io.millrace.common.error.MillraceException}. Instances are thread-safe.
  */
 public interface AccessClient {
 
     /**
-     * {@return how the servers know this client: {@code user/NAME}, {@code certificate/NAME}, {@code server} or {@code
-     * anonymous}}
+     * {@return the identity under which the servers know this client: {@code user/NAME}, {@code certificate/NAME},
+     * {@code server} or {@code anonymous}}
      */
     String caller();
 
-    /** {@return everybody with policies, by name} */
+    /** {@return all identities that have policies, sorted by name} */
     List<IdentityDescription> identities();
 
     /**
-     * Makes an identity, or gives one other policies and groups.
+     * Creates an identity, or replaces the policies and groups of an existing one.
      *
-     * @param identity all of it, as it is to be
+     * @param identity the complete new definition of the identity
      */
     void putIdentity(IdentityDescription identity);
 
     /**
-     * Removes an identity. It may do nothing from then on.
+     * Deletes an identity, which then has no permissions.
      *
-     * @param name as in {@link IdentityDescription#name()}
+     * @param name the name of the identity, as in {@link IdentityDescription#name()}
      */
     void deleteIdentity(String name);
 
     /**
-     * Makes an access key for a user. It may do what the user may. {@link AdminClient#createAccessKey} makes one that
-     * may do everything.
+     * Creates an access key that has the permissions of a user. To create a key with all permissions, use
+     * {@link AdminClient#createAccessKey}.
      *
-     * @param user name of the user, without {@code user/}
-     * @param description what it is for, at most 256 characters; may be empty
-     * @return the key with its secret, which is not shown again
+     * @param user the name of the user, without the {@code user/} prefix
+     * @param description the purpose of the key, at most 256 characters; may be empty
+     * @return the key and its secret, which cannot be retrieved again
      */
     NewAccessKey createAccessKey(String user, String description);
 
-    /** {@return all policies by name, the built-in ones too} */
+    /** {@return all policies, including the built-in ones, sorted by name} */
     List<PolicyDescription> policies();
 
     /**
-     * Makes a policy, or changes its document.
+     * Creates a policy, or replaces the document of an existing one.
      *
-     * @param name 1 to 128 of letters, digits and {@code +=,.@_-}
-     * @param document JSON as in AWS IAM
+     * @param name the name of the policy: 1 to 128 letters, digits and characters from {@code +=,.@_-}
+     * @param document the policy document, in the JSON format of AWS IAM
      */
     void putPolicy(String name, String document);
 
     /**
-     * Removes a policy.
+     * Deletes a policy.
      *
-     * @param name name of the policy
-     * @throws io.millrace.common.error.MillraceException RESOURCE_IN_USE while an identity has it
+     * @param name the name of the policy
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if the policy is attached to an identity
      */
     void deletePolicy(String name);
 
     /**
-     * Says whether somebody may do something, and which statement decides it.
+     * Evaluates whether an identity may perform an action, and reports which statement decides the outcome.
      *
-     * @param identity as in {@link IdentityDescription#name()}
-     * @param action such as {@code kinesis:PutRecord}
-     * @param resource ARN of what is touched; {@code *} for nothing in particular
-     * @param context values of condition keys, such as {@code aws:SourceIp}
+     * @param identity the name of the identity, as in {@link IdentityDescription#name()}
+     * @param action the action, such as {@code kinesis:PutRecord}
+     * @param resource the ARN of the resource, or {@code *} for no specific resource
+     * @param context the values of condition keys, such as {@code aws:SourceIp}
      * @return the decision
      */
     PolicySimulation simulate(String identity, String action, String resource, Map<String, String> context);

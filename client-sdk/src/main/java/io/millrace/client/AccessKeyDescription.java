@@ -3,10 +3,10 @@ package io.millrace.client;
 import java.time.Instant;
 
 /**
- * A key that signs calls of the Kinesis protocol, without its secret.
+ * An access key that signs Kinesis protocol requests. The description does not include the secret.
  *
- * @param id public part
- * @param description what it is for; may be empty
- * @param created creation time
+ * @param id the public ID of the key
+ * @param description the purpose of the key; may be empty
+ * @param created the creation time
  */
 public record AccessKeyDescription(String id, String description, Instant created) {}

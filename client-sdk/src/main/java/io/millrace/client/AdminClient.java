@@ -10,72 +10,76 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Manages streams, shards, consumers and tags, and shows the cluster. Every method blocks until the answer comes or the
- * client's admin timeout ends, and throws {@link io.millrace.common.error.MillraceException}. If no server has taken a
- * call, the client tries it again at another one. Any thread.
+ * Manages streams, shards, consumers and tags, and reports the state of the cluster. If no server has accepted a
+ * request, the client retries it on another server.
+ *
+ * <p>Every method blocks until the response arrives or the client's admin timeout expires, and reports failures by
+ * throwing {@link io.millrace.common.error.MillraceException}. Instances are thread-safe.
  */
 public interface AdminClient {
 
     /**
-     * Starts the creation of a stream with 24 h retention; it is usable once it is ACTIVE.
+     * Starts creating a stream with a retention period of 24 hours. The stream can be used once it is ACTIVE.
      *
-     * @param name 1 to 128 of {@code [a-zA-Z0-9_.-]}
-     * @param shards number of shards to begin with; 0 = 1
+     * @param name the name: 1 to 128 characters from {@code [a-zA-Z0-9_.-]}
+     * @param shards the initial number of shards, or 0 for the default of 1
      */
     default void createStream(String name, int shards) {
         createStream(NewStream.provisioned(name, shards));
     }
 
     /**
-     * Starts the creation of a stream whose number of shards its users change.
+     * Starts creating a provisioned stream, whose shard count changes only on request.
      *
-     * @param name 1 to 128 of {@code [a-zA-Z0-9_.-]}
-     * @param shards number of shards to begin with; 0 = 1
-     * @param retention how long records are kept; zero = 24 h
-     * @param maxRecordKib largest record in KiB; 0 = 1024
-     * @param tags tags by key; may be empty
+     * @param name the name: 1 to 128 characters from {@code [a-zA-Z0-9_.-]}
+     * @param shards the initial number of shards, or 0 for the default of 1
+     * @param retention how long records are retained, or zero for the default of 24 hours
+     * @param maxRecordKib the maximum record size in KiB, or 0 for the default of 1024
+     * @param tags the tags by key; may be empty
      */
     default void createStream(String name, int shards, Duration retention, int maxRecordKib, Map<String, String> tags) {
         createStream(new NewStream(name, StreamMode.PROVISIONED, shards, retention, maxRecordKib, tags));
     }
 
     /**
-     * Starts the creation of a stream; it is usable once it is ACTIVE.
+     * Starts creating a stream. The stream can be used once it is ACTIVE.
      *
-     * @param stream name, shards and settings
+     * @param stream the name, shard count and settings of the stream
      */
     void createStream(NewStream stream);
 
     /**
      * Waits until a stream is ACTIVE and every open shard has a known leader.
      *
-     * @param name name of the stream
-     * @param timeout longest wait
-     * @throws io.millrace.common.error.MillraceException TIMEOUT when it takes longer
+     * @param name the name of the stream
+     * @param timeout the maximum time to wait
+     * @throws io.millrace.common.error.MillraceException with TIMEOUT if the timeout expires first
      */
     void awaitActive(String name, Duration timeout);
 
     /**
-     * Starts the deletion of a stream that has no registered consumers; {@link #awaitDeleted} waits for its end.
+     * Starts deleting a stream that has no registered consumers. Use {@link #awaitDeleted} to wait for completion.
      *
-     * @param name name of the stream
+     * @param name the name of the stream
      */
     void deleteStream(String name);
 
     /**
-     * Starts the deletion of a stream and of its registered consumers.
+     * Starts deleting a stream and its registered consumers.
      *
-     * @param name name of the stream
+     * @param name the name of the stream
      */
     void deleteStreamAndConsumers(String name);
 
     /**
-     * Waits until a stream does not exist any more, so that its name is free. Returns at once when there is none, and when another
-     * one has got the name meanwhile. An implementation that does not override this asks once and does not wait.
+     * Waits until a stream no longer exists, so that its name can be reused. Returns immediately if there is no such
+     * stream, or if a new stream has taken the name in the meantime. The default implementation checks once and does
+     * not wait.
      *
-     * @param name name of the stream
-     * @param timeout longest wait
-     * @throws io.millrace.common.error.MillraceException TIMEOUT when it takes longer, or nobody has asked for the deletion
+     * @param name the name of the stream
+     * @param timeout the maximum time to wait
+     * @throws io.millrace.common.error.MillraceException with TIMEOUT if the timeout expires first, or if the deletion
+     *     was never requested
      */
     default void awaitDeleted(String name, Duration timeout) {
         StreamDescription left;
@@ -91,194 +95,198 @@ public interface AdminClient {
     }
 
     /**
-     * A stream without its shards.
+     * Describes a stream, without listing its shards.
      *
-     * @param name name of the stream
-     * @return its state and settings
+     * @param name the name of the stream
+     * @return the status and settings of the stream
      */
     StreamDescription describeStream(String name);
 
-    /** {@return all streams in name order} */
+    /** {@return all streams, sorted by name} */
     List<StreamDescription> listStreams();
 
     /**
-     * All shards of a stream that pass the filter, by number.
+     * Lists the shards of a stream that match a filter, sorted by shard number.
      *
-     * @param stream name of the stream
-     * @param filter which shards
-     * @return the shards; empty when none passes
+     * @param stream the name of the stream
+     * @param filter the filter that selects the shards
+     * @return the matching shards, or an empty list if none match
      */
     List<ShardDescription> listShards(String stream, ShardFilter filter);
 
     /**
-     * All shards of a stream within retention, by number.
+     * Lists all shards of a stream that are within the retention period, sorted by shard number.
      *
-     * @param stream name of the stream
-     * @return the shards, open and closed
+     * @param stream the name of the stream
+     * @return the open and closed shards
      */
     default List<ShardDescription> listShards(String stream) {
         return listShards(stream, ShardFilter.all());
     }
 
     /**
-     * Splits an open shard; the upper child begins at the hash key.
+     * Splits an open shard in two at the given hash key.
      *
-     * @param stream name of the stream
-     * @param shardId open shard to split
-     * @param newStartingHashKey first hash key of the upper child: above the shard's first key + 1, below its last
+     * @param stream the name of the stream
+     * @param shardId the ID of the open shard to split
+     * @param newStartingHashKey the first hash key of the upper child; must be greater than the shard's first key + 1
+     *     and less than its last key
      */
     void splitShard(String stream, String shardId, HashKey newStartingHashKey);
 
     /**
-     * Merges two open shards whose ranges are adjacent.
+     * Merges two open shards whose hash key ranges are adjacent.
      *
-     * @param stream name of the stream
-     * @param shardId the lower shard
-     * @param adjacentShardId the shard whose range begins right after it
+     * @param stream the name of the stream
+     * @param shardId the ID of the lower shard
+     * @param adjacentShardId the ID of the shard whose range immediately follows that of the lower shard
      */
     void mergeShards(String stream, String shardId, String adjacentShardId);
 
     /**
-     * Splits and merges towards a number of even ranges.
+     * Starts splitting and merging shards until the stream has the given number of equal hash key ranges.
      *
-     * @param stream name of the stream
-     * @param targetShardCount wanted number of open shards, at least 1; half to double of now in the default profile
-     * @return number of open shards when the call came
+     * @param stream the name of the stream
+     * @param targetShardCount the desired number of open shards, at least 1; in the default profile, between half and
+     *     double the current number
+     * @return the number of open shards at the time of the request
      */
     int updateShardCount(String stream, int targetShardCount);
 
     /**
-     * Changes who decides about the number of shards; the shards stay as they are. Twice a day at most in the default
-     * profile.
+     * Switches a stream between provisioned and on-demand mode, leaving the current shards unchanged. The default
+     * profile allows at most two switches per day.
      *
-     * @param stream name of the stream
-     * @param mode who decides from now on
+     * @param stream the name of the stream
+     * @param mode the new capacity mode
      */
     void updateStreamMode(String stream, StreamMode mode);
 
     /**
-     * Shows how much load a stream gets, and from which keys.
+     * Reports the load on a stream and the partition keys that cause it.
      *
-     * @param stream name of the stream
-     * @param mostShards how many of the hottest shards to name, 1 to 10000
-     * @return the load of the last seconds
+     * @param stream the name of the stream
+     * @param mostShards the maximum number of shards to report, hottest first, from 1 to 10000
+     * @return the load over the last few seconds
      */
     StreamLoad describeStreamLoad(String stream, int mostShards);
 
     /**
-     * Sets how long records are kept; a shorter time makes older records unreadable at once.
+     * Sets the retention period. Shortening it makes older records unreadable immediately.
      *
-     * @param stream name of the stream
-     * @param retention how long records are kept, in whole seconds; 1 to 365 days in the default profile
+     * @param stream the name of the stream
+     * @param retention the retention period, in whole seconds; from 1 to 365 days in the default profile
      */
     void updateRetention(String stream, Duration retention);
 
     /**
-     * As {@link #updateRetention}, refused when it is shorter than now.
+     * Sets the retention period like {@link #updateRetention}, but rejects a period shorter than the current one.
      *
-     * @param stream name of the stream
-     * @param retention how long records are kept, in whole seconds; the present value changes nothing
+     * @param stream the name of the stream
+     * @param retention the retention period, in whole seconds; passing the current value has no effect
      */
     void increaseRetention(String stream, Duration retention);
 
     /**
-     * As {@link #updateRetention}, refused when it is longer than now.
+     * Sets the retention period like {@link #updateRetention}, but rejects a period longer than the current one.
      *
-     * @param stream name of the stream
-     * @param retention how long records are kept, in whole seconds; the present value changes nothing
+     * @param stream the name of the stream
+     * @param retention the retention period, in whole seconds; passing the current value has no effect
      */
     void decreaseRetention(String stream, Duration retention);
 
     /**
-     * Adds or overwrites tags.
+     * Adds tags to a stream, overwriting existing tags that have the same keys.
      *
-     * @param stream name of the stream
-     * @param tags values by key: keys of 1 to 128, values of 0 to 256 characters
+     * @param stream the name of the stream
+     * @param tags the tag values by key; keys have 1 to 128 characters and values 0 to 256
      */
     void tagStream(String stream, Map<String, String> tags);
 
     /**
-     * Removes tags; unknown keys are ignored.
+     * Removes tags from a stream. Unknown keys are ignored.
      *
-     * @param stream name of the stream
-     * @param keys keys of the tags to remove
+     * @param stream the name of the stream
+     * @param keys the keys of the tags to remove
      */
     void untagStream(String stream, Set<String> keys);
 
     /**
-     * Lists a stream's tags.
+     * Lists the tags of a stream.
      *
-     * @param stream name of the stream
-     * @return values by key, in key order; empty when it has none
+     * @param stream the name of the stream
+     * @return the tag values, sorted by key, or an empty map if the stream has no tags
      */
     Map<String, String> listTags(String stream);
 
     /**
-     * Registers a consumer with its own 2 MB/s per shard (enhanced fan-out).
+     * Registers a consumer that has a dedicated throughput of 2 MB/s per shard (enhanced fan-out).
      *
-     * @param stream name of the stream
-     * @param consumer 1 to 128 of {@code [a-zA-Z0-9_.-]}, unique in the stream
+     * @param stream the name of the stream
+     * @param consumer the name of the consumer: 1 to 128 characters from {@code [a-zA-Z0-9_.-]}, unique within the
+     *     stream
      * @return the new consumer
-     * @throws io.millrace.common.error.MillraceException RESOURCE_IN_USE when the stream has one of that name
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if the stream already has a consumer with
+     *     that name
      */
     ConsumerDescription registerConsumer(String stream, String consumer);
 
     /**
-     * Removes a registered consumer.
+     * Deregisters a consumer.
      *
-     * @param stream name of the stream
-     * @param consumer name of the consumer
-     * @throws io.millrace.common.error.MillraceException RESOURCE_NOT_FOUND when there is no such consumer
+     * @param stream the name of the stream
+     * @param consumer the name of the consumer
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_NOT_FOUND if there is no such consumer
      */
     void deregisterConsumer(String stream, String consumer);
 
     /**
-     * All registered consumers of a stream in name order.
+     * Lists the registered consumers of a stream, sorted by name.
      *
-     * @param stream name of the stream
-     * @return the consumers; empty when there are none
+     * @param stream the name of the stream
+     * @return the consumers, or an empty list if there are none
      */
     List<ConsumerDescription> listConsumers(String stream);
 
     /**
-     * Describes one registered consumer.
+     * Describes a registered consumer.
      *
-     * @param stream name of the stream
-     * @param consumer name of the consumer
-     * @return its state
-     * @throws io.millrace.common.error.MillraceException RESOURCE_NOT_FOUND when there is no such consumer
+     * @param stream the name of the stream
+     * @param consumer the name of the consumer
+     * @return the state of the consumer
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_NOT_FOUND if there is no such consumer
      */
     ConsumerDescription describeConsumer(String stream, String consumer);
 
     /**
-     * Sets the largest record (key + data) that a stream takes, 1024 to 10240 KiB.
+     * Sets the maximum record size (partition key plus data) that a stream accepts.
      *
-     * @param stream name of the stream
-     * @param kib the size in KiB
+     * @param stream the name of the stream
+     * @param kib the size in KiB, from 1024 to 10240
      */
     void updateMaxRecordSize(String stream, int kib);
 
     /**
-     * Makes a key for the Kinesis protocol.
+     * Creates an access key for the Kinesis protocol.
      *
-     * @param description what it is for, at most 256 characters; may be empty
-     * @return the key with its secret, which is not shown again
+     * @param description the purpose of the key, at most 256 characters; may be empty
+     * @return the key and its secret, which cannot be retrieved again
      */
     NewAccessKey createAccessKey(String description);
 
-    /** {@return all access keys by id, without their secrets} */
+    /** {@return all access keys, without their secrets, sorted by ID} */
     List<AccessKeyDescription> listAccessKeys();
 
     /**
-     * Removes an access key; calls signed with it are refused from now on.
+     * Deletes an access key. Subsequent requests signed with it are rejected.
      *
-     * @param id public part of the key
+     * @param id the public ID of the key
      */
     void deleteAccessKey(String id);
 
-    /** {@return the limits of the active profile, and how much of some is used} */
+    /** {@return the limits of the active profile, and the current usage of some of them} */
     LimitsDescription describeLimits();
 
-    /** {@return nodes, replica groups, leaders and what is wrong} */
+    /** {@return the nodes, replica groups and leaders of the cluster, and any current problems} */
     ClusterDescription clusterStatus();
 }

@@ -1,36 +1,40 @@
 package io.millrace.client;
 
 /**
- * Whether a producer packs many user records into one stored record. Immutable.
+ * Controls whether a producer packs multiple user records into one stored record. Instances are immutable.
  *
- * <p>Without aggregation each user record is a stored record. That costs nothing, but each counts against the shard's
- * limit of records per second. With aggregation, stored records have the format of the Kinesis Producer Library. This
- * library and the Kinesis Client Library unpack them; other readers of the Kinesis API see the aggregate.
+ * <p>Without aggregation, each user record is a stored record. This adds no overhead, but each record counts against
+ * the shard's limit of records per second. With aggregation, stored records use the format of the Kinesis Producer
+ * Library. This library and the Kinesis Client Library deaggregate them; other readers of the Kinesis API see the
+ * aggregate.
  *
- * @param format how records are packed
- * @param maxBytes bytes of an aggregate at which the next one begins; a larger user record is stored alone (AggregationMaxSize)
- * @param maxRecords most user records of an aggregate (AggregationMaxCount)
+ * @param format the aggregation format
+ * @param maxBytes the maximum size of an aggregate in bytes; a larger user record is stored on its own
+ *     (AggregationMaxSize)
+ * @param maxRecords the maximum number of user records in an aggregate (AggregationMaxCount)
  */
 public record Aggregation(Format format, int maxBytes, int maxRecords) {
 
     private static final int LARGEST = 10 * 1024 * 1024;
     private static final Aggregation NONE = new Aggregation(Format.NONE, LARGEST, Integer.MAX_VALUE);
 
-    /** How user records are packed. */
+    /** The format in which user records are aggregated. */
     public enum Format {
-        /** Each is a stored record. */
+        /** Each user record is stored as a separate record. */
         NONE,
-        /** As the Kinesis Producer Library does it. */
+        /** User records are aggregated in the format of the Kinesis Producer Library. */
         KPL
     }
 
     /**
-     * Checks the values.
+     * Creates aggregation settings.
      *
-     * @param format how records are packed
-     * @param maxBytes bytes of an aggregate at which the next one begins; a larger user record is stored alone (AggregationMaxSize)
-     * @param maxRecords most user records of an aggregate (AggregationMaxCount)
-     * @throws IllegalArgumentException when an aggregate would have less than 64 bytes, more than 10 MiB, or no record
+     * @param format the aggregation format
+     * @param maxBytes the maximum size of an aggregate in bytes; a larger user record is stored on its own
+     *     (AggregationMaxSize)
+     * @param maxRecords the maximum number of user records in an aggregate (AggregationMaxCount)
+     * @throws IllegalArgumentException if {@code maxBytes} is less than 64 or more than 10 MiB, or {@code maxRecords}
+     *     is less than 1
      */
     public Aggregation {
         if (maxBytes < 64 || maxBytes > LARGEST) {
@@ -41,23 +45,25 @@ public record Aggregation(Format format, int maxBytes, int maxRecords) {
         }
     }
 
-    /** {@return the default: each user record is stored on its own} */
+    /** {@return the default settings, which store each user record on its own} */
     public static Aggregation none() {
         return NONE;
     }
 
-    /** {@return the producer library's format and defaults: 51,200 bytes, as many records as fit} */
+    /**
+     * {@return the Kinesis Producer Library's format with its defaults: up to 51,200 bytes and as many records as fit}
+     */
     public static Aggregation kpl() {
         return kpl(51_200, Integer.MAX_VALUE);
     }
 
     /**
-     * The producer library's format.
+     * Returns settings for the format of the Kinesis Producer Library with the given limits.
      *
-     * @param maxBytes bytes of an aggregate at which the next one begins, 64 to 10 MiB
-     * @param maxRecords most user records of an aggregate, at least 1
-     * @return that format with these limits
-     * @throws IllegalArgumentException when a limit is out of its range
+     * @param maxBytes the maximum size of an aggregate, from 64 bytes to 10 MiB
+     * @param maxRecords the maximum number of user records in an aggregate, at least 1
+     * @return the aggregation settings
+     * @throws IllegalArgumentException if a limit is out of range
      */
     public static Aggregation kpl(int maxBytes, int maxRecords) {
         return new Aggregation(Format.KPL, maxBytes, maxRecords);

@@ -5,43 +5,42 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Puts records into one stream in batches that survive a crash. The application stores the bytes of a prepared batch
- * and then sends it. After a crash it sends the same bytes again, and each record is stored once. Made by {@link
- * MillraceClient#batchProducer}. Use it for records that come from somewhere with positions, such as files; for all
- * others, {@link Producer} is simpler.
+ * Writes records to a stream in batches that can be resent after a crash. The application persists the bytes of a
+ * prepared batch and then sends it. After a crash it sends the same bytes again, and each record is stored exactly
+ * once. Create instances with {@link MillraceClient#batchProducer}. Use this interface for sources that have positions,
+ * such as files; for other sources, {@link Producer} is simpler.
  *
- * <p>Handle one batch at a time: store it, send it, and prepare the next one when you have the result. A shard
- * remembers the last five blocks of a producer, and a batch has no more. A shard remembers a thousand producers, and
- * forgets the one that has been silent for longest.
+ * <p>Handle one batch at a time: persist it, send it, and prepare the next one after the result arrives. A shard
+ * remembers the last five blocks of each producer, and a batch never contains more than that. A shard remembers up to
+ * 1,000 producers and evicts the one that has been inactive the longest.
  *
- * <p>One thread prepares and sends. Futures end on threads of the client: do not block them.
+ * <p>Prepare and send batches from a single thread. Futures complete on the client's threads, which must not be
+ * blocked.
  */
 public interface BatchProducer extends AutoCloseable {
 
     /**
-     * Makes a batch of records and numbers it, so that servers recognise it when it is sent again. Sends nothing.
+     * Builds a batch and numbers it so that the servers can recognize it if it is resent. This method sends nothing.
      *
-     * @param records what to put, in order; their data must not be changed before the call returns
-     * @return a batch of the first records, as many as fit; of none while a reshard is under way, in which case it is asked for again
-     *     after a moment
-     * @throws io.millrace.common.error.MillraceException VALIDATION when a partition key cannot be used, RESOURCE_NOT_FOUND when the
-     *     stream was deleted
+     * @param records the records to write, in order; their data must not be modified until the call returns
+     * @return a batch of as many leading records as fit; the batch is empty while resharding is in progress, in which
+     *     case the caller should retry after a short delay
+     * @throws io.millrace.common.error.MillraceException with VALIDATION if a partition key is invalid, or
+     *     RESOURCE_NOT_FOUND if the stream was deleted
      */
     PreparedBatch prepare(List<UserRecord> records);
 
     /**
-     * Sends a batch, and repeats it until each record has an outcome, however long that takes.
+     * Sends a batch and retries, with no time limit, until every record has an outcome.
      *
-     * @param batch {@link PreparedBatch#bytes()}, of this process or of an earlier one
-     * @return ends with what became of the records, or with a {@link io.millrace.common.error.MillraceException} when the servers refuse
-     *     the batch for good, as without permission; the same batch may be sent again then
+     * @param batch the result of {@link PreparedBatch#bytes()}, from this process or an earlier one
+     * @return a future that completes with the outcome of the records, or fails with a
+     *     {@link io.millrace.common.error.MillraceException} if the servers reject the batch with a non-retriable
+     *     error, such as a missing permission; the same batch may be sent again afterward
      */
     CompletableFuture<BatchResult> send(byte[] batch);
 
-    /**
-     * Gives up the batch that is on its way. Its future fails, and its outcome is unknown until the batch is sent
-     * again.
-     */
+    /** Abandons the batch in flight. Its future fails, and its outcome is unknown until the batch is sent again. */
     @Override
     void close();
 }

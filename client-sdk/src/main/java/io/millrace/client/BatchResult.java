@@ -4,21 +4,22 @@ import io.millrace.common.record.UserRecord;
 import java.util.List;
 
 /**
- * What became of a batch.
+ * The outcome of sending a batch.
  *
- * @param stored records that are stored, each once
- * @param notStored records that are certainly not stored, because their shard was closed: they belong into another batch; in order
- * @param outcomeUnknown records that may be stored, because their shard has forgotten the producer since an earlier attempt, or is gone;
- *     in order
+ * @param stored the number of records that were stored, each exactly once
+ * @param notStored the records, in order, that were definitely not stored because their shard was closed; send them in
+ *     another batch
+ * @param outcomeUnknown the records, in order, that may have been stored: since an earlier attempt, their shard has
+ *     evicted the producer or ceased to exist
  */
 public record BatchResult(int stored, List<UserRecord> notStored, List<UserRecord> outcomeUnknown) {
 
     /**
-     * Keeps own copies of the lists.
+     * Creates a result, copying the lists.
      *
-     * @param stored records that are stored, each once
-     * @param notStored records that are certainly not stored, because their shard was closed; in order
-     * @param outcomeUnknown records that may be stored; in order
+     * @param stored the number of records that were stored, each exactly once
+     * @param notStored the records, in order, that were definitely not stored because their shard was closed
+     * @param outcomeUnknown the records, in order, that may have been stored
      */
     public BatchResult {
         notStored = List.copyOf(notStored);

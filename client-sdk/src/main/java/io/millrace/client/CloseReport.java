@@ -6,23 +6,23 @@ import java.util.List;
 /**
  * The records that had no result when a producer was closed.
  *
- * @param notStored records that are certainly not stored, per shard in the order in which they were sent
- * @param outcomeUnknown records that were on their way: they may be stored
+ * @param notStored the records that were definitely not stored, in send order within each shard
+ * @param outcomeUnknown the records that were in flight and may have been stored
  */
 public record CloseReport(List<UserRecord> notStored, List<UserRecord> outcomeUnknown) {
 
     /**
-     * Keeps own copies of the lists.
+     * Creates a report, copying the lists.
      *
-     * @param notStored records that are certainly not stored, per shard in the order in which they were sent
-     * @param outcomeUnknown records that were on their way: they may be stored
+     * @param notStored the records that were definitely not stored, in send order within each shard
+     * @param outcomeUnknown the records that were in flight and may have been stored
      */
     public CloseReport {
         notStored = List.copyOf(notStored);
         outcomeUnknown = List.copyOf(outcomeUnknown);
     }
 
-    /** {@return true when every record had its result before} */
+    /** {@return {@code true} if every record had a result before the producer was closed} */
     public boolean isClean() {
         return notStored.isEmpty() && outcomeUnknown.isEmpty();
     }

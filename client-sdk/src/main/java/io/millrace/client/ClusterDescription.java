@@ -5,19 +5,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Shows the cluster: nodes, replica groups, leaders, and what is wrong.
+ * The state of a cluster: its nodes, replica groups, leaders and current problems.
  *
- * @param clusterId random id of the cluster, made once
- * @param controllerLeader node id of the leading controller; empty when unknown
+ * @param clusterId the random ID that was generated when the cluster was created
+ * @param controllerLeader the node ID of the controller leader, or empty if it is unknown
  * @param controllers all controllers
- * @param nodes nodes by id
- * @param groups replica groups by number
- * @param streams number of streams
- * @param openShards open shards of all streams
- * @param problems sentences about what is wrong; empty when all is well
- * @param metadataVersion version of the metadata that this shows
- * @param featureLevel feature level that the cluster is at: servers that do not know it cannot run in it
- * @param knownFeatureLevel the one that the leading controller's version knows; higher while an upgrade is not finalised
+ * @param nodes the nodes, sorted by ID
+ * @param groups the replica groups, sorted by number
+ * @param streams the number of streams
+ * @param openShards the number of open shards across all streams
+ * @param problems a sentence for each current problem; empty if the cluster is healthy
+ * @param metadataVersion the version of the metadata that this description reflects
+ * @param featureLevel the feature level of the cluster; servers that do not support it cannot run in the cluster
+ * @param knownFeatureLevel the highest feature level that the controller leader supports; greater than
+ *     {@code featureLevel} until an upgrade is finalized
  */
 public record ClusterDescription(
         String clusterId,
@@ -33,19 +34,20 @@ public record ClusterDescription(
         int knownFeatureLevel) {
 
     /**
-     * Keeps own copies of the lists.
+     * Creates a description, copying the lists.
      *
-     * @param clusterId random id of the cluster, made once
-     * @param controllerLeader node id of the leading controller; empty when unknown
+     * @param clusterId the random ID that was generated when the cluster was created
+     * @param controllerLeader the node ID of the controller leader, or empty if it is unknown
      * @param controllers all controllers
-     * @param nodes nodes by id
-     * @param groups replica groups by number
-     * @param streams number of streams
-     * @param openShards open shards of all streams
-     * @param problems sentences about what is wrong; empty when all is well
-     * @param metadataVersion version of the metadata that this shows
-     * @param featureLevel feature level that the cluster is at: servers that do not know it cannot run in it
-     * @param knownFeatureLevel the one that the leading controller's version knows; higher while an upgrade is not finalised
+     * @param nodes the nodes, sorted by ID
+     * @param groups the replica groups, sorted by number
+     * @param streams the number of streams
+     * @param openShards the number of open shards across all streams
+     * @param problems a sentence for each current problem; empty if the cluster is healthy
+     * @param metadataVersion the version of the metadata that this description reflects
+     * @param featureLevel the feature level of the cluster; servers that do not support it cannot run in the cluster
+     * @param knownFeatureLevel the highest feature level that the controller leader supports; greater than
+     *     {@code featureLevel} until an upgrade is finalized
      */
     public ClusterDescription {
         controllers = List.copyOf(controllers);
@@ -55,19 +57,19 @@ public record ClusterDescription(
     }
 
     /**
-     * One node.
+     * The state of a node.
      *
-     * @param id configured name
-     * @param zone availability zone
-     * @param endpoint {@code host:port} of the gRPC API
-     * @param alive true while heartbeats arrive
-     * @param stopped true when it is not alive because it was stopped in order
-     * @param sinceHeartbeat time since the last heartbeat
-     * @param leaders replica groups it leads
-     * @param replicas replica groups it holds
-     * @param diskUsedBytes bytes of record storage and logs
-     * @param diskFreeBytes bytes free where the data directory is
-     * @param version version of the software
+     * @param id the configured ID of the node
+     * @param zone the availability zone
+     * @param endpoint the {@code host:port} of the gRPC API
+     * @param alive whether the node is sending heartbeats
+     * @param stopped whether the node is down because it was shut down gracefully
+     * @param sinceHeartbeat the time since the last heartbeat
+     * @param leaders the number of replica groups that the node leads
+     * @param replicas the number of replica groups of which the node holds a replica
+     * @param diskUsedBytes the bytes used by record storage and logs
+     * @param diskFreeBytes the bytes available on the file system of the data directory
+     * @param version the software version
      */
     public record Node(
             String id,
@@ -83,14 +85,15 @@ public record ClusterDescription(
             String version) {}
 
     /**
-     * One replica group.
+     * The state of a replica group.
      *
-     * @param number number of the group
-     * @param replicas node ids of its replicas
-     * @param leader node id of its leader; empty when unknown
-     * @param term Raft term
-     * @param appliedIndex highest applied index per replica, in the order of replicas; 0 = not heard from
-     * @param shards shards in the group
+     * @param number the group number
+     * @param replicas the node IDs of the replicas
+     * @param leader the node ID of the leader, or empty if it is unknown
+     * @param term the Raft term
+     * @param appliedIndex the highest applied index of each replica, in the order of {@code replicas}; 0 for a replica
+     *     that has not reported
+     * @param shards the number of shards in the group
      */
     public record Group(
             int number,
@@ -101,14 +104,15 @@ public record ClusterDescription(
             int shards) {
 
         /**
-         * Keeps own copies of the lists.
+         * Creates a description, copying the lists.
          *
-         * @param number number of the group
-         * @param replicas node ids of its replicas
-         * @param leader node id of its leader; empty when unknown
-         * @param term Raft term
-         * @param appliedIndex highest applied index per replica, in the order of replicas; 0 = not heard from
-         * @param shards shards in the group
+         * @param number the group number
+         * @param replicas the node IDs of the replicas
+         * @param leader the node ID of the leader, or empty if it is unknown
+         * @param term the Raft term
+         * @param appliedIndex the highest applied index of each replica, in the order of {@code replicas}; 0 for a
+         *     replica that has not reported
+         * @param shards the number of shards in the group
          */
         public Group {
             replicas = List.copyOf(replicas);

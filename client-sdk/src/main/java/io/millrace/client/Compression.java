@@ -1,15 +1,15 @@
 package io.millrace.client;
 
 /**
- * How a producer compresses its blocks. Servers store a block as it came. Readers of this library uncompress it, and
- * the Kinesis API returns plain records. Limits count uncompressed bytes. A block that would not become smaller is sent
- * as it is.
+ * The algorithm with which a producer compresses its blocks. Servers store each block as received. Readers in this
+ * library decompress it, and the Kinesis API returns uncompressed records. Limits apply to the uncompressed size. A
+ * block is sent uncompressed if compression would not make it smaller.
  */
 public enum Compression {
-    /** Not at all; the default. */
+    /** No compression. This is the default. */
     NONE,
-    /** LZ4: little CPU. */
+    /** LZ4, which uses little CPU. */
     LZ4,
-    /** Zstandard: smallest. */
+    /** Zstandard, which produces the smallest blocks. */
     ZSTD
 }

@@ -5,9 +5,9 @@ import java.time.Instant;
 /**
  * A registered consumer (enhanced fan-out).
  *
- * @param stream name of the stream
- * @param name name of the consumer
- * @param status CREATING, DELETING or ACTIVE
- * @param created creation time
+ * @param stream the name of the stream
+ * @param name the name of the consumer
+ * @param status the status: CREATING, DELETING or ACTIVE
+ * @param created the creation time
  */
 public record ConsumerDescription(String stream, String name, String status, Instant created) {}

@@ -9,10 +9,12 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
- * One worker of a consumer group. All workers of an application share the shards of its streams, wherever they run. The
- * servers assign each shard to one worker at a time and keep the checkpoints. They assign a child shard when its
- * parents are processed. A worker that does not answer for the failover time loses its shards to others, and the
- * servers refuse what it does afterwards. Made with {@link MillraceClient#consumerGroup}. Any thread.
+ * A worker in a consumer group. The workers of an application divide the shards of its streams among themselves,
+ * wherever they run. The servers assign each shard to one worker at a time and store the checkpoints. A child shard is
+ * assigned only after its parents have been fully processed. A worker that does not respond within the failover time
+ * loses its shards to other workers, and the servers reject its subsequent actions on them.
+ *
+ * <p>Create instances with {@link MillraceClient#consumerGroup}. Instances are thread-safe.
  *
  * <pre>{@code
  * try (ConsumerGroup group = client.consumerGroup("billing")
@@ -27,27 +29,27 @@ public interface ConsumerGroup extends AutoCloseable {
     /** {@return the name of the group} */
     String application();
 
-    /** {@return this worker's id, unique in the group} */
+    /** {@return the ID of this worker, which is unique within the group} */
     String workerId();
 
-    /** {@return the shards that this worker holds now, by stream and number} */
+    /** {@return the shards that this worker currently holds, sorted by stream and shard number} */
     List<HeldShard> shards();
 
-    /** {@return false once the worker has left: closed, or refused by the servers} */
+    /** {@return {@code true} until the worker leaves the group because it was closed or rejected by the servers} */
     boolean isRunning();
 
     /**
-     * Waits until the worker has left.
+     * Waits until the worker has left the group.
      *
-     * @throws io.millrace.common.error.MillraceException when the servers refused it, for example because another process has
-     *     joined with its worker id
+     * @throws io.millrace.common.error.MillraceException if the servers rejected the worker, for example because
+     *     another process joined with the same worker ID
      */
     void awaitEnd();
 
     /**
-     * Leaves the group. The processors get no more records. The worker waits for those under way, stores the
-     * checkpoints and hands the shards over. It waits for the close timeout at most. Other workers process again what
-     * is not finished by then.
+     * Leaves the group. Processors receive no further records. The worker waits for the records in progress, stores its
+     * checkpoints and hands over its shards. It waits no longer than the close timeout; records that are unfinished by
+     * then are reprocessed by other workers.
      */
     @Override
     void close();
@@ -55,11 +57,12 @@ public interface ConsumerGroup extends AutoCloseable {
     /**
      * A shard that the worker holds.
      *
-     * @param stream name of the stream
-     * @param shardId id of the shard
-     * @param failure why the shard stands still ({@link FailurePolicy.Action#STOP}); empty = it is being processed
-     * @param processedRecords records processed since the worker got it
-     * @param millisBehindLatest how far reading was behind the shard's tip when it last heard, milliseconds
+     * @param stream the name of the stream
+     * @param shardId the ID of the shard
+     * @param failure the failure that stopped the shard (see {@link FailurePolicy.Action#STOP}), or empty if the shard
+     *     is being processed
+     * @param processedRecords the number of records processed since the worker acquired the shard
+     * @param millisBehindLatest the most recently reported lag behind the tip of the shard, in milliseconds
      */
     record HeldShard(
             String stream,
@@ -68,23 +71,23 @@ public interface ConsumerGroup extends AutoCloseable {
             long processedRecords,
             long millisBehindLatest) {}
 
-    /** Configures a worker. Everything but the streams has a default. Not thread-safe. */
+    /** Configures a worker. Every setting except the streams has a default. This class is not thread-safe. */
     final class Builder {
 
         private final BiFunction<WorkerSettings, Consumer<HeldShard>, ConsumerGroup> starter;
         private final WorkerSettings.Draft draft;
         private Consumer<HeldShard> onStopped = shard -> {};
 
-        /** The starter joins the group with the settings and the callback for shards that come to a stand. */
+        /** Creates a builder. The starter joins the group, given the settings and the callback for stopped shards. */
         Builder(String application, BiFunction<WorkerSettings, Consumer<HeldShard>, ConsumerGroup> starter) {
             this.starter = starter;
             this.draft = new WorkerSettings.Draft(application);
         }
 
         /**
-         * Reads a stream; shards without a checkpoint from their oldest record.
+         * Adds a stream to read. Shards without a checkpoint are read from their oldest record.
          *
-         * @param name name of the stream
+         * @param name the name of the stream
          * @return this builder
          */
         public Builder stream(String name) {
@@ -92,13 +95,15 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
-         * Reads a stream.
+         * Adds a stream to read from the given initial position.
          *
-         * @param name name of the stream
-         * @param start where the group starts when it has never read the stream: TRIM_HORIZON, LATEST or AT_TIMESTAMP; later on its
-         *     checkpoints count. Shards that begin later are read from their beginning.
+         * @param name the name of the stream
+         * @param start where to start if the group has never read the stream: TRIM_HORIZON, LATEST or AT_TIMESTAMP.
+         *     After that, the group resumes from its checkpoints. Shards that are created later are read from their
+         *     beginning.
          * @return this builder
-         * @throws io.millrace.common.error.MillraceException INVALID_ARGUMENT when the start is a sequence number
+         * @throws io.millrace.common.error.MillraceException with INVALID_ARGUMENT if {@code start} is a sequence
+         *     number
          */
         public Builder stream(String name, StartPosition start) {
             draft.stream(name, start);
@@ -106,9 +111,10 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
-         * Id of this worker, unique in the group; by default made of host, process and a random number.
+         * Sets the ID of this worker, which must be unique within the group. The default is derived from the host, the
+         * process and a random number.
          *
-         * @param id 1 to 256 printable characters; no two processes may use the same
+         * @param id the worker ID, 1 to 256 printable characters; no two processes may use the same ID
          * @return this builder
          */
         public Builder workerId(String id) {
@@ -117,7 +123,8 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
-         * Gets records by long polls, which share the shards' 2 MB/s with other polling readers; the default.
+         * Fetches records by long polling, which shares each shard's 2 MB/s with other polling readers. This is the
+         * default.
          *
          * @return this builder
          */
@@ -127,8 +134,8 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
-         * Lets the servers push records (enhanced fan-out). The worker reads as a registered consumer with the group's
-         * name, and registers it when needed.
+         * Has the servers push records (enhanced fan-out). The worker reads as a registered consumer that is named
+         * after the group, and registers that consumer if necessary.
          *
          * @return this builder
          */
@@ -138,9 +145,10 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
-         * As {@link #fanOut()} with another consumer's name.
+         * Has the servers push records like {@link #fanOut()}, but uses the given consumer name.
          *
-         * @param consumer name of the registered consumer, 1 to 128 of {@code [a-zA-Z0-9_.-]}; registered when needed
+         * @param consumer the name of the consumer, 1 to 128 characters from {@code [a-zA-Z0-9_.-]}; it is registered
+         *     if necessary
          * @return this builder
          */
         public Builder fanOut(String consumer) {
@@ -149,10 +157,10 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
-         * After how long without a heartbeat a worker's shards go to others; 10 s by default. The whole group has one
-         * value.
+         * Sets how long a worker may go without a heartbeat before its shards are reassigned. The default is 10
+         * seconds. One value applies to the whole group: that of the worker that joined most recently.
          *
-         * @param time 1 to 300 s, in whole milliseconds; that of the latest worker to join counts for the group
+         * @param time the failover time, from 1 to 300 seconds, in whole milliseconds
          * @return this builder
          */
         public Builder failoverTime(Duration time) {
@@ -161,9 +169,10 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
-         * How long a worker may take to hand over a shard; 30 s by default. The whole group has one value.
+         * Sets how long a worker may take to hand over a shard. The default is 30 seconds. One value applies to the
+         * whole group: that of the worker that joined most recently.
          *
-         * @param time 1 to 600 s, in whole milliseconds; that of the latest worker to join counts for the group
+         * @param time the handover time, from 1 to 600 seconds, in whole milliseconds
          * @return this builder
          */
         public Builder handOverTime(Duration time) {
@@ -172,9 +181,9 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
-         * Most shards that this worker takes; no limit by default.
+         * Sets the maximum number of shards that this worker holds. By default there is no limit.
          *
-         * @param count number of shards; 0 = no limit
+         * @param count the maximum number of shards, or 0 for no limit
          * @return this builder
          */
         public Builder maxShards(int count) {
@@ -183,10 +192,10 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
-         * How often the worker stores its progress by itself; 1 s by default. It stores only what has changed, for all
-         * its shards together.
+         * Sets how often the worker checkpoints automatically. The default is 1 second. The worker stores only the
+         * positions that have changed, for all of its shards together.
          *
-         * @param interval pause between two stores, at least 1 ms
+         * @param interval the time between checkpoints, at least 1 ms
          * @return this builder
          */
         public Builder checkpointEvery(Duration interval) {
@@ -195,7 +204,8 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
-         * Only the {@link ShardProcessor.Checkpointer} stores progress. Not with a {@link RecordProcessor}.
+         * Disables automatic checkpoints, so that progress is stored only through the
+         * {@link ShardProcessor.Checkpointer}. This setting cannot be used with a {@link RecordProcessor}.
          *
          * @return this builder
          */
@@ -205,11 +215,12 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
-         * Decrypts every payload with the key that its envelope names. A record whose payload is not encrypted (CORRUPT), was
-         * changed (CORRUPT), or whose key the provider does not know (ACCESS_DENIED) fails like one that the processor cannot
-         * process: {@link #onFailure} says what becomes of it. One that is parked stays encrypted.
+         * Decrypts every payload with the key named in its envelope. A record fails if its payload is not encrypted
+         * (CORRUPT), was modified (CORRUPT), or names a key that the provider does not know (ACCESS_DENIED). Such a
+         * record is handled like any other processing failure, as configured by {@link #onFailure}. A parked record
+         * remains encrypted.
          *
-         * @param keys finds keys by their ids; asked on the threads that process
+         * @param keys the provider that looks up keys by ID; it is called on the processing threads
          * @return this builder
          */
         public Builder decryption(KeyProvider keys) {
@@ -218,9 +229,9 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
-         * What happens with records whose processing fails; {@link FailurePolicy#stop()} by default.
+         * Sets how records that fail processing are handled. The default is {@link FailurePolicy#stop()}.
          *
-         * @param policy attempts, pauses and what happens after the last attempt
+         * @param policy the number of attempts, the backoff, and the action after the last attempt
          * @return this builder
          */
         public Builder onFailure(FailurePolicy policy) {
@@ -229,10 +240,10 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
-         * The worker calls this for each shard that stops because of a failed record ({@link
-         * FailurePolicy.Action#STOP}). The callback must not block. The worker also logs it.
+         * Sets a callback that is invoked for each shard that stops because of a failed record (see
+         * {@link FailurePolicy.Action#STOP}). The callback must not block. The worker also logs the failure.
          *
-         * @param callback gets the shard, with the failure
+         * @param callback the callback, which receives the shard and its failure
          * @return this builder
          */
         public Builder onShardStopped(Consumer<HeldShard> callback) {
@@ -241,10 +252,11 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
-         * Bytes that the worker reads ahead and processes, over all its shards; 64 MiB. Each shard may use an equal share, and always
-         * at least what one answer brings (1 MiB or one record).
+         * Sets how many bytes the worker may hold, prefetched or in processing, across all of its shards. The default
+         * is 64 MiB. Each shard may use an equal share, but always at least the size of one response (1 MiB or one
+         * record).
          *
-         * @param bytes bytes for all shards together, at least 1
+         * @param bytes the total number of bytes for all shards, at least 1
          * @return this builder
          */
         public Builder bufferBytes(long bytes) {
@@ -253,9 +265,9 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
-         * Most records of one batch for a {@link ShardProcessor}; 1000.
+         * Sets the maximum number of records in a batch for a {@link ShardProcessor}. The default is 1000.
          *
-         * @param most number of records, at least 1
+         * @param most the maximum number of records, at least 1
          * @return this builder
          */
         public Builder batchRecords(int most) {
@@ -264,9 +276,10 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
-         * How many records of one shard, of different keys, a {@link RecordProcessor} gets at once; 8.
+         * Sets how many records of one shard, each with a different partition key, a {@link RecordProcessor} may
+         * process concurrently. The default is 8.
          *
-         * @param perShard number of records, at least 1
+         * @param perShard the maximum number of concurrent records per shard, at least 1
          * @return this builder
          */
         public Builder keysInParallel(int perShard) {
@@ -275,9 +288,10 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
-         * Most threads of the worker that run processors; 64. They exist only while there is work.
+         * Sets the maximum number of threads on which the worker runs processors. The default is 64. Threads exist only
+         * while there is work.
          *
-         * @param most number of threads, at least 1
+         * @param most the maximum number of threads, at least 1
          * @return this builder
          */
         public Builder processingThreads(int most) {
@@ -286,9 +300,9 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
-         * How long {@link ConsumerGroup#close} waits for processors; 30 s.
+         * Sets how long {@link ConsumerGroup#close} waits for processors. The default is 30 seconds.
          *
-         * @param timeout longest wait
+         * @param timeout the maximum time to wait
          * @return this builder
          */
         public Builder closeTimeout(Duration timeout) {
@@ -297,23 +311,24 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
-         * Joins the group and begins to process.
+         * Joins the group and starts processing records one at a time.
          *
-         * @param processor takes the records, on several threads at once
+         * @param processor the processor, which is called concurrently from multiple threads
          * @return the running worker; close it to leave the group
-         * @throws io.millrace.common.error.MillraceException when the servers do not take the worker in;
-         *     INVALID_ARGUMENT when the settings cannot be used, for example without a stream
+         * @throws io.millrace.common.error.MillraceException if the servers reject the worker, or with INVALID_ARGUMENT
+         *     if the settings are invalid, for example because no stream was added
          */
         public ConsumerGroup start(RecordProcessor processor) {
             return starter.apply(draft.perRecord(processor), onStopped);
         }
 
         /**
-         * As {@link #start(RecordProcessor)}, with batches per shard.
+         * Joins the group like {@link #start(RecordProcessor)}, but processes the records of each shard in batches.
          *
-         * @param processors makes a processor for each shard that the worker gets
+         * @param processors the factory that creates a processor for each shard that the worker acquires
          * @return the running worker; close it to leave the group
-         * @throws io.millrace.common.error.MillraceException as {@link #start(RecordProcessor)}
+         * @throws io.millrace.common.error.MillraceException under the same conditions as
+         *     {@link #start(RecordProcessor)}
          */
         public ConsumerGroup startBatches(ShardProcessor.Factory processors) {
             return starter.apply(draft.perShard(processors), onStopped);

@@ -5,19 +5,19 @@ import io.millrace.common.record.SequenceNumber;
 import java.util.Optional;
 
 /**
- * A record that a consumer group gives to the application, as its producer made it. If it came in an aggregated record,
- * it has been taken out.
+ * A record that a consumer group delivers to the application, as its producer wrote it. Aggregated records are
+ * deaggregated before delivery.
  *
- * @param stream stream that holds it
- * @param shardId shard that holds it
- * @param sequenceNumber position of the stored record in the shard
- * @param subSequenceNumber index in the aggregated record, from 0; 0 for a record that was stored alone
- * @param partitionKey key the producer gave
- * @param explicitHashKey hash key that a producer gave inside of an aggregated record
- * @param data payload; the application's own copy
- * @param arrivalMillis when the service took the record, milliseconds since the epoch
+ * @param stream the name of the stream that contains the record
+ * @param shardId the ID of the shard that contains the record
+ * @param sequenceNumber the position of the stored record in the shard
+ * @param subSequenceNumber the zero-based index within the aggregated record, or 0 if the record was not aggregated
+ * @param partitionKey the partition key that the producer supplied
+ * @param explicitHashKey the explicit hash key that the producer supplied within an aggregated record, if any
+ * @param data the payload; the array belongs to the application
+ * @param arrivalMillis the time at which the service accepted the record, in milliseconds since the epoch
  */
-@SuppressWarnings("ArrayRecordComponent") // a payload is bytes; nobody compares read records
+@SuppressWarnings("ArrayRecordComponent") // The payload is a byte array, and records are never compared.
 public record ConsumerRecord(
         String stream,
         String shardId,
@@ -29,9 +29,9 @@ public record ConsumerRecord(
         long arrivalMillis) {
 
     /**
-     * {@return a copy with another payload}
+     * {@return a copy of this record with the given payload}
      *
-     * @param payload the payload
+     * @param payload the new payload
      */
     public ConsumerRecord withData(byte[] payload) {
         return new ConsumerRecord(
@@ -45,7 +45,7 @@ public record ConsumerRecord(
                 arrivalMillis);
     }
 
-    /** Where the record is, for people: stream, shard, sequence number and sub-sequence number. */
+    /** Returns the location of the record in readable form: stream, shard, sequence number and subsequence number. */
     @Override
     public String toString() {
         return stream + "/" + shardId + "/" + sequenceNumber + "/" + subSequenceNumber;

@@ -7,23 +7,25 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A record that a consumer group could not process, as it is stored in the dead-letter stream. It keeps its partition
- * key. Its data is one line of JSON in UTF-8, which says why it failed and where it came from, then a line feed, then
- * the record's data unchanged. The members of the JSON object have the names of the components here. All values are
- * strings except {@code version} (1), {@code subSequenceNumber}, {@code arrivalMillis} and {@code attempts}.
+ * A record that a consumer group failed to process, as stored in the dead-letter stream.
  *
- * @param application consumer group
- * @param stream stream of the record
- * @param shardId shard of the record
- * @param sequenceNumber decimal sequence number of the record
- * @param subSequenceNumber index of the record in its aggregated record; 0 when it was stored alone
- * @param partitionKey its partition key
- * @param arrivalMillis when the service took it, milliseconds since the epoch
- * @param attempts how often it was processed
- * @param cause the last exception: class and message, at most 2,000 characters
- * @param data the record's data
+ * <p>A dead letter keeps the partition key of the original record. Its data consists of one line of UTF-8 JSON that
+ * describes the origin and the failure, a line feed, and the unmodified data of the original record. The members of the
+ * JSON object are named after the components of this class. All values are strings except {@code version} (always 1),
+ * {@code subSequenceNumber}, {@code arrivalMillis} and {@code attempts}.
+ *
+ * @param application the name of the consumer group
+ * @param stream the stream of the original record
+ * @param shardId the shard of the original record
+ * @param sequenceNumber the sequence number of the original record, in decimal
+ * @param subSequenceNumber the index of the record within its aggregated record, or 0 if it was not aggregated
+ * @param partitionKey the partition key of the original record
+ * @param arrivalMillis the time at which the service accepted the record, in milliseconds since the epoch
+ * @param attempts the number of processing attempts
+ * @param cause the class and message of the last exception, at most 2,000 characters
+ * @param data the data of the original record
  */
-@SuppressWarnings("ArrayRecordComponent") // a payload is bytes; nobody compares letters
+@SuppressWarnings("ArrayRecordComponent") // The payload is a byte array, and dead letters are never compared.
 public record DeadLetter(
         String application,
         String stream,
@@ -39,11 +41,11 @@ public record DeadLetter(
     private static final int VERSION = 1;
 
     /**
-     * Reads a letter.
+     * Parses a dead letter.
      *
-     * @param bytes data of a record of a dead-letter stream
-     * @return the letter, with its own copy of the record's data
-     * @throws IllegalArgumentException when it is not a letter
+     * @param bytes the data of a record from a dead-letter stream
+     * @return the dead letter, which holds its own copy of the original data
+     * @throws IllegalArgumentException if the bytes are not a dead letter
      */
     public static DeadLetter parse(byte[] bytes) {
         int end = 0;
@@ -70,7 +72,7 @@ public record DeadLetter(
                 Arrays.copyOfRange(bytes, end + 1, bytes.length));
     }
 
-    /** {@return the bytes as they are put into the dead-letter stream} */
+    /** {@return the serialized form that is written to the dead-letter stream} */
     public byte[] toBytes() {
         Map<String, Object> head = new LinkedHashMap<>();
         head.put("version", VERSION);

@@ -6,88 +6,95 @@ import java.util.function.UnaryOperator;
 
 /**
  * Manages deliveries. In a delivery, the servers read a stream and write its records to a bucket as objects, each
- * record once. Every method blocks until the answer comes or the client's admin timeout ends, and throws {@link
- * io.millrace.common.error.MillraceException}. Any thread.
+ * record exactly once.
+ *
+ * <p>Every method blocks until the response arrives or the client's admin timeout expires, and reports failures by
+ * throwing {@link io.millrace.common.error.MillraceException}. Instances are thread-safe.
  */
 public interface DeliveryClient {
 
     /**
-     * Begins a delivery. It is CREATING until a server has looked at the bucket.
+     * Creates a delivery. Its status is CREATING until a server has checked the bucket.
      *
-     * @param delivery what to deliver, and where to
+     * @param delivery the source, destination and settings of the delivery
      * @return the delivery
-     * @throws io.millrace.common.error.MillraceException RESOURCE_IN_USE when there is one of that name
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if a delivery with that name already
+     *     exists
      */
     DeliveryDescription create(NewDelivery delivery);
 
-    /** {@return all deliveries, by name} */
+    /** {@return all deliveries, sorted by name} */
     List<DeliveryDescription> list();
 
     /**
-     * One delivery.
+     * Describes a delivery.
      *
-     * @param name name of the delivery
+     * @param name the name of the delivery
      * @return the delivery
-     * @throws io.millrace.common.error.MillraceException RESOURCE_NOT_FOUND when there is none of that name
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_NOT_FOUND if no delivery has that name
      */
     DeliveryDescription describe(String name);
 
     /**
-     * Changes where a delivery writes, and how, from the next object on.
+     * Changes where and how a delivery writes. The change takes effect with the next object.
      *
-     * @param name name of the delivery
-     * @param change makes the new destination of the present one
-     * @return the delivery, which is UPDATING until a server has looked at the bucket
-     * @throws io.millrace.common.error.MillraceException RESOURCE_IN_USE when somebody else has changed it at the same time
+     * @param name the name of the delivery
+     * @param change a function that derives the new destination from the current one
+     * @return the delivery, whose status is UPDATING until a server has checked the bucket
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if the delivery was modified concurrently
      */
     DeliveryDescription update(String name, UnaryOperator<ObjectDestination> change);
 
     /**
-     * Changes a delivery to a search index, from the next request on.
+     * Changes a delivery whose destination is a search index. The change takes effect with the next indexing request.
      *
-     * @param name name of the delivery
-     * @param change makes the new destination for what is never indexed of the present one
-     * @param searchChange makes the new index of the present one, whose access key is {@code ***}; that keeps it, but for another host it must be
-     *     given again
-     * @return the delivery, which is UPDATING until a server has looked at the bucket and the cluster
-     * @throws io.millrace.common.error.MillraceException INVALID_ARGUMENT when the delivery does not go to a search index
+     * @param name the name of the delivery
+     * @param change a function that derives the new destination for records that cannot be indexed from the current one
+     * @param searchChange a function that derives the new index settings from the current ones. The current access key
+     *     is passed as {@code ***}. Returning that value keeps the key, but the key must be supplied again if the host
+     *     changes.
+     * @return the delivery, whose status is UPDATING until a server has checked the bucket and the search cluster
+     * @throws io.millrace.common.error.MillraceException with INVALID_ARGUMENT if the destination of the delivery is
+     *     not a search index
      */
     DeliveryDescription update(
             String name, UnaryOperator<ObjectDestination> change, UnaryOperator<SearchDestination> searchChange);
 
     /**
-     * Stops a delivery; it keeps its place in the stream.
+     * Pauses a delivery. The delivery keeps its position in the stream.
      *
-     * @param name name of the delivery
+     * @param name the name of the delivery
      * @return the delivery
      */
     DeliveryDescription pause(String name);
 
     /**
-     * Lets a paused or failed delivery go on where it was.
+     * Resumes a paused or failed delivery from where it stopped.
      *
-     * @param name name of the delivery
+     * @param name the name of the delivery
      * @return the delivery
      */
     DeliveryDescription resume(String name);
 
     /**
-     * Ends a delivery. It is DELETING until its workers have stopped, then gone; the objects stay.
+     * Deletes a delivery. Its status is DELETING until its workers have stopped, and then it is removed. Delivered
+     * objects are kept.
      *
-     * @param name name of the delivery
+     * @param name the name of the delivery
      * @return the delivery
      */
     DeliveryDescription delete(String name);
 
     /**
-     * Delivers again what the next object among the errors of a delivery has, as the delivery is defined now. What still cannot be delivered stays
-     * there. Call it with the name of each answer until there is none. It may take minutes.
+     * Retries the records in the next error object of a delivery, using the current definition of the delivery. Records
+     * that still cannot be delivered remain in the object. To retry all errors, call this method repeatedly, passing
+     * the object name from the previous result, until the result is empty. A call may take minutes.
      *
-     * @param name name of the delivery
-     * @param after object of the answer before; empty = from the first
-     * @return what became of the object; empty = there is none
-     * @throws io.millrace.common.error.MillraceException INVALID_ARGUMENT when the bucket cannot be read; UNSUPPORTED when the server does
-     *     not have the role {@code delivery}
+     * @param name the name of the delivery
+     * @param after the object name from the previous result, or an empty string to start with the first object
+     * @return the outcome for the object, or empty if there are no more objects
+     * @throws io.millrace.common.error.MillraceException with INVALID_ARGUMENT if the bucket cannot be read, or
+     *     UNSUPPORTED if the server does not have the {@code delivery} role
      */
     Optional<RetriedErrors> retryErrors(String name, String after);
 }

@@ -3,21 +3,22 @@ package io.millrace.client;
 import java.time.Instant;
 
 /**
- * A delivery as the cluster knows it.
+ * The definition and status of a delivery.
  *
- * @param name name
- * @param id drawn when it was made; one that is made again has another
- * @param version from 1; grows when it is changed
- * @param created when it was made
- * @param status what it is doing
- * @param reason sentence that belongs to the status; may be empty
- * @param stream name of the stream
- * @param start where it started
- * @param format how records become the bytes of an object
- * @param destination where to; what was left out when it was made has its usual value
- * @param endpoint URL of the HTTP endpoint or search index that gets the records; empty = the bucket gets them. Otherwise the destination has those alone that
- *     cannot be delivered
- * @param schema name of the schema with the columns of {@link DeliveryFormat#PARQUET}; empty for other formats
+ * @param name the name of the delivery
+ * @param id a random ID assigned at creation; a re-created delivery has a different ID
+ * @param version the version, which starts at 1 and increases with each change
+ * @param created the creation time
+ * @param status the current status
+ * @param reason a sentence that explains the status; may be empty
+ * @param stream the name of the stream
+ * @param start the position at which the delivery started
+ * @param format the format in which records are written to objects
+ * @param destination the destination bucket and its settings, with defaults filled in for omitted values
+ * @param endpoint the URL of the HTTP endpoint or search index that receives the records, in which case the bucket
+ *     receives only undeliverable records; empty if the bucket receives all records
+ * @param schema the name of the schema that defines the columns for {@link DeliveryFormat#PARQUET}; empty for other
+ *     formats
  */
 public record DeliveryDescription(
         String name,
@@ -34,18 +35,18 @@ public record DeliveryDescription(
         String schema) {
 
     /**
-     * A delivery to a bucket.
+     * Creates a description of a delivery to a bucket.
      *
-     * @param name name
-     * @param id drawn when it was made
-     * @param version from 1
-     * @param created when it was made
-     * @param status what it is doing
-     * @param reason sentence that belongs to the status
-     * @param stream name of the stream
-     * @param start where it started
-     * @param format how records become the bytes of an object
-     * @param destination where to
+     * @param name the name of the delivery
+     * @param id a random ID assigned at creation
+     * @param version the version, which starts at 1
+     * @param created the creation time
+     * @param status the current status
+     * @param reason a sentence that explains the status
+     * @param stream the name of the stream
+     * @param start the position at which the delivery started
+     * @param format the format in which records are written to objects
+     * @param destination the destination bucket and its settings
      */
     public DeliveryDescription(
             String name,
@@ -61,17 +62,17 @@ public record DeliveryDescription(
         this(name, id, version, created, status, reason, stream, start, format, destination, "", "");
     }
 
-    /** What a delivery is doing. */
+    /** The status of a delivery. */
     public enum Status {
-        /** A server has to look at the bucket first. */
+        /** The delivery is waiting for a server to check the bucket. */
         CREATING,
-        /** Records are delivered. */
+        /** Records are being delivered. */
         ACTIVE,
-        /** It was stopped. */
+        /** The delivery is paused. */
         PAUSED,
-        /** It was changed or resumed, and a server has to look at the bucket first. */
+        /** The delivery was changed or resumed and is waiting for a server to check the bucket. */
         UPDATING,
-        /** Its workers stop. */
+        /** The delivery is being deleted, and its workers are stopping. */
         DELETING,
         /** The bucket cannot be used. */
         FAILED

@@ -1,13 +1,13 @@
 package io.millrace.client;
 
-/** How records become the bytes of a delivered object. */
+/** The format in which a delivery writes records to objects. */
 public enum DeliveryFormat {
-    /** Each record is a JSON value and ends with a line feed. */
+    /** Each record is a JSON value and is terminated by a line feed. */
     JSON,
-    /** Each record is text in UTF-8 and ends with a line feed. */
+    /** Each record is UTF-8 text and is terminated by a line feed. */
     TEXT,
-    /** Records follow each other as they are. */
+    /** Records are concatenated unchanged. */
     BYTES,
-    /** Each record is a JSON object, and a row of a Parquet file with the columns of a schema. */
+    /** Each record is a JSON object and becomes a row in a Parquet file whose columns are defined by a schema. */
     PARQUET
 }

@@ -5,39 +5,43 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a consumer group does with a record whose processing throws. It tries the record again after growing pauses, and
- * then takes the policy's action. It never skips a record silently. Meanwhile the other shards go on, and so do records
- * with other keys in the same shard, as far as the group processes keys in parallel. Immutable; begin with {@link
- * #stop()}, {@link #park(String)} or {@link #skip()}.
+ * Determines how a consumer group handles a record whose processing throws an exception. The group retries the record
+ * with exponential backoff and then applies the action of the policy. It never skips a record silently. During the
+ * retries, other shards continue, as do records with other keys in the same shard if the group processes keys in
+ * parallel.
  *
- * @param action what happens after the last attempt
- * @param deadLetterStream where records are parked; only with {@link Action#PARK}
- * @param attempts how often a record is processed in all, at least 1
- * @param firstPause pause before the second attempt; it doubles each time
- * @param longestPause longest pause
+ * <p>Instances are immutable. Start with {@link #stop()}, {@link #park(String)} or {@link #skip()}.
+ *
+ * @param action the action to take after the last attempt
+ * @param deadLetterStream the stream in which records are parked; present only with {@link Action#PARK}
+ * @param attempts the total number of attempts per record, at least 1
+ * @param firstPause the delay before the second attempt, which doubles for each further attempt
+ * @param longestPause the maximum delay between attempts
  */
 public record FailurePolicy(
         Action action, Optional<String> deadLetterStream, int attempts, Duration firstPause, Duration longestPause) {
 
-    /** What happens after the last attempt. */
+    /** The action to take after the last attempt fails. */
     public enum Action {
-        /** The shard stands still, the worker keeps it, and its callback is told; all other shards go on. */
+        /**
+         * The shard stops but stays with the worker, and the worker's callback is notified. All other shards continue.
+         */
         STOP,
-        /** The record is put into a dead-letter stream as a {@link DeadLetter}, then the shard goes on. */
+        /** The record is written to a dead-letter stream as a {@link DeadLetter}, and the shard continues. */
         PARK,
-        /** The record is counted and logged, then the shard goes on. */
+        /** The record is counted and logged, and the shard continues. */
         SKIP
     }
 
     /**
-     * Checks the values.
+     * Creates a policy.
      *
-     * @param action what happens after the last attempt
-     * @param deadLetterStream where records are parked; only with {@link Action#PARK}
-     * @param attempts how often a record is processed in all, at least 1
-     * @param firstPause pause before the second attempt; it doubles each time
-     * @param longestPause longest pause
-     * @throws IllegalArgumentException names the value that is out of its range
+     * @param action the action to take after the last attempt
+     * @param deadLetterStream the stream in which records are parked; present only with {@link Action#PARK}
+     * @param attempts the total number of attempts per record, at least 1
+     * @param firstPause the delay before the second attempt, which doubles for each further attempt
+     * @param longestPause the maximum delay between attempts
+     * @throws IllegalArgumentException if a value is out of range; the message names the value
      */
     public FailurePolicy {
         if (attempts < 1) {
@@ -52,16 +56,16 @@ public record FailurePolicy(
         }
     }
 
-    /** {@return the default: five attempts within about 1.5 s, then the shard stands still} */
+    /** {@return the default policy, which makes five attempts within about 1.5 seconds and then stops the shard} */
     public static FailurePolicy stop() {
         return new FailurePolicy(Action.STOP, Optional.empty(), 5, Duration.ofMillis(100), Duration.ofSeconds(10));
     }
 
     /**
-     * Five attempts, then the record goes to the stream, which must exist.
+     * Returns a policy that makes five attempts and then writes the record to a dead-letter stream.
      *
-     * @param deadLetterStream name of the stream that takes the records; it must exist
-     * @return a policy with the attempts and pauses of {@link #stop()}
+     * @param deadLetterStream the name of the dead-letter stream, which must exist
+     * @return a policy with the same attempts and delays as {@link #stop()}
      */
     public static FailurePolicy park(String deadLetterStream) {
         FailurePolicy base = stop();
@@ -69,38 +73,38 @@ public record FailurePolicy(
                 Action.PARK, Optional.of(deadLetterStream), base.attempts, base.firstPause, base.longestPause);
     }
 
-    /** {@return a policy of five attempts; then the record is skipped and counted} */
+    /** {@return a policy that makes five attempts and then skips and counts the record} */
     public static FailurePolicy skip() {
         FailurePolicy base = stop();
         return new FailurePolicy(Action.SKIP, Optional.empty(), base.attempts, base.firstPause, base.longestPause);
     }
 
     /**
-     * The same with another number of attempts.
+     * Returns a copy of this policy with the given number of attempts.
      *
-     * @param count how often a record is processed in all, at least 1
-     * @return a changed copy
+     * @param count the total number of attempts per record, at least 1
+     * @return the modified copy
      */
     public FailurePolicy withAttempts(int count) {
         return new FailurePolicy(action, deadLetterStream, count, firstPause, longestPause);
     }
 
     /**
-     * The same with other pauses.
+     * Returns a copy of this policy with the given delays.
      *
-     * @param first pause before the second attempt, not negative; it doubles each time
-     * @param longest longest pause, not shorter than the first
-     * @return a changed copy
+     * @param first the delay before the second attempt, which doubles for each further attempt; must not be negative
+     * @param longest the maximum delay; must not be shorter than {@code first}
+     * @return the modified copy
      */
     public FailurePolicy withPauses(Duration first, Duration longest) {
         return new FailurePolicy(action, deadLetterStream, attempts, first, longest);
     }
 
     /**
-     * Pause before the next attempt after that many failed ones.
+     * Returns the delay before the next attempt.
      *
-     * @param failedAttempts how often the record was processed so far, from 1
-     * @return the pause, at most {@link #longestPause}
+     * @param failedAttempts the number of failed attempts so far, starting at 1
+     * @return the delay, at most {@link #longestPause}
      */
     public Duration pauseAfter(int failedAttempts) {
         return ExponentialBackoff.ofMillis(firstPause.toMillis(), longestPause.toMillis())

@@ -4,65 +4,69 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Manages consumer groups: shows who reads what, how far, and why a shard is not read, and lets a stopped group start
- * elsewhere. Calls block. They throw a {@link io.millrace.common.error.MillraceException}, with RESOURCE_NOT_FOUND when
- * the group does not exist. Any thread.
+ * Manages consumer groups. It reports which worker reads each shard, how far it has read and why a shard is not being
+ * read, and it resets the position of a stopped group.
+ *
+ * <p>All methods block. They report failures by throwing {@link io.millrace.common.error.MillraceException}, with
+ * RESOURCE_NOT_FOUND if the group does not exist. Instances are thread-safe.
  */
 public interface GroupAdmin {
 
-    /** {@return all groups in name order, without their workers and leases} */
+    /** {@return all groups, without their workers and leases, sorted by name} */
     List<GroupDescription> listGroups();
 
     /**
-     * One group with its workers and leases.
+     * Describes a group, including its workers and leases.
      *
-     * @param group name of the group
-     * @return its state
+     * @param group the name of the group
+     * @return the state of the group
      */
     GroupDescription describeGroup(String group);
 
     /**
-     * How far a group is behind.
+     * Reports how far a group lags behind its streams.
      *
-     * @param group name of the group
-     * @return its lag, as far as the servers that hold the shards have answered
+     * @param group the name of the group
+     * @return the lag, based on the responses of those servers that hold the shards and could be reached
      */
     GroupLag groupLag(String group);
 
     /**
-     * For each shard of the group's streams why it is or is not held, in order of stream and shard.
+     * Explains why each shard of the group's streams is or is not held by a worker.
      *
-     * @param group name of the group
-     * @return one explanation per shard, and one per stream that does not exist
+     * @param group the name of the group
+     * @return one explanation per shard and one per missing stream, sorted by stream and shard
      */
     List<ShardExplanation> explainGroup(String group);
 
     /**
-     * Lets a group without workers start elsewhere: what it knows of the streams is forgotten.
+     * Resets the position of a group that has no workers, discarding its progress in the given streams.
      *
-     * @param group name of the group
-     * @param streams streams that the group reads, and where it starts: {@code TRIM_HORIZON}, {@code LATEST} or a time
-     * @return how many checkpoints were forgotten
-     * @throws io.millrace.common.error.MillraceException RESOURCE_IN_USE while it has workers or leases are held
+     * @param group the name of the group
+     * @param streams the streams that the group reads, each with its new start position: {@code TRIM_HORIZON},
+     *     {@code LATEST} or a timestamp
+     * @return the number of checkpoints that were discarded
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if the group has workers or held leases
      */
     int resetGroup(String group, Map<String, StartPosition> streams);
 
     /**
-     * Forgets a group without workers, with its checkpoints.
+     * Deletes a group that has no workers, together with its checkpoints.
      *
-     * @param group name of the group
-     * @throws io.millrace.common.error.MillraceException RESOURCE_IN_USE while it has workers or leases are held
+     * @param group the name of the group
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if the group has workers or held leases
      */
     void deleteGroup(String group);
 
     /**
-     * Takes over the leases of an application of the Kinesis Client Library, with its checkpoints. They go into the application's lease table,
-     * which is made when there is none; what the table has already stays as it is, so that a second try does no harm.
+     * Imports the leases and checkpoints of a Kinesis Client Library application into its lease table, creating the
+     * table if necessary. Items that are already in the table are left unchanged, so the call is safe to retry.
      *
-     * @param application name of the application, which is also that of its table
-     * @param items items of its old table: values by attribute, each a {@code String}, {@code BigDecimal}, {@code Boolean}, {@code byte[]},
-     *     a {@code Set} of texts or numbers, a {@code List} or a {@code Map} of values
-     * @return how many items were not there before
+     * @param application the name of the application, which is also the name of its table
+     * @param items the items of the old table, as maps from attribute name to value. Each value is a {@code String}, a
+     *     {@code BigDecimal}, a {@code Boolean}, a {@code byte[]}, a {@code Set} of strings or numbers, or a
+     *     {@code List} or {@code Map} of such values.
+     * @return the number of items that were added
      */
     default int importLeases(String application, List<Map<String, Object>> items) {
         throw new UnsupportedOperationException("this client cannot import leases");

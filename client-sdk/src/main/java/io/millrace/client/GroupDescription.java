@@ -7,19 +7,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A consumer group.
+ * The state of a consumer group. Results of {@link GroupAdmin#listGroups()} omit some details, as noted below.
  *
- * @param name name
- * @param state state
- * @param workerCount workers with a session
- * @param heldLeases leases that are held
- * @param unheldLeases shards that could be read now and that nobody holds
- * @param created time of the first join
- * @param streams streams by name, and where the group has started in them; in lists without the positions
- * @param failover after how long without a heartbeat a worker is dead; zero in lists
- * @param drain how long a revoked lease may be kept; zero in lists
- * @param workers workers by id; empty in lists
- * @param leases leases in order of stream and shard; empty in lists
+ * @param name the name of the group
+ * @param state the state of the group
+ * @param workerCount the number of workers that have a session
+ * @param heldLeases the number of leases that are held
+ * @param unheldLeases the number of shards that are ready to be read but are not held by any worker
+ * @param created the time at which the first worker joined
+ * @param streams the start position of the group in each stream, by stream name; the positions are empty in listings
+ * @param failover how long a worker may go without a heartbeat before it is considered dead; zero in listings
+ * @param drain how long a worker may keep a revoked lease; zero in listings
+ * @param workers the workers, sorted by ID; empty in listings
+ * @param leases the leases, sorted by stream and shard; empty in listings
  */
 public record GroupDescription(
         String name,
@@ -35,19 +35,20 @@ public record GroupDescription(
         List<Lease> leases) {
 
     /**
-     * Keeps own copies of the map and the lists.
+     * Creates a description, copying the map and the lists.
      *
-     * @param name name
-     * @param state state
-     * @param workerCount workers with a session
-     * @param heldLeases leases that are held
-     * @param unheldLeases shards that could be read now and that nobody holds
-     * @param created time of the first join
-     * @param streams streams by name, and where the group has started in them; in lists without the positions
-     * @param failover after how long without a heartbeat a worker is dead; zero in lists
-     * @param drain how long a revoked lease may be kept; zero in lists
-     * @param workers workers by id; empty in lists
-     * @param leases leases in order of stream and shard; empty in lists
+     * @param name the name of the group
+     * @param state the state of the group
+     * @param workerCount the number of workers that have a session
+     * @param heldLeases the number of leases that are held
+     * @param unheldLeases the number of shards that are ready to be read but are not held by any worker
+     * @param created the time at which the first worker joined
+     * @param streams the start position of the group in each stream, by stream name; the positions are empty in
+     *     listings
+     * @param failover how long a worker may go without a heartbeat before it is considered dead; zero in listings
+     * @param drain how long a worker may keep a revoked lease; zero in listings
+     * @param workers the workers, sorted by ID; empty in listings
+     * @param leases the leases, sorted by stream and shard; empty in listings
      */
     public GroupDescription {
         streams = Map.copyOf(streams);
@@ -55,39 +56,39 @@ public record GroupDescription(
         leases = List.copyOf(leases);
     }
 
-    /** States of a group. */
+    /** The state of a group. */
     public enum State {
-        /** No workers and no leases held. */
+        /** The group has no workers and no held leases. */
         STOPPED,
-        /** Every shard that can be held is held, and none is about to move. */
+        /** Every available shard is held, and none is about to move. */
         STABLE,
         /** Leases are being moved or assigned. */
         BALANCING,
-        /** A state of a newer server. */
+        /** A newer server reported a state that this client does not recognize. */
         UNKNOWN
     }
 
     /**
-     * A worker.
+     * A worker in the group.
      *
-     * @param id id
-     * @param host where it runs, as it said
-     * @param leases leases it holds
-     * @param sinceHeartbeat time since it was last heard
-     * @param connected false while it holds leases but has no session
+     * @param id the worker ID
+     * @param host the host on which the worker runs, as reported by the worker
+     * @param leases the number of leases that the worker holds
+     * @param sinceHeartbeat the time since the last heartbeat
+     * @param connected {@code false} if the worker holds leases but has no session
      */
     public record Worker(String id, String host, int leases, Duration sinceHeartbeat, boolean connected) {}
 
     /**
-     * A lease.
+     * The lease of a shard.
      *
-     * @param stream name of the stream
-     * @param shardId shard
-     * @param worker holder; empty = nobody
-     * @param epoch fencing token of the latest assignment; 0 = never assigned
-     * @param position how far the group is
-     * @param sequenceNumber last processed record, when the position is one
-     * @param checkpointed when that was stored; empty = never
+     * @param stream the name of the stream
+     * @param shardId the ID of the shard
+     * @param worker the worker that holds the lease, or empty if there is none
+     * @param epoch the fencing token of the latest assignment, or 0 if the lease was never assigned
+     * @param position how far the group has processed the shard
+     * @param sequenceNumber the last processed record, if the position is {@link Position#RECORD}
+     * @param checkpointed the time of the last checkpoint, or empty if there has been none
      */
     public record Lease(
             String stream,
@@ -98,13 +99,13 @@ public record GroupDescription(
             Optional<String> sequenceNumber,
             Optional<Instant> checkpointed) {}
 
-    /** Kinds of positions. */
+    /** How far a group has processed a shard. */
     public enum Position {
-        /** Nothing was processed yet. */
+        /** No records have been processed yet. */
         START,
-        /** Everything up to a record was processed. */
+        /** All records up to a specific record have been processed. */
         RECORD,
-        /** Everything was processed. */
+        /** The shard has been processed to its end. */
         SHARD_END
     }
 }

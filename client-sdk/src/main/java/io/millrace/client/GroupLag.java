@@ -5,16 +5,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How far a consumer group is behind.
+ * How far a consumer group lags behind its streams.
  *
- * @param shards shards that are not read to their ends
- * @param records records after the checkpoints
- * @param bytes about how many bytes they are: records times the average of those stored there
- * @param longest age of the oldest record after a checkpoint
- * @param recordsPerSecond records that the group has processed lately; 0 = not known
- * @param incomingPerSecond records that have come in lately
- * @param drain time until the group has caught up if both rates stay; empty when it does not catch up or is not known
- * @param problems sentences about what could not be found out
+ * @param shards the shards that have not been read to their end
+ * @param records the number of records after the last checkpoint
+ * @param bytes the estimated size of those records: their number times the average size of the records stored in the
+ *     shard
+ * @param longest the age of the oldest record after a checkpoint
+ * @param recordsPerSecond the recent processing rate of the group, or 0 if it is unknown
+ * @param incomingPerSecond the recent rate of incoming records
+ * @param drain the time until the group catches up at the current rates, or empty if it is not catching up or the time
+ *     is unknown
+ * @param problems sentences that describe what could not be determined
  */
 public record GroupLag(
         List<Shard> shards,
@@ -27,16 +29,18 @@ public record GroupLag(
         List<String> problems) {
 
     /**
-     * Keeps own copies of the lists.
+     * Creates a lag report, copying the lists.
      *
-     * @param shards shards that are not read to their ends
-     * @param records records after the checkpoints
-     * @param bytes about how many bytes they are: records times the average of those stored there
-     * @param longest age of the oldest record after a checkpoint
-     * @param recordsPerSecond records that the group has processed lately; 0 = not known
-     * @param incomingPerSecond records that have come in lately
-     * @param drain time until the group has caught up if both rates stay; empty when it does not catch up or is not known
-     * @param problems sentences about what could not be found out
+     * @param shards the shards that have not been read to their end
+     * @param records the number of records after the last checkpoint
+     * @param bytes the estimated size of those records: their number times the average size of the records stored in
+     *     the shard
+     * @param longest the age of the oldest record after a checkpoint
+     * @param recordsPerSecond the recent processing rate of the group, or 0 if it is unknown
+     * @param incomingPerSecond the recent rate of incoming records
+     * @param drain the time until the group catches up at the current rates, or empty if it is not catching up or the
+     *     time is unknown
+     * @param problems sentences that describe what could not be determined
      */
     public GroupLag {
         shards = List.copyOf(shards);
@@ -44,16 +48,17 @@ public record GroupLag(
     }
 
     /**
-     * How far a shard is behind.
+     * How far a consumer group lags behind in one shard.
      *
-     * @param stream name of the stream
-     * @param shardId shard
-     * @param worker holder; empty = nobody
-     * @param records records after the checkpoint
-     * @param bytes about how many bytes they are
-     * @param behind age of the first record after the checkpoint; zero = there is none
-     * @param checkpointAge time since the last checkpoint; empty when there was none
-     * @param known false when no server that knows the end of the shard has answered: the measures are 0
+     * @param stream the name of the stream
+     * @param shardId the ID of the shard
+     * @param worker the worker that holds the lease, or empty if there is none
+     * @param records the number of records after the checkpoint
+     * @param bytes the estimated size of those records
+     * @param behind the age of the first record after the checkpoint, or zero if there is no such record
+     * @param checkpointAge the time since the last checkpoint, or empty if there has been none
+     * @param known {@code false} if no server that knows the end of the shard responded, in which case the measurements
+     *     are 0
      */
     public record Shard(
             String stream,

@@ -4,20 +4,21 @@ import io.millrace.common.auth.Callers;
 import java.util.List;
 
 /**
- * A user, certificate, token holder or group that has policies.
+ * A user, certificate, token holder or group to which policies are attached.
  *
- * @param name {@code user/NAME}, {@code certificate/NAME}, {@code oidc/ISSUER/NAME}, or {@code group/NAME} for all that are in that group
- * @param policies names of its policies
- * @param groups names of the groups that it is in, without {@code group/}
+ * @param name the name: {@code user/NAME}, {@code certificate/NAME}, {@code oidc/ISSUER/NAME}, or {@code group/NAME}
+ *     for all members of that group
+ * @param policies the names of the attached policies
+ * @param groups the names of the groups to which the identity belongs, without the {@code group/} prefix
  */
 public record IdentityDescription(String name, List<String> policies, List<String> groups) {
 
     /**
-     * Keeps own copies of the lists.
+     * Creates a description, copying the lists.
      *
-     * @param name {@code user/NAME} and so on
-     * @param policies names of its policies
-     * @param groups names of the groups that it is in; {@code group/} before them is left out
+     * @param name the name, such as {@code user/NAME}
+     * @param policies the names of the attached policies
+     * @param groups the names of the groups to which the identity belongs; a {@code group/} prefix is removed
      */
     public IdentityDescription {
         policies = List.copyOf(policies);

@@ -3,14 +3,14 @@ package io.millrace.client;
 import java.util.Map;
 
 /**
- * Limits of the active profile.
+ * The limits of the active profile.
  *
- * @param profile {@code aws-2026}, {@code classic} or {@code unlimited}
- * @param openShards open shards of all streams
- * @param shardLimit most open shards of all streams
- * @param onDemandStreams streams in on-demand mode
- * @param onDemandStreamLimit most streams in on-demand mode
- * @param limits every limit by its configuration key
+ * @param profile the name of the profile: {@code aws-2026}, {@code classic} or {@code unlimited}
+ * @param openShards the number of open shards across all streams
+ * @param shardLimit the maximum number of open shards across all streams
+ * @param onDemandStreams the number of streams in on-demand mode
+ * @param onDemandStreamLimit the maximum number of streams in on-demand mode
+ * @param limits all limits, by configuration key
  */
 public record LimitsDescription(
         String profile,
@@ -21,14 +21,14 @@ public record LimitsDescription(
         Map<String, Long> limits) {
 
     /**
-     * Keeps an own copy of the limits.
+     * Creates a description, copying the limits.
      *
-     * @param profile {@code aws-2026}, {@code classic} or {@code unlimited}
-     * @param openShards open shards of all streams
-     * @param shardLimit most open shards of all streams
-     * @param onDemandStreams streams in on-demand mode
-     * @param onDemandStreamLimit most streams in on-demand mode
-     * @param limits every limit by its configuration key
+     * @param profile the name of the profile: {@code aws-2026}, {@code classic} or {@code unlimited}
+     * @param openShards the number of open shards across all streams
+     * @param shardLimit the maximum number of open shards across all streams
+     * @param onDemandStreams the number of streams in on-demand mode
+     * @param onDemandStreamLimit the maximum number of streams in on-demand mode
+     * @param limits all limits, by configuration key
      */
     public LimitsDescription {
         limits = Map.copyOf(limits);

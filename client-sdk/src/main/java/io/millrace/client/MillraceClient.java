@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Connects an application to a Millrace cluster. All producers and readers that it makes share its connections, so
- * close it last. Any thread.
+ * Connects an application to a Millrace cluster. All producers and readers created by a client share its connections,
+ * so close the client last. This class is thread-safe.
  *
  * <pre>{@code
  * try (MillraceClient client = MillraceClient.builder().endpoint("localhost:7400").build();
@@ -26,199 +26,202 @@ public final class MillraceClient implements AutoCloseable {
     }
 
     /**
-     * Begins to configure a client.
+     * Creates a builder for a client.
      *
-     * @return a builder with the defaults and no endpoint
+     * @return a builder with the default settings and no endpoints
      */
     public static MillraceClientBuilder builder() {
         return new MillraceClientBuilder();
     }
 
-    /** {@return administration of streams, shards, consumers and the cluster} */
+    /** {@return the client that manages streams, shards, consumers and the cluster} */
     public AdminClient admin() {
         return core.admin();
     }
 
-    /** {@return nodes and where replicas are} */
+    /** {@return the client that manages nodes and replica placement} */
     public OperationsClient operations() {
         return core.operations();
     }
 
-    /** {@return administration of consumer groups} */
+    /** {@return the client that manages consumer groups} */
     public GroupAdmin groups() {
         return core.groups();
     }
 
-    /** {@return deliveries of streams to buckets} */
+    /** {@return the client that manages deliveries of streams to buckets} */
     public DeliveryClient deliveries() {
         return core.deliveries();
     }
 
-    /** {@return columns of delivered files} */
+    /** {@return the client that manages schemas, which define the columns of delivered files} */
     public SchemaClient schemas() {
         return core.schemas();
     }
 
-    /** {@return who callers are and what they may do} */
+    /** {@return the client that manages identities and their permissions} */
     public AccessClient access() {
         return core.access();
     }
 
     /**
-     * A producer with default options. Waits for the stream's shard map.
+     * Creates a producer with the default options. Blocks until the shard map of the stream is available.
      *
-     * @param stream name of the stream
-     * @return the producer; close it before the client
-     * @throws io.millrace.common.error.MillraceException RESOURCE_NOT_FOUND when there is no such stream
+     * @param stream the name of the stream
+     * @return the producer, which must be closed before the client
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_NOT_FOUND if there is no such stream
      */
     public Producer producer(String stream) {
         return producer(stream, ProducerOptions.defaults());
     }
 
     /**
-     * A producer. Waits for the stream's shard map.
+     * Creates a producer with the given options. Blocks until the shard map of the stream is available.
      *
-     * @param stream name of the stream
-     * @param options how it gathers, limits, encodes and retries
-     * @return the producer; close it before the client
-     * @throws io.millrace.common.error.MillraceException RESOURCE_NOT_FOUND when there is no such stream
+     * @param stream the name of the stream
+     * @param options the batching, limit, encoding and retry options
+     * @return the producer, which must be closed before the client
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_NOT_FOUND if there is no such stream
      */
     public Producer producer(String stream, ProducerOptions options) {
         return core.producer(stream, options);
     }
 
     /**
-     * A producer of batches that another process can send again after a crash, without storing a record twice. Waits for the stream's
-     * shard map.
+     * Creates a producer whose batches another process can resend after a crash without creating duplicates. Blocks
+     * until the shard map of the stream is available.
      *
-     * @param stream name of the stream
-     * @return the producer; close it before the client
-     * @throws io.millrace.common.error.MillraceException RESOURCE_NOT_FOUND when there is no such stream
+     * @param stream the name of the stream
+     * @return the producer, which must be closed before the client
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_NOT_FOUND if there is no such stream
      */
     public BatchProducer batchProducer(String stream) {
         return core.batchProducer(stream);
     }
 
     /**
-     * A reader of the whole stream from its oldest record, pushed. Waits for the stream's shard map.
+     * Creates a reader that subscribes to the whole stream, starting at the oldest record. Blocks until the shard map
+     * of the stream is available.
      *
-     * @param stream name of the stream
-     * @return the reader; close it before the client
-     * @throws io.millrace.common.error.MillraceException RESOURCE_NOT_FOUND when there is no such stream
+     * @param stream the name of the stream
+     * @return the reader, which must be closed before the client
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_NOT_FOUND if there is no such stream
      */
     public StreamReader reader(String stream) {
         return reader(stream, ReaderOptions.subscribed());
     }
 
     /**
-     * A reader. Waits for the stream's shard map, then begins to read ahead.
+     * Creates a reader with the given options. Blocks until the shard map of the stream is available, and then starts
+     * prefetching records.
      *
-     * @param stream name of the stream
-     * @param options what to read, where to start and how
-     * @return the reader; close it before the client
-     * @throws io.millrace.common.error.MillraceException RESOURCE_NOT_FOUND when there is no such stream or shard
+     * @param stream the name of the stream
+     * @param options what to read, where to start, and how to fetch records
+     * @return the reader, which must be closed before the client
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_NOT_FOUND if there is no such stream or shard
      */
     public StreamReader reader(String stream, ReaderOptions options) {
         return core.reader(stream, options);
     }
 
     /**
-     * A reader of one shard that can be asked for the shard's children; with {@link ReaderOptions#followingChildren} it goes on
-     * with them.
+     * Creates a reader for one shard, which also reports the children of that shard. With
+     * {@link ReaderOptions#followingChildren}, the reader continues with the children.
      *
-     * @param stream name of the stream
-     * @param shardId shard to begin with, for example {@code shardId-000000000003}
-     * @param options where to start and how; a shard that they name is replaced by {@code shardId}
-     * @return the reader; close it before the client
-     * @throws io.millrace.common.error.MillraceException RESOURCE_NOT_FOUND when there is no such stream or shard
+     * @param stream the name of the stream
+     * @param shardId the ID of the first shard to read, for example {@code shardId-000000000003}
+     * @param options where to start and how to fetch records; {@code shardId} overrides any shard set in the options
+     * @return the reader, which must be closed before the client
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_NOT_FOUND if there is no such stream or shard
      */
     public ShardReader shardReader(String stream, String shardId, ReaderOptions options) {
         return core.reader(stream, options.withShard(shardId));
     }
 
     /**
-     * Begins to configure a worker of a consumer group.
+     * Creates a builder for a worker in a consumer group. The group is created when its first worker joins.
      *
-     * @param application name of the group, 1..128 of [a-zA-Z0-9_.-]; a group exists from its first worker on
-     * @return a builder with the defaults and no stream
+     * @param application the name of the group: 1 to 128 characters from {@code [a-zA-Z0-9_.-]}
+     * @return a builder with the default settings and no streams
      */
     public ConsumerGroup.Builder consumerGroup(String application) {
         return new ConsumerGroup.Builder(application, core::consumerGroup);
     }
 
     /**
-     * Puts one record with one call. Not idempotent: after OUTCOME_UNKNOWN or TIMEOUT it may be stored; a
-     * {@link Producer} has no such doubt.
+     * Writes one record in a single request. This method is not idempotent: after OUTCOME_UNKNOWN or TIMEOUT, the
+     * record may or may not have been stored. A {@link Producer} retries such failures without creating duplicates.
      *
-     * @param stream name of the stream
-     * @param partitionKey 1..256 Unicode characters; its MD5 chooses the shard
-     * @param data payload; not copied, not to be changed before the call returns
-     * @return where the record is stored; without its arrival time
-     * @throws io.millrace.common.error.MillraceException OUTCOME_UNKNOWN or TIMEOUT when the record may be stored, any
-     *     other code when it is not
+     * @param stream the name of the stream
+     * @param partitionKey the partition key, 1 to 256 Unicode characters; its MD5 hash selects the shard
+     * @param data the payload, which is not copied and must not be modified until the call returns
+     * @return the location of the stored record, without its arrival time
+     * @throws io.millrace.common.error.MillraceException with OUTCOME_UNKNOWN or TIMEOUT if the record may have been
+     *     stored, or with any other code if it was not stored
      */
     public PutResult put(String stream, String partitionKey, byte[] data) {
         return core.data().put(stream, new UserRecord(partitionKey, null, data));
     }
 
     /**
-     * As {@link #put(String, String, byte[])}, with everything a record can have.
+     * Writes one record like {@link #put(String, String, byte[])}, but accepts all fields of a record.
      *
-     * @param stream name of the stream
-     * @param record the record; its data must not be changed before the call returns
-     * @return where the record is stored; without its arrival time
-     * @throws io.millrace.common.error.MillraceException as {@link #put(String, String, byte[])}
+     * @param stream the name of the stream
+     * @param record the record; its data must not be modified until the call returns
+     * @return the location of the stored record, without its arrival time
+     * @throws io.millrace.common.error.MillraceException under the same conditions as
+     *     {@link #put(String, String, byte[])}
      */
     public PutResult put(String stream, UserRecord record) {
         return core.data().put(stream, record);
     }
 
     /**
-     * Puts up to 500 records with one call. Not atomic, not idempotent.
+     * Writes up to 500 records in a single request. This method is neither atomic nor idempotent.
      *
-     * @param stream name of the stream
-     * @param records 1 to 500 records, 10 MiB in all; their data must not be changed before the call returns
+     * @param stream the name of the stream
+     * @param records 1 to 500 records, at most 10 MiB in total; their data must not be modified until the call returns
      * @return one result per record, in order
-     * @throws io.millrace.common.error.MillraceException when the call as a whole failed: OUTCOME_UNKNOWN or TIMEOUT
-     *     when records may be stored
+     * @throws io.millrace.common.error.MillraceException if the whole request failed; with OUTCOME_UNKNOWN or TIMEOUT,
+     *     records may have been stored
      */
     public List<PutEntryResult> putRecords(String stream, List<UserRecord> records) {
         return core.data().putRecords(stream, records);
     }
 
     /**
-     * An opaque position in a shard that is valid for 5 minutes.
+     * Returns a shard iterator, which is an opaque position in a shard that is valid for 5 minutes.
      *
-     * @param stream name of the stream
-     * @param shardId shard, for example {@code shardId-000000000003}
-     * @param start where to start
-     * @return iterator for {@link #getRecords}
-     * @throws io.millrace.common.error.MillraceException RESOURCE_NOT_FOUND when there is no such stream or shard
+     * @param stream the name of the stream
+     * @param shardId the ID of the shard, for example {@code shardId-000000000003}
+     * @param start the position at which to start reading
+     * @return an iterator to pass to {@link #getRecords}
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_NOT_FOUND if there is no such stream or shard
      */
     public String getShardIterator(String stream, String shardId, StartPosition start) {
         return core.data().getShardIterator(stream, shardId, start);
     }
 
     /**
-     * Reads from a position.
+     * Reads records from the position of a shard iterator.
      *
-     * @param shardIterator from {@link #getShardIterator} or the page before
-     * @param limit most records, 1..10000; 0 = 10000
-     * @param wait how long to wait for a first record, at most 30 s; zero = not
-     * @return the next records, possibly none, and the iterator to go on with
-     * @throws io.millrace.common.error.MillraceException EXPIRED_ITERATOR when the iterator is older than 5 minutes;
-     *     TIMEOUT or another code when the call failed
+     * @param shardIterator an iterator from {@link #getShardIterator} or from the previous page
+     * @param limit the maximum number of records, from 1 to 10000, or 0 for the default of 10000
+     * @param wait how long to wait for the first record, at most 30 seconds, or zero to return immediately
+     * @return the next records, if any, and the iterator for the next call
+     * @throws io.millrace.common.error.MillraceException with EXPIRED_ITERATOR if the iterator is older than 5 minutes,
+     *     or with TIMEOUT or another code if the request failed
      */
     public RecordsPage getRecords(String shardIterator, int limit, Duration wait) {
         return core.data().getRecords(shardIterator, limit, wait);
     }
 
-    /** {@return the client's time, timers and randomness} */
+    /** {@return the clock, timers and source of randomness that this client uses} */
     public Environment environment() {
         return core.environment();
     }
 
-    /** Closes the connections; producers and readers that are still open fail. */
+    /** Closes the connections. Any producers and readers that are still open fail. */
     @Override
     public void close() {
         core.close();

@@ -21,7 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Configures a {@link MillraceClient}. Not thread-safe. */
+/** Configures a {@link MillraceClient}. This class is not thread-safe. */
 public final class MillraceClientBuilder {
 
     private static final String ACCESS_KEY_ID = "MILLRACE_ACCESS_KEY_ID";
@@ -41,12 +41,12 @@ public final class MillraceClientBuilder {
     MillraceClientBuilder() {}
 
     /**
-     * Adds a server to begin with, {@code host:port}; the others are learnt from it.
+     * Adds a bootstrap server, from which the client discovers the other servers.
      *
-     * @param hostAndPort {@code host:port}, for example {@code localhost:7400}; the port is 7400 unless given, and there may be several
-     *     with commas between them
+     * @param hostAndPort the address as {@code host:port}, for example {@code localhost:7400}, or a comma-separated
+     *     list of addresses; the port defaults to 7400
      * @return this builder
-     * @throws io.millrace.common.error.MillraceException INVALID_ARGUMENT when it is not of that form
+     * @throws io.millrace.common.error.MillraceException with INVALID_ARGUMENT if an address is malformed
      */
     public MillraceClientBuilder endpoint(String hostAndPort) {
         endpoints.addAll(ClientCore.checkedEndpoints(hostAndPort));
@@ -54,11 +54,11 @@ public final class MillraceClientBuilder {
     }
 
     /**
-     * As {@link #endpoint}, several.
+     * Adds several bootstrap servers, as if by calling {@link #endpoint} for each.
      *
-     * @param hostsAndPorts {@code host:port} each
+     * @param hostsAndPorts the addresses, each as {@code host:port}
      * @return this builder
-     * @throws io.millrace.common.error.MillraceException INVALID_ARGUMENT when one is not of that form
+     * @throws io.millrace.common.error.MillraceException with INVALID_ARGUMENT if an address is malformed
      */
     public MillraceClientBuilder endpoints(List<String> hostsAndPorts) {
         hostsAndPorts.forEach(this::endpoint);
@@ -66,7 +66,7 @@ public final class MillraceClientBuilder {
     }
 
     /**
-     * Connects without encryption; the default.
+     * Connects without encryption. This is the default.
      *
      * @return this builder
      */
@@ -76,7 +76,7 @@ public final class MillraceClientBuilder {
     }
 
     /**
-     * TLS, trusting the JDK's certificate authorities.
+     * Connects with TLS, trusting the certificate authorities of the JDK.
      *
      * @return this builder
      */
@@ -86,10 +86,10 @@ public final class MillraceClientBuilder {
     }
 
     /**
-     * TLS, trusting the certificates in a PEM file. {@link #build()} reads it; when it is replaced later, new connections go by
-     * the new one.
+     * Connects with TLS, trusting the certificates in a PEM file. {@link #build()} reads the file. If the file is
+     * replaced later, new connections use the new contents.
      *
-     * @param trustedCertificates PEM file of the certificates to trust
+     * @param trustedCertificates the PEM file that contains the certificates to trust
      * @return this builder
      */
     public MillraceClientBuilder tls(Path trustedCertificates) {
@@ -98,12 +98,13 @@ public final class MillraceClientBuilder {
     }
 
     /**
-     * TLS with a client certificate, all PEM files. {@link #build()} reads them; when they are replaced later, new connections
-     * go by the new ones. Those that cannot be used are named in the log, and the old ones stay in use.
+     * Connects with TLS and presents a client certificate. {@link #build()} reads the files. If they are replaced
+     * later, new connections use the new contents. If the replacements are invalid, the client logs their names and
+     * keeps using the previous contents.
      *
-     * @param trustedCertificates certificates to trust
-     * @param certificate the client's certificate
-     * @param privateKey key of the client's certificate
+     * @param trustedCertificates the PEM file that contains the certificates to trust
+     * @param certificate the PEM file that contains the client certificate
+     * @param privateKey the PEM file that contains the private key of the client certificate
      * @return this builder
      */
     public MillraceClientBuilder tls(Path trustedCertificates, Path certificate, Path privateKey) {
@@ -113,11 +114,11 @@ public final class MillraceClientBuilder {
     }
 
     /**
-     * Signs every call with an access key. The secret itself is never sent. Without this, the key of the environment variables
-     * MILLRACE_ACCESS_KEY_ID and MILLRACE_SECRET_ACCESS_KEY is taken, where both are set.
+     * Signs every request with an access key. The secret itself is never sent. By default, the client uses the key in
+     * the environment variables {@code MILLRACE_ACCESS_KEY_ID} and {@code MILLRACE_SECRET_ACCESS_KEY} if both are set.
      *
-     * @param id public part of the key
-     * @param secret its secret
+     * @param id the public ID of the key
+     * @param secret the secret of the key
      * @return this builder
      */
     public MillraceClientBuilder accessKey(String id, String secret) {
@@ -126,11 +127,12 @@ public final class MillraceClientBuilder {
     }
 
     /**
-     * Sends the token of an identity provider (OpenID Connect) with every call, as {@code security.oidc} of the servers says. The file is
-     * read again when it changes. Without this and without an access key, the file of the environment variable MILLRACE_TOKEN_FILE is taken,
-     * where it is set. The token is sent with TLS only, or to this machine.
+     * Sends an OpenID Connect token with every request. The servers verify it according to their {@code security.oidc}
+     * settings. The file is reread when it changes. If neither a token file nor an access key is configured, the client
+     * uses the file named by the environment variable {@code MILLRACE_TOKEN_FILE} if it is set. The token is sent only
+     * over TLS or to the local machine.
      *
-     * @param file has the token and nothing else; {@link #build()} reads it
+     * @param file a file that contains only the token; {@link #build()} reads it
      * @return this builder
      */
     public MillraceClientBuilder tokenFile(Path file) {
@@ -139,9 +141,11 @@ public final class MillraceClientBuilder {
     }
 
     /**
-     * Calls as a server of the cluster, for tools of operators that have a server's settings.
+     * Authenticates as a server of the cluster. This is intended for operator tools that have access to the
+     * configuration of a server.
      *
-     * @param secret {@code cluster.secret} of the servers; it is sent with every call, so use TLS where others listen
+     * @param secret the {@code cluster.secret} of the servers; it is sent with every request, so use TLS on untrusted
+     *     networks
      * @return this builder
      */
     public MillraceClientBuilder clusterSecret(String secret) {
@@ -150,10 +154,11 @@ public final class MillraceClientBuilder {
     }
 
     /**
-     * How long one data call may take; 6 s. A read that a server leaves without an answer for a quarter of that goes on at another one.
+     * Sets the timeout of a single data request. The default is 6 seconds. If a server does not respond to a read
+     * within a quarter of this time, the read continues on another server.
      *
-     * @param timeout time for one call of {@link MillraceClient}; producers have {@link
-     *     ProducerOptions#requestTimeout()}
+     * @param timeout the timeout for one call of {@link MillraceClient}; producers use
+     *     {@link ProducerOptions#requestTimeout()} instead
      * @return this builder
      */
     public MillraceClientBuilder requestTimeout(Duration timeout) {
@@ -162,9 +167,9 @@ public final class MillraceClientBuilder {
     }
 
     /**
-     * How long an admin call may take, tries included; 30 s.
+     * Sets the timeout of an admin call, including retries. The default is 30 seconds.
      *
-     * @param timeout time for one call, all its tries together
+     * @param timeout the total time allowed for all attempts of one call
      * @return this builder
      */
     public MillraceClientBuilder adminTimeout(Duration timeout) {
@@ -173,9 +178,9 @@ public final class MillraceClientBuilder {
     }
 
     /**
-     * Time, timers and randomness; by default the machine's.
+     * Sets the clock, timers and source of randomness. By default, the client uses those of the system.
      *
-     * @param own what to use instead; the client does not close it
+     * @param own the environment to use; the client does not close it
      * @return this builder
      */
     public MillraceClientBuilder environment(Environment own) {
@@ -184,9 +189,10 @@ public final class MillraceClientBuilder {
     }
 
     /**
-     * Where the futures of producers end; by default on one daemon thread of the client.
+     * Sets the executor on which the futures of producers complete. The default is a single daemon thread that the
+     * client owns.
      *
-     * @param executor runs what ends the futures; the client does not shut it down
+     * @param executor the executor that completes the futures; the client does not shut it down
      * @return this builder
      */
     public MillraceClientBuilder callbackExecutor(Executor executor) {
@@ -195,9 +201,9 @@ public final class MillraceClientBuilder {
     }
 
     /**
-     * Takes what the client measures. By default nothing does.
+     * Sets the collector that receives the metrics of the client. By default, metrics are discarded.
      *
-     * @param collector takes the numbers of all producers and consumer groups of the client
+     * @param collector the collector for all producers and consumer groups of the client
      * @return this builder
      */
     public MillraceClientBuilder metrics(ClientMetrics collector) {
@@ -205,7 +211,7 @@ public final class MillraceClientBuilder {
         return this;
     }
 
-    /** For tests: how an endpoint is reached. */
+    /** Sets how a channel to an endpoint is opened. This method exists for tests. */
     MillraceClientBuilder channels(Function<String, ManagedChannel> opener) {
         channels = opener;
         return this;
@@ -228,11 +234,11 @@ public final class MillraceClientBuilder {
     }
 
     /**
-     * {@return the client; it connects when first used}
+     * {@return a new client, which connects on first use}
      *
-     * @throws IllegalArgumentException when no endpoint is named
-     * @throws io.millrace.common.error.MillraceException INVALID_ARGUMENT when the TLS files or the token file cannot be read, or
-     *     the token would go to another machine without TLS
+     * @throws IllegalArgumentException if no endpoint was added
+     * @throws io.millrace.common.error.MillraceException with INVALID_ARGUMENT if the TLS files or the token file
+     *     cannot be read, or if the token would be sent to another machine without TLS
      */
     public MillraceClient build() {
         if (endpoints.isEmpty()) {

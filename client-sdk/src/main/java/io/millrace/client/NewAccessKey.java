@@ -1,14 +1,14 @@
 package io.millrace.client;
 
 /**
- * A new access key with its secret. Nothing shows the secret again.
+ * A newly created access key and its secret. The secret cannot be retrieved again.
  *
- * @param key the key
- * @param secret what signs
+ * @param key the description of the key
+ * @param secret the secret with which requests are signed
  */
 public record NewAccessKey(AccessKeyDescription key, String secret) {
 
-    /** Without the secret, so that it never gets into a log. */
+    /** Returns a string that omits the secret, so that the secret is never logged. */
     @Override
     public String toString() {
         return "NewAccessKey[key=" + key + "]";

@@ -4,17 +4,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A delivery to begin.
+ * The definition of a delivery to create.
  *
- * @param name 1 to 64 of {@code [a-zA-Z0-9_.-]}
- * @param stream name of the stream
- * @param start where to start: {@link StartPosition#trimHorizon()}, {@link StartPosition#latest()} or a time
- * @param format how records become the bytes of an object
- * @param schema name of the schema with the columns of {@link DeliveryFormat#PARQUET}; empty for other formats
- * @param destination where to
- * @param search the index that gets the records as documents; empty = the bucket gets them. Otherwise the destination has those alone that are
- *     never indexed
- * @param tags tags by key
+ * @param name the name of the delivery: 1 to 64 characters from {@code [a-zA-Z0-9_.-]}
+ * @param stream the name of the stream
+ * @param start the position at which to start: {@link StartPosition#trimHorizon()}, {@link StartPosition#latest()} or a
+ *     timestamp
+ * @param format the format in which records are written to objects
+ * @param schema the name of the schema that defines the columns for {@link DeliveryFormat#PARQUET}; empty for other
+ *     formats
+ * @param destination the destination bucket and its settings
+ * @param search the search index that receives the records as documents, in which case the bucket receives only records
+ *     that cannot be indexed; empty if the bucket receives all records
+ * @param tags the tags by key
  */
 public record NewDelivery(
         String name,
@@ -27,30 +29,31 @@ public record NewDelivery(
         Map<String, String> tags) {
 
     /**
-     * Keeps an own copy of the tags.
+     * Creates a definition, copying the tags.
      *
-     * @param name 1 to 64 of {@code [a-zA-Z0-9_.-]}
-     * @param stream name of the stream
-     * @param start where to start: {@link StartPosition#trimHorizon()}, {@link StartPosition#latest()} or a time
-     * @param format how records become the bytes of an object
-     * @param schema name of the schema with the columns
-     * @param destination where to
-     * @param search the index that gets the records as documents; empty = the bucket gets them
-     * @param tags tags by key
+     * @param name the name of the delivery: 1 to 64 characters from {@code [a-zA-Z0-9_.-]}
+     * @param stream the name of the stream
+     * @param start the position at which to start: {@link StartPosition#trimHorizon()}, {@link StartPosition#latest()}
+     *     or a timestamp
+     * @param format the format in which records are written to objects
+     * @param schema the name of the schema that defines the columns
+     * @param destination the destination bucket and its settings
+     * @param search the search index that receives the records as documents, or empty if the bucket receives them
+     * @param tags the tags by key
      */
     public NewDelivery {
         tags = Map.copyOf(tags);
     }
 
     /**
-     * A delivery to a bucket.
+     * Creates the definition of a delivery to a bucket.
      *
-     * @param name 1 to 64 of {@code [a-zA-Z0-9_.-]}
-     * @param stream name of the stream
-     * @param start where to start
-     * @param format how records become the bytes of an object
-     * @param destination where to
-     * @param tags tags by key
+     * @param name the name of the delivery: 1 to 64 characters from {@code [a-zA-Z0-9_.-]}
+     * @param stream the name of the stream
+     * @param start the position at which to start reading
+     * @param format the format in which records are written to objects
+     * @param destination the destination bucket and its settings
+     * @param tags the tags by key
      */
     public NewDelivery(
             String name,

@@ -5,48 +5,49 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * A stream to create.
+ * The definition of a stream to create.
  *
- * @param name 1 to 128 of {@code [a-zA-Z0-9_.-]}
- * @param mode who decides about the number of shards
- * @param shards number of shards to begin with; 0 = 1, or 4 in on-demand mode
- * @param retention how long records are kept; zero = 24 h
- * @param maxRecordKib largest record in KiB; 0 = 1024
- * @param tags tags by key
+ * @param name the name: 1 to 128 characters from {@code [a-zA-Z0-9_.-]}
+ * @param mode the capacity mode, which determines how the shard count is managed
+ * @param shards the initial number of shards, or 0 for the default of 1 (4 in on-demand mode)
+ * @param retention how long records are retained, or zero for the default of 24 hours
+ * @param maxRecordKib the maximum record size in KiB, or 0 for the default of 1024
+ * @param tags the tags by key
  */
 public record NewStream(
         String name, StreamMode mode, int shards, Duration retention, int maxRecordKib, Map<String, String> tags) {
 
     /**
-     * Keeps an own copy of the tags.
+     * Creates a definition, copying the tags.
      *
-     * @param name 1 to 128 of {@code [a-zA-Z0-9_.-]}
-     * @param mode who decides about the number of shards
-     * @param shards number of shards to begin with; 0 = 1, or 4 in on-demand mode
-     * @param retention how long records are kept; zero = 24 h
-     * @param maxRecordKib largest record in KiB; 0 = 1024
-     * @param tags tags by key
+     * @param name the name: 1 to 128 characters from {@code [a-zA-Z0-9_.-]}
+     * @param mode the capacity mode, which determines how the shard count is managed
+     * @param shards the initial number of shards, or 0 for the default of 1 (4 in on-demand mode)
+     * @param retention how long records are retained, or zero for the default of 24 hours
+     * @param maxRecordKib the maximum record size in KiB, or 0 for the default of 1024
+     * @param tags the tags by key
      */
     public NewStream {
         tags = Map.copyOf(tags);
     }
 
     /**
-     * A stream with a number of shards that its users change.
+     * Defines a provisioned stream, whose shard count changes only on request.
      *
-     * @param name 1 to 128 of {@code [a-zA-Z0-9_.-]}
-     * @param shards number of shards to begin with; 0 = 1
-     * @return a stream with 24 h retention, records of up to 1024 KiB and no tags
+     * @param name the name: 1 to 128 characters from {@code [a-zA-Z0-9_.-]}
+     * @param shards the initial number of shards, or 0 for the default of 1
+     * @return a definition with a retention period of 24 hours, a maximum record size of 1024 KiB and no tags
      */
     public static NewStream provisioned(String name, int shards) {
         return new NewStream(name, StreamMode.PROVISIONED, shards, Duration.ZERO, 0, Map.of());
     }
 
     /**
-     * A stream whose number of shards follows its load.
+     * Defines an on-demand stream, whose shard count scales with its load.
      *
-     * @param name 1 to 128 of {@code [a-zA-Z0-9_.-]}
-     * @return a stream that begins with 4 shards, with 24 h retention, records of up to 1024 KiB and no tags
+     * @param name the name: 1 to 128 characters from {@code [a-zA-Z0-9_.-]}
+     * @return a definition with 4 initial shards, a retention period of 24 hours, a maximum record size of 1024 KiB and
+     *     no tags
      */
     public static NewStream onDemand(String name) {
         return new NewStream(name, StreamMode.ON_DEMAND, 0, Duration.ZERO, 0, Map.of());

@@ -4,18 +4,18 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The nodes, and the replicas that are on their way to another node.
+ * The nodes of a cluster and the replicas that are being moved between them.
  *
- * @param nodes nodes by id
- * @param moves replicas on their way, by group
+ * @param nodes the nodes, sorted by ID
+ * @param moves the replica moves in progress, sorted by group
  */
 public record NodesDescription(List<Node> nodes, List<Move> moves) {
 
     /**
-     * Keeps own copies of the lists.
+     * Creates a description, copying the lists.
      *
-     * @param nodes nodes by id
-     * @param moves replicas on their way, by group
+     * @param nodes the nodes, sorted by ID
+     * @param moves the replica moves in progress, sorted by group
      */
     public NodesDescription {
         nodes = List.copyOf(nodes);
@@ -23,22 +23,23 @@ public record NodesDescription(List<Node> nodes, List<Move> moves) {
     }
 
     /**
-     * One node.
+     * A node and whether it is being drained.
      *
-     * @param status what the cluster knows of it
-     * @param draining true while its replicas are being moved away; it gets no new ones
+     * @param status the state of the node
+     * @param draining whether the replicas of the node are being moved elsewhere; a draining node receives no new
+     *     replicas
      */
     public record Node(ClusterDescription.Node status, boolean draining) {}
 
     /**
-     * A replica on its way to another node.
+     * A replica that is being moved to another node.
      *
-     * @param group number of its group
-     * @param from node that holds it now
-     * @param to node that is to hold it
-     * @param started when that began
-     * @param entriesBehind log entries that the new replica lacks, as last heard
-     * @param abandoned true when it was given up and the old members are being restored
+     * @param group the number of the replica group
+     * @param from the node that currently holds the replica
+     * @param to the node that will hold the replica
+     * @param started the time at which the move started
+     * @param entriesBehind the number of log entries that the new replica is missing, as last reported
+     * @param abandoned whether the move was abandoned and the previous members are being restored
      */
     public record Move(int group, String from, String to, Instant started, long entriesBehind, boolean abandoned) {}
 }

@@ -1,17 +1,17 @@
 package io.millrace.client;
 
-/** How delivered objects are compressed. */
+/** The compression format of delivered objects. */
 public enum ObjectCompression {
-    /** Not. */
+    /** No compression. */
     NONE,
-    /** gzip, with the extension {@code .gz}. */
+    /** The gzip format, with the extension {@code .gz}. */
     GZIP,
-    /** Zstandard, with the extension {@code .zst}. */
+    /** The Zstandard format, with the extension {@code .zst}. */
     ZSTD,
-    /** ZIP with one entry, with the extension {@code .zip}. */
+    /** A ZIP archive with one entry, with the extension {@code .zip}. */
     ZIP,
-    /** Snappy in its framing format, with the extension {@code .snappy}. */
+    /** The Snappy framing format, with the extension {@code .snappy}. */
     SNAPPY,
-    /** Snappy in the blocks of Hadoop, with the extension {@code .hsnappy}. */
+    /** Snappy in the Hadoop block format, with the extension {@code .hsnappy}. */
     HADOOP_SNAPPY
 }

@@ -3,21 +3,23 @@ package io.millrace.client;
 import java.time.Duration;
 
 /**
- * The bucket that a delivery writes to, and how it writes.
+ * The bucket to which a delivery writes, and the settings for its objects.
  *
- * @param bucket name of the bucket; where it is, the servers' setting {@code delivery.places} says
- * @param keyTemplate names of the objects, with variables such as <code>!{yyyy}</code>; empty = the usual one
- * @param errorPrefix what names of objects with undeliverable records begin with; empty = the usual one
- * @param compression how objects are compressed
- * @param freshness an object is written at the latest so long after its first record has come, 1 to 900 s; zero = 300 s
+ * @param bucket the name of the bucket, whose location is defined by the server setting {@code delivery.places}
+ * @param keyTemplate the template for object keys, with variables such as <code>!{yyyy}</code>, or empty for the
+ *     default
+ * @param errorPrefix the key prefix of objects that contain undeliverable records, or empty for the default
+ * @param compression the compression format of the objects
+ * @param freshness the maximum time from the arrival of an object's first record until the object is written, from 1 to
+ *     900 seconds, or zero for the default of 300 seconds
  */
 public record ObjectDestination(
         String bucket, String keyTemplate, String errorPrefix, ObjectCompression compression, Duration freshness) {
 
     /**
-     * A bucket with the usual names and times.
+     * Returns a destination with the default key template, error prefix and freshness.
      *
-     * @param bucket name of the bucket
+     * @param bucket the name of the bucket
      * @return a destination without compression
      */
     public static ObjectDestination bucket(String bucket) {

@@ -3,63 +3,66 @@ package io.millrace.client;
 import java.util.List;
 
 /**
- * Manages nodes and upgrades, for those who run a cluster. Every method blocks until the answer comes or the client's
- * admin timeout ends, and throws {@link io.millrace.common.error.MillraceException}. Any thread.
+ * Manages nodes and upgrades. This interface is intended for cluster operators.
+ *
+ * <p>Every method blocks until the response arrives or the client's admin timeout expires, and reports failures by
+ * throwing {@link io.millrace.common.error.MillraceException}. Instances are thread-safe.
  */
 public interface OperationsClient {
 
-    /** {@return the nodes, and the replicas that are being moved} */
+    /** {@return the nodes and the replica moves in progress} */
     NodesDescription nodes();
 
     /**
-     * Begins to move all replicas of a node to other nodes; it gets no new ones.
+     * Starts moving all replicas of a node to other nodes. The node receives no new replicas.
      *
-     * @param node id of the node
-     * @return number of replicas that it holds now
-     * @throws io.millrace.common.error.MillraceException RESOURCE_IN_USE when a group would lose its majority or its
-     *     spread over zones; the message says which and what to do
+     * @param node the ID of the node
+     * @return the number of replicas that the node currently holds
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if a replica group would lose its
+     *     majority or its distribution across zones; the message names the problem and the remedy
      */
     int drain(String node);
 
     /**
-     * Lets a node take replicas again; those that were moved stay where they are.
+     * Allows a node to receive replicas again. Replicas that were already moved stay where they are.
      *
-     * @param node id of the node
+     * @param node the ID of the node
      */
     void undrain(String node);
 
     /**
-     * Forgets a node that holds no replicas and does not run: it was stopped in order, or was not heard for some seconds.
+     * Removes a node from the cluster. The node must hold no replicas and must not be running, which means that it was
+     * shut down gracefully or has been unresponsive for several seconds.
      *
-     * @param node id of the node
-     * @throws io.millrace.common.error.MillraceException RESOURCE_IN_USE when it does
+     * @param node the ID of the node
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if the node holds replicas or is running
      */
     void remove(String node);
 
     /**
-     * Says whether the cluster still takes records when a node stops now.
+     * Checks whether the cluster would continue to accept records if a node stopped now.
      *
-     * @param node id of the node
-     * @return sentences about what speaks against it; empty when it may stop
+     * @param node the ID of the node
+     * @return a sentence for each reason not to stop the node, or an empty list if it is safe to stop
      */
     List<String> objectionsToStopping(String node);
 
     /**
-     * As {@link #objectionsToStopping}, for a node that stops if there are none. No other node may stop until this one
-     * is back or a minute has passed.
+     * Performs the same check as {@link #objectionsToStopping} and, if there are no objections, reserves the right to
+     * stop for this node. No other node may stop until this one has returned or one minute has passed.
      *
-     * @param node id of the node
-     * @return sentences about what speaks against it; empty when it may stop
+     * @param node the ID of the node
+     * @return a sentence for each reason not to stop the node, or an empty list if it is safe to stop
      */
     List<String> claimStop(String node);
 
     /**
-     * Ends an upgrade. From then on the cluster uses what is new in this version, and servers of the version before
-     * cannot run in it. Changes nothing if that is done already.
+     * Finalizes an upgrade. The cluster then uses the new features of this version, and servers of the previous version
+     * can no longer run in it. This method has no effect if the upgrade is already finalized.
      *
-     * @return feature level that the cluster is at now
-     * @throws io.millrace.common.error.MillraceException RESOURCE_IN_USE while a server does not run or runs an earlier
-     *     version; the message says which
+     * @return the resulting feature level of the cluster
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if a server is down or runs an earlier
+     *     version; the message names the server
      */
     int finalizeUpgrade();
 }

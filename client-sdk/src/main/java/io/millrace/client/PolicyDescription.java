@@ -3,32 +3,33 @@ package io.millrace.client;
 import java.util.List;
 
 /**
- * A policy: what its holders may do.
+ * A policy, which defines the permissions of the identities to which it is attached.
  *
- * @param name name of the policy
- * @param document JSON as in AWS IAM
- * @param builtIn true for those that every cluster has
- * @param warnings what does not work as written, such as a condition key that servers do not supply
+ * @param name the name of the policy
+ * @param document the policy document, in the JSON format of AWS IAM
+ * @param builtIn whether the policy is predefined in every cluster
+ * @param warnings the parts of the policy that do not work as written, such as a condition key that the servers do not
+ *     supply
  */
 public record PolicyDescription(String name, String document, boolean builtIn, List<String> warnings) {
     /**
-     * Copies the warnings.
+     * Creates a description, copying the warnings.
      *
-     * @param name name of the policy
-     * @param document JSON as in AWS IAM
-     * @param builtIn true for those that every cluster has
-     * @param warnings what does not work as written
+     * @param name the name of the policy
+     * @param document the policy document, in the JSON format of AWS IAM
+     * @param builtIn whether the policy is predefined in every cluster
+     * @param warnings the parts of the policy that do not work as written
      */
     public PolicyDescription {
         warnings = List.copyOf(warnings);
     }
 
     /**
-     * A policy without warnings.
+     * Creates a description of a policy without warnings.
      *
-     * @param name name of the policy
-     * @param document JSON as in AWS IAM
-     * @param builtIn true for those that every cluster has
+     * @param name the name of the policy
+     * @param document the policy document, in the JSON format of AWS IAM
+     * @param builtIn whether the policy is predefined in every cluster
      */
     public PolicyDescription(String name, String document, boolean builtIn) {
         this(name, document, builtIn, List.of());

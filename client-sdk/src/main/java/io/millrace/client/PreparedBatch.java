@@ -1,10 +1,11 @@
 package io.millrace.client;
 
 /**
- * A batch that a {@link BatchProducer} has prepared and not sent.
+ * A batch that a {@link BatchProducer} has prepared but not yet sent.
  *
- * @param records how many of the records given are in it, from the first on
- * @param bytes the batch, to be kept until it is sent; not copied, not to be changed
+ * @param records the number of records that the batch contains, counted from the start of the supplied list
+ * @param bytes the serialized batch, which must be kept until it is sent; the array is not copied and must not be
+ *     modified
  */
-@SuppressWarnings("ArrayRecordComponent") // handed on once, never compared
+@SuppressWarnings("ArrayRecordComponent") // Batches are passed on once and never compared.
 public record PreparedBatch(int records, byte[] bytes) {}

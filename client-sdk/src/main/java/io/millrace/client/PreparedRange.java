@@ -4,20 +4,21 @@ import io.millrace.common.record.SequenceNumber;
 import java.util.OptionalInt;
 
 /**
- * A range of records that an earlier holder of the shard has prepared ({@link ShardProcessor.Checkpointer#prepare}) and
- * may not have finished. It begins with the first record that the new holder gets.
+ * A range of records that a previous holder of the shard prepared with {@link ShardProcessor.Checkpointer#prepare} and
+ * may not have finished. The range starts with the first record that the new holder receives.
  *
- * @param sequenceNumber position of the stored record that the range ends with
- * @param subSequenceNumber index of the last record in it, if it is an aggregated one; empty = the range has all of them
- * @param state what the holder wanted the next one to be told; the application's own copy
+ * @param sequenceNumber the position of the last stored record in the range
+ * @param subSequenceNumber the index of the last included user record if that stored record is an aggregate, or empty
+ *     if the range includes all of its user records
+ * @param state the state that the previous holder left for its successor; the array belongs to the application
  */
-@SuppressWarnings("ArrayRecordComponent") // bytes of the application's; nobody compares them
+@SuppressWarnings("ArrayRecordComponent") // The state is opaque to the client and is never compared.
 public record PreparedRange(SequenceNumber sequenceNumber, OptionalInt subSequenceNumber, byte[] state) {
 
     /**
-     * {@return whether the range has the record}
+     * {@return whether this range includes the given record}
      *
-     * @param record a record that the shard's holder is given
+     * @param record a record that was delivered to the holder of the shard
      */
     public boolean includes(ConsumerRecord record) {
         int order = record.sequenceNumber().compareTo(sequenceNumber);

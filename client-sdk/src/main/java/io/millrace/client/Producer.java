@@ -5,63 +5,71 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Puts records into one stream. It gathers records for each shard and sends them in blocks to the shards' leaders.
- * After a failure it tries again without storing a record twice. Records with the same partition key keep their order,
- * also across splits and merges. Made by {@link MillraceClient#producer}. Any thread.
+ * Writes records to a stream. A producer batches the records of each shard and sends them in blocks to the shard's
+ * leader. It retries failures without creating duplicates. Records with the same partition key keep their order, even
+ * across splits and merges. Create instances with {@link MillraceClient#producer}. Instances are thread-safe.
  *
- * <p>It writes to the stream that has the name. When that stream is deleted, records fail with RESOURCE_NOT_FOUND until
- * there is another one with the same name.
+ * <p>A producer identifies its stream by name. If the stream is deleted, records fail with RESOURCE_NOT_FOUND until a
+ * new stream with the same name is created.
  *
- * <p>Futures end on the client's callback thread, so do not block it. A future fails with {@link PutFailedException}.
- * The code OUTCOME_UNKNOWN means that the record may be stored; any other code means that it is not.
+ * <p>Futures complete on the client's callback thread, which must not be blocked. A future fails with
+ * {@link PutFailedException}. The code OUTCOME_UNKNOWN means that the record may have been stored; any other code means
+ * that it was not stored.
  */
 public interface Producer extends AutoCloseable {
 
     /**
-     * Queues a record.
+     * Queues a record to be sent asynchronously.
      *
-     * @param partitionKey 1..256 Unicode characters; its MD5 chooses the shard
-     * @param data payload; copied before the call returns
-     * @return ends with where the record is stored, or with {@link PutFailedException}
+     * @param partitionKey the partition key, 1 to 256 Unicode characters; its MD5 hash selects the shard
+     * @param data the payload, which is copied before the call returns
+     * @return a future that completes with the location of the stored record, or fails with {@link PutFailedException}
      */
     CompletableFuture<PutResult> send(String partitionKey, byte[] data);
 
     /**
-     * As {@link #send(String, byte[])} with a hash key that overrides the MD5 of the partition key.
+     * Queues a record like {@link #send(String, byte[])}, but with a hash key that overrides the MD5 hash of the
+     * partition key.
      *
-     * @param partitionKey 1..256 Unicode characters
-     * @param explicitHashKey chooses the shard
-     * @param data payload; copied before the call returns
-     * @return ends with where the record is stored, or with {@link PutFailedException}
+     * @param partitionKey the partition key, 1 to 256 Unicode characters
+     * @param explicitHashKey the hash key that selects the shard
+     * @param data the payload, which is copied before the call returns
+     * @return a future that completes with the location of the stored record, or fails with {@link PutFailedException}
      */
     CompletableFuture<PutResult> send(String partitionKey, HashKey explicitHashKey, byte[] data);
 
     /**
      * Sends a record and waits for its result.
      *
-     * @param partitionKey 1..256 Unicode characters; its MD5 chooses the shard
-     * @param data payload; not to be changed before the call returns
-     * @return where the record is stored
-     * @throws io.millrace.common.error.MillraceException OUTCOME_UNKNOWN when the record may be stored, any other code
-     *     when it is not
+     * @param partitionKey the partition key, 1 to 256 Unicode characters; its MD5 hash selects the shard
+     * @param data the payload, which must not be modified until the call returns
+     * @return the location of the stored record
+     * @throws io.millrace.common.error.MillraceException with OUTCOME_UNKNOWN if the record may have been stored, or
+     *     with any other code if it was not stored
      */
     PutResult put(String partitionKey, byte[] data);
 
-    /** Sends at once what waits and waits until all records queued so far are stored or failed; their futures tell which. */
+    /**
+     * Sends all buffered records immediately and waits until every record queued so far has been stored or has failed.
+     * The future of each record reports its outcome.
+     */
     void flush();
 
     /**
-     * Takes no more records, sends what is queued and waits for it.
+     * Stops accepting records, sends the queued records and waits for their results.
      *
-     * @param deadline longest wait
-     * @return the records that had no result when the time was over; their futures have failed
+     * @param deadline the maximum time to wait
+     * @return the records that had no result when the time expired; their futures have failed
      */
     CloseReport close(Duration deadline);
 
-    /** As {@link #close(Duration)} with the delivery timeout; records without a result are counted in the log. */
+    /**
+     * Closes the producer like {@link #close(Duration)}, waiting up to the delivery timeout. The number of records
+     * without a result is logged.
+     */
     @Override
     void close();
 
-    /** {@return bytes queued or in flight} */
+    /** {@return the number of bytes that are queued or in flight} */
     long pendingBytes();
 }

@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a {@link Producer} gathers, limits, encodes and repeats records. Immutable; begin with {@link #defaults()} or
- * {@link #builder()}.
+ * Controls how a {@link Producer} batches, limits, encodes and retries records. Instances are immutable. Start with
+ * {@link #defaults()} or {@link #builder()}.
  */
 public final class ProducerOptions {
 
@@ -19,155 +19,170 @@ public final class ProducerOptions {
         this.values = values;
     }
 
-    /** What {@code send} does when the buffer is full. */
+    /** The behavior of {@code send} when the buffer is full. */
     public enum WhenFull {
-        /** Waits for room, at most the delivery timeout. */
+        /** Blocks until space is available, for at most the delivery timeout. */
         BLOCK,
         /** Fails the record with OVERLOADED. */
         FAIL
     }
 
-    /** When a shard's block is sent. */
+    /** Determines when the block of a shard is sent. */
     public enum Gather {
         /**
-         * As soon as the shard's previous call is answered: an idle producer sends at once, a busy one gathers for the few
-         * milliseconds of a call. The default.
+         * Sends a block as soon as the previous request for the shard completes. An idle producer sends immediately,
+         * and a busy one batches records for the few milliseconds that a request takes. This is the default.
          */
         WHILE_BUSY,
         /**
-         * When it is full or its first record has waited for {@link ProducerOptions#recordMaxBufferedTime()}, as the Kinesis
-         * Producer Library does; fewest stored records. A shard that got nothing for that time sends at once.
+         * Sends a block when it is full or its first record has waited for
+         * {@link ProducerOptions#recordMaxBufferedTime()}, as the Kinesis Producer Library does. This produces the
+         * fewest stored records. If a shard has received nothing for that long, its block is sent immediately.
          */
         FULL_BLOCKS
     }
 
-    /** What becomes of records that a shard refuses because its throughput is used up. */
+    /** The handling of records that a shard rejects because its throughput limit is exceeded. */
     public enum WhenThrottled {
-        /** They are sent again until the delivery timeout. */
+        /** Retries the records until the delivery timeout expires. */
         RETRY,
-        /** They fail at once with THROUGHPUT_EXCEEDED (FailIfThrottled). */
+        /** Fails the records immediately with THROUGHPUT_EXCEEDED (FailIfThrottled). */
         FAIL
     }
 
-    /** {@return the defaults: idempotent, 256 KiB blocks, 32 MiB buffer that blocks when full, 30 s to deliver} */
+    /**
+     * {@return the default options: idempotence, 256 KiB blocks, a 32 MiB buffer that blocks when full, and a delivery
+     * timeout of 30 seconds}
+     */
     public static ProducerOptions defaults() {
         return DEFAULTS;
     }
 
-    /** {@return a builder that begins with the defaults} */
+    /** {@return a builder initialized with the default options} */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** {@return a builder that begins with these options} */
+    /** {@return a builder initialized with these options} */
     public Builder toBuilder() {
         return values.copy();
     }
 
-    /** {@return true when a record is stored once although it may be sent more than once} Default true. */
+    /** {@return whether a record is stored only once even if it is sent more than once} The default is {@code true}. */
     public boolean idempotent() {
         return values.idempotent;
     }
 
-    /** {@return the bytes at which a block is closed while it waits to be sent} Default 256 KiB. */
+    /** {@return the size in bytes at which a block that is waiting to be sent is closed} The default is 256 KiB. */
     public int blockBytes() {
         return values.blockBytes;
     }
 
-    /** {@return the stored records at which a block is closed} Default 500. */
+    /** {@return the number of stored records at which a block is closed} The default is 500. */
     public int blockRecords() {
         return values.blockRecords;
     }
 
-    /** {@return the most bytes of one call, nearly; blocks of many shards share it} Default 2 MiB. */
+    /**
+     * {@return the approximate maximum size of a request in bytes} A request may carry the blocks of many shards. The
+     * default is 2 MiB.
+     */
     public int requestBytes() {
         return values.requestBytes;
     }
 
     /**
-     * {@return the most calls in flight to one server about one replica group} Default 4. What is ready waits while two are, until
-     * it is 64 KiB: small calls cost more than they gain.
+     * {@return the maximum number of requests in flight per server and replica group} The default is 4. While two
+     * requests are in flight, further data waits until it reaches 64 KiB, because small requests are inefficient.
      */
     public int requestsPerServer() {
         return values.requestsPerServer;
     }
 
     /**
-     * {@return the most blocks of one shard in flight, 1..5} They share a call, because calls may overtake each other.
-     * Default 4.
+     * {@return the maximum number of blocks in flight per shard, from 1 to 5} These blocks share one request, because
+     * separate requests may be reordered. The default is 4.
      */
     public int blocksInFlight() {
         return values.blocksInFlight;
     }
 
-    /** {@return the most bytes queued and in flight} Default 32 MiB. */
+    /** {@return the maximum number of bytes that may be queued or in flight} The default is 32 MiB. */
     public long bufferBytes() {
         return values.bufferBytes;
     }
 
-    /** {@return what {@code send} does when the buffer is full} Default BLOCK. */
+    /** {@return the behavior of {@code send} when the buffer is full} The default is {@link WhenFull#BLOCK}. */
     public WhenFull whenFull() {
         return values.whenFull;
     }
 
-    /** {@return how long a record is tried, from {@code send} on (RecordTtl)} Default 30 s. */
+    /**
+     * {@return how long a record is retried, measured from the call to {@code send} (RecordTtl)} The default is 30
+     * seconds.
+     */
     public Duration deliveryTimeout() {
         return values.deliveryTimeout;
     }
 
-    /** {@return how long one call may take} Default 6 s. */
+    /** {@return the timeout of a single request} The default is 6 seconds. */
     public Duration requestTimeout() {
         return values.requestTimeout;
     }
 
-    /** {@return when blocks are sent} Default WHILE_BUSY. */
+    /** {@return the strategy that determines when blocks are sent} The default is {@link Gather#WHILE_BUSY}. */
     public Gather gather() {
         return values.gather;
     }
 
     /**
-     * {@return the longest wait of a record for others to share its block, with {@link Gather#FULL_BLOCKS}} Default 100
-     * ms.
+     * {@return the maximum time that a record waits for others to fill its block} This applies only with {@link
+     * Gather#FULL_Every method blocks until the response arrives or the client's admin timeout expires, and reports
+     * failures by throwing {@link io.millrace.common.error.MillraceException}. Instances are thread-safe.}. The default
+     * is 100 ms.
      */
     public Duration recordMaxBufferedTime() {
         return values.recordMaxBufferedTime;
     }
 
-    /** {@return whether user records are packed into stored ones} Default {@link Aggregation#none()}. */
+    /** {@return how user records are aggregated into stored records} The default is {@link Aggregation#none()}. */
     public Aggregation aggregation() {
         return values.aggregation;
     }
 
-    /** {@return how blocks are compressed} Default NONE. */
+    /** {@return the algorithm with which blocks are compressed} The default is {@link Compression#NONE}. */
     public Compression compression() {
         return values.compression;
     }
 
     /**
-     * Most that this producer sends to a shard, in percent of the shard's limits of bytes and records per second; 0 = no bound
-     * of its own. Default 150, so that one producer cannot drown a shard with calls that are refused. Without effect where the
-     * cluster does not limit shards.
+     * Returns the maximum rate at which this producer sends to a shard, as a percentage of the shard's limits of bytes
+     * and records per second. The default is 150, which keeps a single producer from flooding a shard with requests
+     * that would be rejected. This option has no effect if the cluster does not limit shard throughput.
      *
-     * @return the bound in percent; 0 = none
+     * @return the limit in percent, or 0 if the producer applies no limit of its own
      */
     public int rateLimitPercent() {
         return values.rateLimitPercent;
     }
 
-    /** {@return what becomes of records that a shard refuses because its throughput is used up} Default RETRY. */
+    /**
+     * {@return the handling of records that a shard rejects because its throughput limit is exceeded} The default is
+     * {@link WhenThrottled#RETRY}.
+     */
     public WhenThrottled whenThrottled() {
         return values.whenThrottled;
     }
 
     /**
-     * {@return the keys with which payloads are encrypted before they leave the process; empty = not encrypted} Default
-     * none.
+     * {@return the provider of the keys with which payloads are encrypted before they leave the process, or empty if
+     * payloads are not encrypted} By default, payloads are not encrypted.
      */
     public Optional<KeyProvider> encryption() {
         return Optional.ofNullable(values.encryption);
     }
 
-    /** Collects options. Not thread-safe. */
+    /** Builds {@link ProducerOptions}. This class is not thread-safe. */
     public static final class Builder {
 
         private boolean idempotent = true;
@@ -213,7 +228,8 @@ public final class ProducerOptions {
         }
 
         /**
-         * A record may be stored more than once after a failure; takes no memory in the servers.
+         * Disables idempotence. The producer then uses no memory on the servers, but a record may be stored more than
+         * once after a failure.
          *
          * @return this builder
          */
@@ -223,10 +239,11 @@ public final class ProducerOptions {
         }
 
         /**
-         * Bytes and stored records at which a block is closed; raises {@link #requestBytes} to the bytes when needed.
+         * Sets the size and the number of stored records at which a block is closed. If necessary, this method raises
+         * {@link #requestBytes} to the block size.
          *
-         * @param bytes at least 1, at most 10 MiB
-         * @param records at least 1
+         * @param bytes the block size, from 1 byte to 10 MiB
+         * @param records the number of stored records, at least 1
          * @return this builder
          */
         public Builder blocks(int bytes, int records) {
@@ -237,9 +254,9 @@ public final class ProducerOptions {
         }
 
         /**
-         * Most bytes of a call, at least those of a block, at most 10 MiB.
+         * Sets the maximum size of a request.
          *
-         * @param bytes from the bytes of a block to 10 MiB
+         * @param bytes the size in bytes, from the block size to 10 MiB
          * @return this builder
          */
         public Builder requestBytes(int bytes) {
@@ -248,10 +265,10 @@ public final class ProducerOptions {
         }
 
         /**
-         * Blocks of a shard in flight, 1..5, and calls in flight per server and replica group.
+         * Sets how many blocks and requests may be in flight.
          *
-         * @param blocksPerShard 1 to 5
-         * @param requests at least 1
+         * @param blocksPerShard the maximum number of blocks per shard, from 1 to 5
+         * @param requests the maximum number of requests per server and replica group, at least 1
          * @return this builder
          */
         public Builder inFlight(int blocksPerShard, int requests) {
@@ -261,10 +278,10 @@ public final class ProducerOptions {
         }
 
         /**
-         * Bytes queued and in flight, and what happens beyond.
+         * Sets how many bytes may be queued or in flight, and what happens when that limit is reached.
          *
-         * @param bytes at least those of a block
-         * @param then what {@code send} does when they are used up
+         * @param bytes the buffer size in bytes, at least the block size
+         * @param then the behavior of {@code send} when the buffer is full
          * @return this builder
          */
         public Builder buffer(long bytes, WhenFull then) {
@@ -274,10 +291,10 @@ public final class ProducerOptions {
         }
 
         /**
-         * How long a record is tried, and how long one call may take.
+         * Sets the delivery timeout and the request timeout.
          *
-         * @param delivery how long a record is tried, from {@code send} on; positive
-         * @param request how long one call may take; positive
+         * @param delivery how long a record is retried, measured from the call to {@code send}; must be positive
+         * @param request the timeout of a single request; must be positive
          * @return this builder
          */
         public Builder timeouts(Duration delivery, Duration request) {
@@ -287,9 +304,9 @@ public final class ProducerOptions {
         }
 
         /**
-         * When blocks are sent.
+         * Sets when blocks are sent.
          *
-         * @param when see {@link Gather}
+         * @param when the batching strategy
          * @return this builder
          */
         public Builder gather(Gather when) {
@@ -298,9 +315,9 @@ public final class ProducerOptions {
         }
 
         /**
-         * See {@link ProducerOptions#recordMaxBufferedTime()}; not negative.
+         * Sets the {@linkplain ProducerOptions#recordMaxBufferedTime() maximum buffering time} of a record.
          *
-         * @param time longest wait of a record for others
+         * @param time the maximum time that a record waits for others; must not be negative
          * @return this builder
          */
         public Builder recordMaxBufferedTime(Duration time) {
@@ -309,9 +326,9 @@ public final class ProducerOptions {
         }
 
         /**
-         * Whether user records are packed into stored ones.
+         * Sets how user records are aggregated into stored records.
          *
-         * @param how format and limits
+         * @param how the aggregation format and limits
          * @return this builder
          */
         public Builder aggregation(Aggregation how) {
@@ -320,9 +337,9 @@ public final class ProducerOptions {
         }
 
         /**
-         * How blocks are compressed.
+         * Sets how blocks are compressed.
          *
-         * @param how see {@link Compression}
+         * @param how the compression algorithm
          * @return this builder
          */
         public Builder compression(Compression how) {
@@ -331,9 +348,9 @@ public final class ProducerOptions {
         }
 
         /**
-         * See {@link ProducerOptions#rateLimitPercent()}; 0 = none.
+         * Sets the {@linkplain ProducerOptions#rateLimitPercent() rate limit} per shard.
          *
-         * @param percent percent of a shard's limits, not negative
+         * @param percent a percentage of the shard's limits, or 0 for no limit; must not be negative
          * @return this builder
          */
         public Builder rateLimitPercent(int percent) {
@@ -342,9 +359,9 @@ public final class ProducerOptions {
         }
 
         /**
-         * What becomes of records that a shard refuses because its throughput is used up.
+         * Sets the handling of records that a shard rejects because its throughput limit is exceeded.
          *
-         * @param then see {@link WhenThrottled}
+         * @param then whether to retry or fail such records
          * @return this builder
          */
         public Builder whenThrottled(WhenThrottled then) {
@@ -353,9 +370,9 @@ public final class ProducerOptions {
         }
 
         /**
-         * Encrypts every payload with AES-GCM under the provider's current key.
+         * Encrypts every payload with AES-GCM, using the current key of the provider.
          *
-         * @param keys asked for the current key at each record
+         * @param keys the provider, which is asked for the current key once per record
          * @return this builder
          */
         public Builder encryption(KeyProvider keys) {
@@ -364,9 +381,9 @@ public final class ProducerOptions {
         }
 
         /**
-         * {@return the options}
+         * {@return the configured options}
          *
-         * @throws IllegalArgumentException names the option that is out of its range
+         * @throws IllegalArgumentException if an option is out of range; the message names the option
          */
         public ProducerOptions build() {
             require(blockBytes > 0 && blockRecords > 0, "blockBytes and blockRecords are at least 1");

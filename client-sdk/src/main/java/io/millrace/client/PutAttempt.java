@@ -5,10 +5,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * One try to store a record.
+ * A single attempt to store a record.
  *
- * @param startedMillis when it was sent, milliseconds since the epoch, by the client's clock
- * @param duration until the answer, or until the client gave up waiting for it
- * @param error why it did not store the record; empty for the try that did
+ * @param startedMillis the time at which the record was sent, in milliseconds since the epoch on the client's clock
+ * @param duration the time until the response arrived or the client stopped waiting
+ * @param error the reason why the attempt failed, or empty if it stored the record
  */
 public record PutAttempt(long startedMillis, Duration duration, Optional<ErrorCode> error) {}

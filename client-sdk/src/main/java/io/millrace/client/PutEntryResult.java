@@ -5,23 +5,24 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of one entry of {@link MillraceClient#putRecords}: either {@code stored} or {@code refusal} is there.
+ * The outcome of one entry of {@link MillraceClient#putRecords}. Exactly one of {@code stored} and {@code refusal} is
+ * non-null.
  *
- * @param stored where the record is, or null when it was refused
- * @param refusal why the record was refused, or null when it is stored
+ * @param stored the location of the stored record, or {@code null} if the record was rejected
+ * @param refusal the reason why the record was rejected, or {@code null} if it was stored
  */
 public record PutEntryResult(
         @Nullable PutResult stored, @Nullable MillraceException refusal) {
 
-    /** {@return true when the record is stored, false when it was refused} */
+    /** {@return {@code true} if the record was stored, or {@code false} if it was rejected} */
     public boolean isStored() {
         return stored != null;
     }
 
     /**
-     * {@return where the record is}
+     * {@return the location of the stored record}
      *
-     * @throws MillraceException the refusal, when the record is not stored
+     * @throws MillraceException if the record was rejected
      */
     public PutResult get() {
         if (refusal != null) {

@@ -5,8 +5,8 @@ import io.millrace.common.error.MillraceException;
 import java.util.List;
 
 /**
- * Says why a producer's record is not stored, and lists every attempt. With the code OUTCOME_UNKNOWN the record may be
- * stored.
+ * Indicates that a producer failed to store a record, and lists every attempt. If the code is OUTCOME_UNKNOWN, the
+ * record may have been stored.
  */
 public final class PutFailedException extends MillraceException {
 
@@ -15,18 +15,21 @@ public final class PutFailedException extends MillraceException {
     private final transient List<PutAttempt> attempts;
 
     /**
-     * Made by a producer.
+     * Creates an exception. Producers call this constructor.
      *
-     * @param code why; OUTCOME_UNKNOWN when the record may be stored
-     * @param message the reason as a sentence
-     * @param attempts every try, in order; empty when the record was never sent
+     * @param code the error code; OUTCOME_UNKNOWN if the record may have been stored
+     * @param message a sentence that describes the failure
+     * @param attempts all attempts, in order; empty if the record was never sent
      */
     public PutFailedException(ErrorCode code, String message, List<PutAttempt> attempts) {
         super(code, message);
         this.attempts = List.copyOf(attempts);
     }
 
-    /** {@return every try, in order; empty when the record was never sent, and after serialization} */
+    /**
+     * {@return all attempts, in order} The list is empty if the record was never sent or this exception was
+     * deserialized.
+     */
     public List<PutAttempt> attempts() {
         return attempts == null ? List.of() : attempts;
     }

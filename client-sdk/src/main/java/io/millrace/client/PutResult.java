@@ -4,13 +4,15 @@ import io.millrace.common.record.SequenceNumber;
 import java.util.List;
 
 /**
- * Where a record is stored. It is on disk on a majority of the shard's replicas.
+ * The location of a stored record. The record is on disk on a majority of the shard's replicas.
  *
- * @param shardId shard that holds the record, for example {@code shardId-000000000003}
- * @param sequenceNumber position in the shard; {@code toString()} is the decimal form of the wire
- * @param subSequenceNumber place in the aggregate, from 0; 0 when the record was stored on its own
- * @param arrivalMillis when the service took the record, milliseconds since the epoch; 0 when not told
- * @param attempts every try of a producer, the last one stored the record; empty for calls that are tried by the client
+ * @param shardId the ID of the shard that contains the record, for example {@code shardId-000000000003}
+ * @param sequenceNumber the position in the shard; its {@code toString()} returns the decimal wire format
+ * @param subSequenceNumber the zero-based index within the aggregate, or 0 if the record was not aggregated
+ * @param arrivalMillis the time at which the service accepted the record, in milliseconds since the epoch, or 0 if it
+ *     was not reported
+ * @param attempts all attempts of the producer, the last of which stored the record; empty for records written directly
+ *     with {@link MillraceClient}
  */
 public record PutResult(
         String shardId,
@@ -20,24 +22,27 @@ public record PutResult(
         List<PutAttempt> attempts) {
 
     /**
-     * Keeps an own copy of the attempts.
+     * Creates a result, copying the attempts.
      *
-     * @param shardId shard that holds the record, for example {@code shardId-000000000003}
-     * @param sequenceNumber position in the shard; {@code toString()} is the decimal form of the wire
-     * @param subSequenceNumber place in the aggregate, from 0; 0 when the record was stored on its own
-     * @param arrivalMillis when the service took the record, milliseconds since the epoch; 0 when not told
-     * @param attempts every try of a producer, the last one stored the record; empty for calls that are tried by the client
+     * @param shardId the ID of the shard that contains the record, for example {@code shardId-000000000003}
+     * @param sequenceNumber the position in the shard; its {@code toString()} returns the decimal wire format
+     * @param subSequenceNumber the zero-based index within the aggregate, or 0 if the record was not aggregated
+     * @param arrivalMillis the time at which the service accepted the record, in milliseconds since the epoch, or 0 if
+     *     it was not reported
+     * @param attempts all attempts of the producer, the last of which stored the record; empty for records written
+     *     directly with {@link MillraceClient}
      */
     public PutResult {
         attempts = List.copyOf(attempts);
     }
 
     /**
-     * A record that was stored on its own.
+     * Creates a result for a record that was not aggregated.
      *
-     * @param shardId shard that holds the record
-     * @param sequenceNumber position in the shard
-     * @param arrivalMillis when the service took the record, milliseconds since the epoch; 0 when not told
+     * @param shardId the ID of the shard that contains the record
+     * @param sequenceNumber the position in the shard
+     * @param arrivalMillis the time at which the service accepted the record, in milliseconds since the epoch, or 0 if
+     *     it was not reported
      */
     public PutResult(String shardId, SequenceNumber sequenceNumber, long arrivalMillis) {
         this(shardId, sequenceNumber, 0, arrivalMillis, List.of());

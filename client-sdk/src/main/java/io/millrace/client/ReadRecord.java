@@ -7,18 +7,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record that was read. User records of one aggregate have the same sequence number and different sub-sequence
- * numbers.
+ * A record read from a stream. User records from the same aggregate share a sequence number and have different
+ * subsequence numbers.
  *
- * @param shardId shard that holds it
- * @param sequenceNumber position in the shard; {@code toString()} is the decimal form of the wire
- * @param subSequenceNumber place in the aggregate, from 0; 0 when the record was stored on its own
- * @param partitionKey key the producer gave
- * @param explicitHashKey hash key the producer gave to override the MD5 of the partition key, or null
- * @param data payload; the caller's own copy
- * @param arrivalMillis when the service took the record, milliseconds since the epoch
+ * @param shardId the ID of the shard that contains the record
+ * @param sequenceNumber the position in the shard; its {@code toString()} returns the decimal wire format
+ * @param subSequenceNumber the zero-based index within the aggregate, or 0 if the record was not aggregated
+ * @param partitionKey the partition key that the producer supplied
+ * @param explicitHashKey the hash key that the producer supplied to override the MD5 hash of the partition key, or
+ *     {@code null}
+ * @param data the payload; the array belongs to the caller
+ * @param arrivalMillis the time at which the service accepted the record, in milliseconds since the epoch
  */
-@SuppressWarnings("ArrayRecordComponent") // a payload is bytes; nobody compares read records
+@SuppressWarnings("ArrayRecordComponent") // The payload is a byte array, and records are never compared.
 public record ReadRecord(
         String shardId,
         SequenceNumber sequenceNumber,
@@ -29,29 +30,29 @@ public record ReadRecord(
         long arrivalMillis) {
 
     /**
-     * A record that was stored on its own, without an explicit hash key.
+     * Creates a record that was not aggregated and has no explicit hash key.
      *
-     * @param shardId shard that holds it
-     * @param sequenceNumber position in the shard
-     * @param partitionKey key the producer gave
-     * @param data payload; not copied
-     * @param arrivalMillis when the service took the record, milliseconds since the epoch
+     * @param shardId the ID of the shard that contains the record
+     * @param sequenceNumber the position in the shard
+     * @param partitionKey the partition key that the producer supplied
+     * @param data the payload, which is not copied
+     * @param arrivalMillis the time at which the service accepted the record, in milliseconds since the epoch
      */
     public ReadRecord(
             String shardId, SequenceNumber sequenceNumber, String partitionKey, byte[] data, long arrivalMillis) {
         this(shardId, sequenceNumber, 0, partitionKey, null, data, arrivalMillis);
     }
 
-    /** {@return the hash key by which the producer placed it} */
+    /** {@return the hash key that the producer used to select the shard} */
     public HashKey hashKey() {
         return Optional.ofNullable(explicitHashKey).orElseGet(() -> HashKey.ofPartitionKey(partitionKey));
     }
 
     /**
-     * A user record of this aggregate.
+     * Creates a record that represents one user record of this aggregate.
      *
-     * @param subSequence place in the aggregate, from 0
-     * @param user the user record; its data is not copied
+     * @param subSequence the zero-based index within the aggregate
+     * @param user the user record, whose data is not copied
      * @return the user record with this record's shard, sequence number and arrival time
      */
     public ReadRecord user(long subSequence, UserRecord user) {
@@ -66,10 +67,10 @@ public record ReadRecord(
     }
 
     /**
-     * The same record with another payload.
+     * Returns a copy of this record with the given payload.
      *
-     * @param other the payload; not copied
-     * @return a changed copy
+     * @param other the new payload, which is not copied
+     * @return the modified copy
      */
     public ReadRecord withData(byte[] other) {
         return new ReadRecord(

@@ -5,18 +5,20 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a {@link StreamReader} reads, and how. Immutable; begin with {@link #subscribed()} or {@link #polling()}.
+ * Controls what a {@link StreamReader} reads and how. Instances are immutable. Start with {@link #subscribed()} or
+ * {@link #polling()}.
  *
- * @param mode pushed or polled
- * @param start where to start
- * @param shardId the one shard to read; empty = the whole stream
- * @param consumer registered consumer with its own 2 MB/s per shard (subscribed only); empty = shared budget
- * @param end when reading ends
- * @param pollWait longest wait of one poll for a first record
- * @param bufferBytes bytes read ahead of the caller; servers are slowed beyond it
- * @param aggregates how aggregates of the Kinesis Producer Library's format are delivered
- * @param scope whether the shards that continue a single shard are read as well
- * @param decryption keys of payloads that a producer has encrypted; empty = payloads are delivered as they are stored
+ * @param mode whether records are pushed or polled
+ * @param start the position at which to start reading
+ * @param shardId the single shard to read, or empty to read the whole stream
+ * @param consumer the registered consumer whose dedicated 2 MB/s per shard is used (only when subscribed), or empty to
+ *     use the shared throughput
+ * @param end the condition on which reading ends
+ * @param pollWait the maximum time that a poll waits for the first record
+ * @param bufferBytes the number of bytes to prefetch; beyond it, the reader applies backpressure to the servers
+ * @param aggregates how aggregates in the format of the Kinesis Producer Library are delivered
+ * @param scope whether a reader of a single shard also reads the descendants of that shard
+ * @param decryption the provider of the keys for encrypted payloads, or empty to deliver payloads as stored
  */
 public record ReaderOptions(
         Mode mode,
@@ -30,58 +32,60 @@ public record ReaderOptions(
         Scope scope,
         Optional<KeyProvider> decryption) {
 
-    /** How records come. */
+    /** The way in which records are fetched. */
     public enum Mode {
-        /** The server pushes them as they are committed. */
+        /** The server pushes records as they are committed. */
         SUBSCRIBED,
-        /** The client asks for them; a poll waits for a first record. */
+        /** The client polls for records, and each poll waits for the first record. */
         POLLING
     }
 
-    /** When reading ends. */
+    /** The condition on which reading ends. */
     public enum End {
-        /** Never, while the stream has open shards; a single shard ends when it is closed and read. */
+        /** Reading continues while the stream has open shards. A single shard ends once it is closed and fully read. */
         OPEN,
-        /** When each shard has been read to its tip once. */
+        /** Reading ends once every shard has been read to its tip. */
         AT_TIP
     }
 
-    /** What becomes of an aggregate. */
+    /** The handling of aggregated records. */
     public enum Aggregates {
-        /** Its user records are delivered one by one, all of them. */
+        /** All user records of an aggregate are delivered individually. */
         TAKEN_APART,
         /**
-         * As {@link #TAKEN_APART}, but for user records whose hash key another shard owns: they are counted and left out.
-         * Right when all aggregates come from a Kinesis Producer Library, which sends such records again.
+         * User records are delivered as with {@link #TAKEN_APART}, except that those whose hash key belongs to another
+         * shard are counted and dropped. Use this if all aggregates come from the Kinesis Producer Library, which
+         * resends such records.
          */
         TAKEN_APART_IN_RANGE,
-        /** It is delivered as it was stored. */
+        /** Aggregates are delivered as stored. */
         AS_STORED
     }
 
-    /** What a reader of a single shard does at the shard's end; a reader of a whole stream always goes on. */
+    /** The behavior of a single-shard reader at the end of its shard. A reader of a whole stream always continues. */
     public enum Scope {
-        /** It ends. */
+        /** The reader finishes. */
         SHARD,
-        /** It goes on with the children, parents before children. */
+        /** The reader continues with the descendants of the shard, reading parents before their children. */
         DESCENDANTS
     }
 
     /**
-     * Checks that the values fit together.
+     * Creates options and checks that the values are consistent.
      *
-     * @param mode pushed or polled
-     * @param start where to start
-     * @param shardId the one shard to read; empty = the whole stream
-     * @param consumer registered consumer with its own 2 MB/s per shard (subscribed only); empty = shared budget
-     * @param end when reading ends
-     * @param pollWait longest wait of one poll for a first record
-     * @param bufferBytes bytes read ahead of the caller; servers are slowed beyond it
-     * @param aggregates how aggregates of the Kinesis Producer Library's format are delivered
-     * @param scope whether the shards that continue a single shard are read as well
-     * @param decryption keys of payloads that a producer has encrypted; empty = payloads are delivered as they are stored
-     * @throws IllegalArgumentException when a sequence number lacks its shard, a registered consumer polls, or
-     *     bufferBytes is less than 1
+     * @param mode whether records are pushed or polled
+     * @param start the position at which to start reading
+     * @param shardId the single shard to read, or empty to read the whole stream
+     * @param consumer the registered consumer whose dedicated 2 MB/s per shard is used (only when subscribed), or empty
+     *     to use the shared throughput
+     * @param end the condition on which reading ends
+     * @param pollWait the maximum time that a poll waits for the first record
+     * @param bufferBytes the number of bytes to prefetch; beyond it, the reader applies backpressure to the servers
+     * @param aggregates how aggregates in the format of the Kinesis Producer Library are delivered
+     * @param scope whether a reader of a single shard also reads the descendants of that shard
+     * @param decryption the provider of the keys for encrypted payloads, or empty to deliver payloads as stored
+     * @throws IllegalArgumentException if the start is a sequence number but no shard is set, a registered consumer is
+     *     combined with polling, or {@code bufferBytes} is less than 1
      */
     public ReaderOptions {
         StartPosition.Kind kind = start.kind();
@@ -98,7 +102,7 @@ public record ReaderOptions(
         }
     }
 
-    /** {@return options for the whole stream from the oldest record, pushed} */
+    /** {@return options that subscribe to the whole stream, starting at the oldest record} */
     public static ReaderOptions subscribed() {
         return new ReaderOptions(
                 Mode.SUBSCRIBED,
@@ -113,7 +117,7 @@ public record ReaderOptions(
                 Optional.empty());
     }
 
-    /** {@return options for the whole stream from the oldest record, by long poll} */
+    /** {@return options that read the whole stream by long polling, starting at the oldest record} */
     public static ReaderOptions polling() {
         ReaderOptions base = subscribed();
         return new ReaderOptions(
@@ -130,11 +134,12 @@ public record ReaderOptions(
     }
 
     /**
-     * Starts elsewhere; for a sequence number use {@link #withShard(String, StartPosition)}.
+     * Returns a copy with the given start position. To start at a sequence number, use
+     * {@link #withShard(String, StartPosition)}.
      *
-     * @param position where to start
-     * @return a changed copy
-     * @throws IllegalArgumentException when it is a sequence number and no shard is named
+     * @param position the position at which to start reading
+     * @return the modified copy
+     * @throws IllegalArgumentException if the position is a sequence number and no shard is set
      */
     public ReaderOptions from(StartPosition position) {
         return new ReaderOptions(
@@ -142,10 +147,10 @@ public record ReaderOptions(
     }
 
     /**
-     * Reads one shard only; its children are not followed.
+     * Returns a copy that reads only the given shard, without following its children.
      *
-     * @param id id of the shard
-     * @return a changed copy
+     * @param id the ID of the shard
+     * @return the modified copy
      */
     public ReaderOptions withShard(String id) {
         return new ReaderOptions(
@@ -153,11 +158,11 @@ public record ReaderOptions(
     }
 
     /**
-     * Reads one shard only, from a position that may be a sequence number.
+     * Returns a copy that reads only the given shard, starting at a position that may be a sequence number.
      *
-     * @param id id of the shard
-     * @param position where to start
-     * @return a changed copy
+     * @param id the ID of the shard
+     * @param position the position at which to start reading
+     * @return the modified copy
      */
     public ReaderOptions withShard(String id, StartPosition position) {
         return new ReaderOptions(
@@ -165,66 +170,68 @@ public record ReaderOptions(
     }
 
     /**
-     * Reads as a registered consumer, with its own 2 MB/s per shard.
+     * Returns a copy that reads as a registered consumer, which has a dedicated throughput of 2 MB/s per shard.
      *
-     * @param name name of the consumer; it must be registered
-     * @return a changed copy
-     * @throws IllegalArgumentException when these options poll
+     * @param name the name of the consumer, which must already be registered
+     * @return the modified copy
+     * @throws IllegalArgumentException if these options use polling
      */
     public ReaderOptions withConsumer(String name) {
         return new ReaderOptions(
                 mode, start, shardId, Optional.of(name), end, pollWait, bufferBytes, aggregates, scope, decryption);
     }
 
-    /** {@return a changed copy that reads what is there now, then ends} */
+    /** {@return a copy that reads the records that are currently available and then finishes} */
     public ReaderOptions untilTip() {
         return new ReaderOptions(
                 mode, start, shardId, consumer, End.AT_TIP, pollWait, bufferBytes, aggregates, scope, decryption);
     }
 
     /**
-     * Changes how long one poll may wait for a first record; 5 s by default. Only for polling.
+     * Returns a copy with the given maximum time that a poll waits for the first record. The default is 5 seconds. This
+     * option applies only to polling.
      *
-     * @param wait longest wait, at most 30 s
-     * @return a changed copy
+     * @param wait the maximum time to wait, at most 30 seconds
+     * @return the modified copy
      */
     public ReaderOptions withPollWait(Duration wait) {
         return new ReaderOptions(mode, start, shardId, consumer, end, wait, bufferBytes, aggregates, scope, decryption);
     }
 
     /**
-     * Changes how much is read ahead of the caller; 32 MiB by default.
+     * Returns a copy with the given prefetch buffer size. The default is 32 MiB.
      *
-     * @param bytes bytes over all shards, at least 1
-     * @return a changed copy
-     * @throws IllegalArgumentException when it is less than 1
+     * @param bytes the total number of bytes for all shards, at least 1
+     * @return the modified copy
+     * @throws IllegalArgumentException if {@code bytes} is less than 1
      */
     public ReaderOptions withBufferBytes(long bytes) {
         return new ReaderOptions(mode, start, shardId, consumer, end, pollWait, bytes, aggregates, scope, decryption);
     }
 
     /**
-     * Changes how aggregates are delivered; {@link Aggregates#TAKEN_APART} by default.
+     * Returns a copy with the given handling of aggregates. The default is {@link Aggregates#TAKEN_APART}.
      *
-     * @param how what becomes of an aggregate
-     * @return a changed copy
+     * @param how the handling of aggregates
+     * @return the modified copy
      */
     public ReaderOptions withAggregates(Aggregates how) {
         return new ReaderOptions(mode, start, shardId, consumer, end, pollWait, bufferBytes, how, scope, decryption);
     }
 
-    /** {@return a changed copy that goes on with the children of the one shard at its end, and with theirs} */
+    /** {@return a copy that continues with the descendants of the single shard when that shard ends} */
     public ReaderOptions followingChildren() {
         return new ReaderOptions(
                 mode, start, shardId, consumer, end, pollWait, bufferBytes, aggregates, Scope.DESCENDANTS, decryption);
     }
 
     /**
-     * Decrypts every payload with the key that its envelope names. A payload that is not encrypted, was changed, or whose key
-     * the provider does not know ends the reading with its code: nothing is passed over in silence.
+     * Returns a copy that decrypts every payload with the key named in its envelope. If a payload is not encrypted, was
+     * modified, or names a key that the provider does not know, reading fails with the corresponding error code. No
+     * record is skipped silently.
      *
-     * @param keys finds keys by their ids
-     * @return a changed copy
+     * @param keys the provider that looks up keys by ID
+     * @return the modified copy
      */
     public ReaderOptions withDecryption(KeyProvider keys) {
         return new ReaderOptions(

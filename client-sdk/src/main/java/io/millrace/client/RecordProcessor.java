@@ -1,19 +1,20 @@
 package io.millrace.client;
 
 /**
- * Processes records one by one; the application implements it. Records with the same partition key come in order, one
- * at a time. Records with different keys come on several threads at once, also from one shard ({@link
- * ConsumerGroup.Builder#keysInParallel}). A record is processed when the method returns. The group itself remembers how
- * far each shard is processed.
+ * Processes records one at a time. Applications implement this interface.
+ *
+ * <p>Records with the same partition key are delivered sequentially and in order. Records with different keys are
+ * delivered concurrently on multiple threads, even within one shard (see {@link ConsumerGroup.Builder#keysInParallel}).
+ * A record counts as processed when the method returns. The group tracks the progress of each shard automatically.
  */
 @FunctionalInterface
 public interface RecordProcessor {
 
     /**
-     * Processes a record. Called at least once for each record of the streams.
+     * Processes a record. This method is called at least once for every record in the streams.
      *
      * @param record the record
-     * @throws Exception when it cannot; the group's {@link FailurePolicy} says what happens then
+     * @throws Exception if processing fails; the {@link FailurePolicy} of the group determines what happens next
      */
     void process(ConsumerRecord record) throws Exception;
 }

@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * One answer of {@link MillraceClient#getRecords}.
+ * One page of results from {@link MillraceClient#getRecords}.
  *
- * @param records records in order; may be empty
- * @param nextShardIterator iterator for the next call; empty once a closed shard is read to its end
- * @param millisBehindLatest how far the last record is behind the shard's tip, milliseconds
- * @param childShards with an empty iterator: ids of the shards that continue this one
+ * @param records the records, in order; may be empty
+ * @param nextShardIterator the iterator for the next call, or empty once a closed shard has been read to its end
+ * @param millisBehindLatest how far the last record is behind the tip of the shard, in milliseconds
+ * @param childShards the IDs of the child shards, if {@code nextShardIterator} is empty
  */
 public record RecordsPage(
         List<ReadRecord> records,
@@ -19,19 +19,21 @@ public record RecordsPage(
         List<String> childShards) {
 
     /**
-     * Keeps own copies of the lists.
+     * Creates a page, copying the lists.
      *
-     * @param records records in order; may be empty
-     * @param nextShardIterator iterator for the next call; empty once a closed shard is read to its end
-     * @param millisBehindLatest how far the last record is behind the shard's tip, milliseconds
-     * @param childShards with an empty iterator: ids of the shards that continue this one
+     * @param records the records, in order; may be empty
+     * @param nextShardIterator the iterator for the next call, or empty once a closed shard has been read to its end
+     * @param millisBehindLatest how far the last record is behind the tip of the shard, in milliseconds
+     * @param childShards the IDs of the child shards, if {@code nextShardIterator} is empty
      */
     public RecordsPage {
         records = List.copyOf(records);
         childShards = List.copyOf(childShards);
     }
 
-    /** {@return the arrival time of the last record, milliseconds since the epoch; empty without records} */
+    /**
+     * {@return the arrival time of the last record in milliseconds since the epoch, or empty if there are no records}
+     */
     public OptionalLong lastArrivalMillis() {
         return records.isEmpty()
                 ? OptionalLong.empty()

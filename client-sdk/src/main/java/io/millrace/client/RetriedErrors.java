@@ -1,11 +1,11 @@
 package io.millrace.client;
 
 /**
- * What became of an object with records that had not been delivered.
+ * The outcome of retrying an object that contains undelivered records.
  *
- * @param object its name
- * @param delivered records that are delivered now
- * @param left records that stay in the object
- * @param reason why the first of them does; empty = none does
+ * @param object the name of the object
+ * @param delivered the number of records that have now been delivered
+ * @param left the number of records that remain in the object
+ * @param reason the reason why the first remaining record was not delivered, or empty if none remain
  */
 public record RetriedErrors(String object, long delivered, long left, String reason) {}

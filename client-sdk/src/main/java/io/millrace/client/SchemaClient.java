@@ -3,38 +3,42 @@ package io.millrace.client;
 import java.util.List;
 
 /**
- * Schemas: which columns records become in the files of a delivery. Every method blocks until the answer or the client's admin timeout and throws
- * {@link io.millrace.common.error.MillraceException}. Any thread.
+ * Manages schemas, which map records to the columns of the files that a delivery writes.
+ *
+ * <p>Every method blocks until the response arrives or the client's admin timeout expires, and reports failures by
+ * throwing {@link io.millrace.common.error.MillraceException}. Instances are thread-safe.
  */
 public interface SchemaClient {
 
     /**
-     * Writes a schema, in place of the one of that name if there is one. Deliveries go by it from the next object on.
+     * Creates a schema, or replaces the schema with the same name. Deliveries use it starting with their next object.
      *
-     * @param name 1 to 128 of {@code [a-zA-Z0-9_.-]}
-     * @param columns a line for each column with its name and type, such as {@code total decimal(10,2)}; commas may stand in place of new lines
+     * @param name the name: 1 to 128 characters from {@code [a-zA-Z0-9_.-]}
+     * @param columns the name and type of each column, such as {@code total decimal(10,2)}, separated by line breaks or
+     *     commas
      * @return the schema
-     * @throws io.millrace.common.error.MillraceException INVALID_ARGUMENT with the line that is wrong
+     * @throws io.millrace.common.error.MillraceException with INVALID_ARGUMENT if a column is invalid; the message
+     *     identifies the line
      */
     SchemaDescription put(String name, String columns);
 
-    /** {@return all schemas, by name} */
+    /** {@return all schemas, sorted by name} */
     List<SchemaDescription> list();
 
     /**
-     * One schema.
+     * Describes a schema.
      *
-     * @param name name of the schema
+     * @param name the name of the schema
      * @return the schema
-     * @throws io.millrace.common.error.MillraceException RESOURCE_NOT_FOUND when there is none of that name
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_NOT_FOUND if no schema has that name
      */
     SchemaDescription describe(String name);
 
     /**
-     * Forgets a schema.
+     * Deletes a schema.
      *
-     * @param name name of the schema
-     * @throws io.millrace.common.error.MillraceException RESOURCE_IN_USE while a delivery goes by it
+     * @param name the name of the schema
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if a delivery uses the schema
      */
     void delete(String name);
 }

@@ -4,24 +4,24 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A schema as the cluster knows it.
+ * A schema and the deliveries that use it.
  *
- * @param name name
- * @param version from 1; grows when it is changed
- * @param updated when it was last changed
- * @param columns its columns, such as {@code id integer, total decimal(10,2)}
- * @param deliveries names of the deliveries that go by it
+ * @param name the name of the schema
+ * @param version the version, which starts at 1 and increases with each change
+ * @param updated the time of the last change
+ * @param columns the column definitions, such as {@code id integer, total decimal(10,2)}
+ * @param deliveries the names of the deliveries that use the schema
  */
 public record SchemaDescription(String name, long version, Instant updated, String columns, List<String> deliveries) {
 
     /**
-     * Keeps an own copy of the names.
+     * Creates a description, copying the delivery names.
      *
-     * @param name name
-     * @param version from 1
-     * @param updated when it was last changed
-     * @param columns its columns
-     * @param deliveries names of the deliveries that go by it
+     * @param name the name of the schema
+     * @param version the version, which starts at 1
+     * @param updated the time of the last change
+     * @param columns the column definitions
+     * @param deliveries the names of the deliveries that use the schema
      */
     public SchemaDescription {
         deliveries = List.copyOf(deliveries);

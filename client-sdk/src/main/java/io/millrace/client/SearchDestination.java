@@ -1,31 +1,32 @@
 package io.millrace.client;
 
 /**
- * An index of OpenSearch or Elasticsearch that gets each record as a document. Records are JSON objects.
+ * An OpenSearch or Elasticsearch index that receives each record as a document. Records must be JSON objects.
  *
- * @param url of the cluster, such as {@code https://search.example.com:9200}; the servers' setting {@code delivery.allowed-hosts} must allow its host
- * @param index name of the index, without the time that rotation puts behind it
- * @param rotation when the next index begins
- * @param user who logs in; empty = the access key is an API key of Elasticsearch
- * @param accessKey the user's password, or an API key; empty = none is needed
+ * @param url the URL of the search cluster, such as {@code https://search.example.com:9200}; the server setting
+ *     {@code delivery.allowed-hosts} must allow its host
+ * @param index the name of the index, without the time suffix that rotation appends
+ * @param rotation how often a new index is started
+ * @param user the user name, or empty if the access key is an Elasticsearch API key
+ * @param accessKey the user's password or an API key, or empty if no credentials are required
  */
 public record SearchDestination(String url, String index, Rotation rotation, String user, String accessKey) {
 
-    /** When the next index begins (UTC). */
+    /** How often a new index is started. Times are in UTC. */
     public enum Rotation {
-        /** Never. */
+        /** The index is never rotated. */
         NONE,
-        /** {@code -2026-12-21-09} */
+        /** A new index is started every hour, with a suffix such as {@code -2026-12-21-09}. */
         HOUR,
-        /** {@code -2026-12-21} */
+        /** A new index is started every day, with a suffix such as {@code -2026-12-21}. */
         DAY,
-        /** {@code -2026-w52} */
+        /** A new index is started every week, with a suffix such as {@code -2026-w52}. */
         WEEK,
-        /** {@code -2026-12} */
+        /** A new index is started every month, with a suffix such as {@code -2026-12}. */
         MONTH
     }
 
-    /** Without the access key, so that it gets into no log. */
+    /** Returns a string that omits the access key, so that the key is never logged. */
     @Override
     public String toString() {
         return url + "/" + index;

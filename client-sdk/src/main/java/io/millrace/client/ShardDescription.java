@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A shard as the control plane knows it.
+ * A shard, as recorded by the control plane.
  *
- * @param shardId for example {@code shardId-000000000003}
- * @param uid unique number of the shard in the cluster
- * @param parents ids of its parents: none, one (split) or two (merge)
- * @param range hash keys it holds
- * @param startingSequenceNumber lowest sequence number it can hold, decimal
- * @param endingSequenceNumber highest one once the shard is closed; empty while it is open
- * @param group number of the replica group that holds it
- * @param leaderNode node that leads the group; empty when unknown
+ * @param shardId the ID of the shard, for example {@code shardId-000000000003}
+ * @param uid a number that uniquely identifies the shard within the cluster
+ * @param parents the IDs of the parent shards: none, one after a split, or two after a merge
+ * @param range the hash key range of the shard
+ * @param startingSequenceNumber the lowest sequence number that the shard can contain, in decimal
+ * @param endingSequenceNumber the highest sequence number of a closed shard, or empty while the shard is open
+ * @param group the number of the replica group that stores the shard
+ * @param leaderNode the node that leads the replica group, or empty if it is unknown
  */
 public record ShardDescription(
         String shardId,
@@ -27,22 +27,22 @@ public record ShardDescription(
         Optional<String> leaderNode) {
 
     /**
-     * Keeps an own copy of the parents.
+     * Creates a description, copying the parent IDs.
      *
-     * @param shardId for example {@code shardId-000000000003}
-     * @param uid unique number of the shard in the cluster
-     * @param parents ids of its parents: none, one (split) or two (merge)
-     * @param range hash keys it holds
-     * @param startingSequenceNumber lowest sequence number it can hold, decimal
-     * @param endingSequenceNumber highest one once the shard is closed; empty while it is open
-     * @param group number of the replica group that holds it
-     * @param leaderNode node that leads the group; empty when unknown
+     * @param shardId the ID of the shard, for example {@code shardId-000000000003}
+     * @param uid a number that uniquely identifies the shard within the cluster
+     * @param parents the IDs of the parent shards: none, one after a split, or two after a merge
+     * @param range the hash key range of the shard
+     * @param startingSequenceNumber the lowest sequence number that the shard can contain, in decimal
+     * @param endingSequenceNumber the highest sequence number of a closed shard, or empty while the shard is open
+     * @param group the number of the replica group that stores the shard
+     * @param leaderNode the node that leads the replica group, or empty if it is unknown
      */
     public ShardDescription {
         parents = List.copyOf(parents);
     }
 
-    /** {@return true while the shard takes records} */
+    /** {@return whether the shard accepts records} */
     public boolean isOpen() {
         return endingSequenceNumber.isEmpty();
     }

@@ -3,57 +3,58 @@ package io.millrace.client;
 import java.time.Instant;
 
 /**
- * Which shards {@link AdminClient#listShards} returns. The kinds are those of ShardFilterType in the Kinesis API.
+ * Selects the shards that {@link AdminClient#listShards} returns. The kinds correspond to {@code ShardFilterType} in
+ * the Kinesis API.
  *
- * @param kind kind of filter
- * @param shardId for {@link Kind#AFTER_SHARD_ID}, else empty
- * @param timestampMillis for the two TIMESTAMP kinds, milliseconds since the epoch, else 0
+ * @param kind the kind of filter
+ * @param shardId the shard ID for {@link Kind#AFTER_SHARD_ID}, otherwise empty
+ * @param timestampMillis the time in milliseconds since the epoch for the two TIMESTAMP kinds, otherwise 0
  */
 public record ShardFilter(Kind kind, String shardId, long timestampMillis) {
 
-    /** Kinds of filters. */
+    /** The kind of filter. */
     public enum Kind {
-        /** Shards after the named one. */
+        /** Selects the shards after the given shard. */
         AFTER_SHARD_ID,
-        /** Shards that were open at the trim horizon. */
+        /** Selects the shards that were open at the trim horizon. */
         AT_TRIM_HORIZON,
-        /** All shards within retention. */
+        /** Selects all shards within the retention period. */
         FROM_TRIM_HORIZON,
-        /** Shards that are open now. */
+        /** Selects the shards that are currently open. */
         AT_LATEST,
-        /** Shards that were open at the time. */
+        /** Selects the shards that were open at the given time. */
         AT_TIMESTAMP,
-        /** Shards that were closed at or after the time, and all open ones. */
+        /** Selects the shards that were closed at or after the given time, and all open shards. */
         FROM_TIMESTAMP
     }
 
-    /** {@return a filter for all shards within retention} */
+    /** {@return a filter that selects all shards within the retention period} */
     public static ShardFilter all() {
         return new ShardFilter(Kind.FROM_TRIM_HORIZON, "", 0);
     }
 
-    /** {@return a filter for shards that are open now} */
+    /** {@return a filter that selects the shards that are currently open} */
     public static ShardFilter open() {
         return new ShardFilter(Kind.AT_LATEST, "", 0);
     }
 
     /**
-     * Shards after the named one.
+     * Returns a filter that selects the shards after the given shard.
      *
-     * @param shardId id of a shard; it does not pass itself
+     * @param shardId the ID of a shard, which is itself excluded
      * @return the filter
      */
     public static ShardFilter after(String shardId) {
         return new ShardFilter(Kind.AFTER_SHARD_ID, shardId, 0);
     }
 
-    /** {@return a filter for shards that were open at the trim horizon} */
+    /** {@return a filter that selects the shards that were open at the trim horizon} */
     public static ShardFilter openAtTrimHorizon() {
         return new ShardFilter(Kind.AT_TRIM_HORIZON, "", 0);
     }
 
     /**
-     * Shards that were open at a time.
+     * Returns a filter that selects the shards that were open at the given time.
      *
      * @param time the time, in whole milliseconds
      * @return the filter
@@ -63,7 +64,7 @@ public record ShardFilter(Kind kind, String shardId, long timestampMillis) {
     }
 
     /**
-     * Shards that were closed at or after a time, and all open ones.
+     * Returns a filter that selects the shards that were closed at or after the given time, and all open shards.
      *
      * @param time the time, in whole milliseconds
      * @return the filter

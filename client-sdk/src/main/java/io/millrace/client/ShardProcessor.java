@@ -4,19 +4,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Processes the records of one shard in batches; the application implements it. The group makes one processor for each
- * shard that the worker gets. It calls the methods one at a time, on changing threads: first {@code started}, then
- * {@code process} any number of times, and at the end at most one of {@code shardEnded}, {@code handOver} and {@code
- * leaseLost}.
+ * Processes the records of one shard in batches. Applications implement this interface.
+ *
+ * <p>The group creates one processor for each shard that the worker acquires. It calls the methods of a processor one
+ * at a time, though not always on the same thread: first {@code started}, then {@code process} any number of times, and
+ * finally at most one of {@code shardEnded}, {@code handOver} and {@code leaseLost}.
  */
 public interface ShardProcessor {
 
-    /** Makes the processors of a worker. */
+    /** Creates the processors of a worker. */
     @FunctionalInterface
     interface Factory {
 
         /**
-         * Makes a processor.
+         * Creates a processor.
          *
          * @return a processor for one shard
          */
@@ -24,41 +25,48 @@ public interface ShardProcessor {
     }
 
     /**
-     * Stores how far a shard is processed. After a failure or a hand-over, processing continues after that record.
-     * Valid until the worker gives up the shard. Checkpoints of one worker are stored together.
+     * Stores how far a shard has been processed. After a failure or a handover, processing resumes after the
+     * checkpointed record. A checkpointer is valid until the worker releases the shard. The checkpoints of one worker
+     * are stored together.
      */
     interface Checkpointer {
 
         /**
-         * Stores that all records given so far are processed, and waits until that is on disk on a majority.
+         * Marks all records delivered so far as processed, and waits until the checkpoint is on disk on a majority of
+         * replicas.
          *
-         * @throws io.millrace.common.error.MillraceException LEASE_LOST when the worker does not hold the shard any more;
-         *     TIMEOUT when it is not known to be stored in time
+         * @throws io.millrace.common.error.MillraceException with LEASE_LOST if the worker no longer holds the shard,
+         *     or TIMEOUT if the checkpoint was not confirmed in time
          */
         void checkpoint();
 
         /**
-         * Stores that all records up to and including this one are processed. It may be one of several of an aggregated record.
+         * Marks all records up to and including the given one as processed. The record may be one of several user
+         * records in an aggregate.
          *
-         * @param record last record that is processed, of the present or an earlier batch
-         * @throws IllegalArgumentException when the record was not given by this shard yet
-         * @throws io.millrace.common.error.MillraceException as {@link #checkpoint()}
+         * @param record the last processed record, from the current batch or an earlier one
+         * @throws IllegalArgumentException if this shard has not yet delivered the record
+         * @throws io.millrace.common.error.MillraceException under the same conditions as {@link #checkpoint()}
          */
         void checkpoint(ConsumerRecord record);
 
         /**
-         * Stores that the application is about to process a range as one: the records after the last checkpoint, up to
-         * and including this one. Waits until that is on disk on a majority. If another worker gets the shard before a
-         * {@link #checkpoint(ConsumerRecord)} at or after this record, it is told the range ({@link
-         * ShardProcessor#started(String, String, Optional)}) and can repeat exactly that. So an object whose name
-         * follows from the range is written once. For groups with {@link ConsumerGroup.Builder#manualCheckpoints}.
-         * Replaces what was prepared before; the same range again costs nothing.
+         * Records that the application is about to process a range of records as a unit, and waits until this is on
+         * disk on a majority of replicas. The range extends from the record after the last checkpoint up to and
+         * including the given record.
          *
-         * @param record last record of the range, of the present or an earlier batch
-         * @param state what the next holder is to be told, at most 4096 bytes
-         * @throws IllegalArgumentException when the record was not given by this shard yet, or the state is too long
-         * @throws io.millrace.common.error.MillraceException as {@link #checkpoint()}; RESOURCE_IN_USE until the cluster's upgrade
-         *     is finalised
+         * <p>If another worker acquires the shard before a {@link #checkpoint(ConsumerRecord)} at or after this record,
+         * that worker receives the range in {@link ShardProcessor#started(String, String, Optional)} and can reprocess
+         * exactly the same records. As a result, an object whose name is derived from the range is written only once.
+         *
+         * <p>This method is intended for groups that use {@link ConsumerGroup.Builder#manualCheckpoints}. It replaces
+         * any previously prepared range. Preparing the same range again has no cost.
+         *
+         * @param record the last record of the range, from the current batch or an earlier one
+         * @param state the state to pass to the next holder of the shard, at most 4096 bytes
+         * @throws IllegalArgumentException if this shard has not yet delivered the record, or the state is too large
+         * @throws io.millrace.common.error.MillraceException under the same conditions as {@link #checkpoint()}, or
+         *     with RESOURCE_IN_USE until the upgrade of the cluster is finalized
          */
         default void prepare(ConsumerRecord record, byte[] state) {
             throw new UnsupportedOperationException("this checkpointer cannot prepare a range");
@@ -66,60 +74,62 @@ public interface ShardProcessor {
     }
 
     /**
-     * Called when the worker has got the shard.
+     * Called when the worker has acquired the shard.
      *
-     * @param stream name of the stream
-     * @param shardId id of the shard
-     * @throws Exception when it cannot begin: the shard stands still, as with {@link FailurePolicy.Action#STOP}
+     * @param stream the name of the stream
+     * @param shardId the ID of the shard
+     * @throws Exception if the processor cannot start; the shard then stops, as with {@link FailurePolicy.Action#STOP}
      */
     default void started(String stream, String shardId) throws Exception {}
 
     /**
-     * Called when the worker has got the shard. Override it if the application needs to know what was prepared;
-     * otherwise it calls {@link #started(String, String)}.
+     * Called when the worker has acquired the shard. Override this method if the application needs the prepared range.
+     * The default implementation calls {@link #started(String, String)}.
      *
-     * @param stream name of the stream
-     * @param shardId id of the shard
-     * @param prepared what a holder before has prepared and not got past
-     * @throws Exception as {@link #started(String, String)}
+     * @param stream the name of the stream
+     * @param shardId the ID of the shard
+     * @param prepared the range that a previous holder prepared but did not checkpoint, if any
+     * @throws Exception under the same conditions as {@link #started(String, String)}
      */
     default void started(String stream, String shardId, Optional<PreparedRange> prepared) throws Exception {
         started(stream, shardId);
     }
 
     /**
-     * Processes records of the shard, in order. Unless the group was made with {@link ConsumerGroup.Builder#manualCheckpoints}, they
-     * count as processed when the method returns.
+     * Processes a batch of records from the shard, in order. Unless the group uses
+     * {@link ConsumerGroup.Builder#manualCheckpoints}, the records count as processed when this method returns.
      *
-     * @param records at least one
-     * @param checkpointer stores progress before the method returns; may be kept until the shard is given up
-     * @throws Exception when it cannot; the group's {@link FailurePolicy} says what happens then
+     * @param records the records, at least one
+     * @param checkpointer the checkpointer for storing progress before this method returns; it may be retained until
+     *     the shard is released
+     * @throws Exception if processing fails; the {@link FailurePolicy} of the group determines what happens next
      */
     void process(List<ConsumerRecord> records, Checkpointer checkpointer) throws Exception;
 
     /**
-     * Called when all records of a closed shard are processed. When the method returns, the shard is done and the
-     * servers assign its children.
+     * Called when all records of a closed shard have been processed. When this method returns, the shard is complete
+     * and the servers assign its children.
      *
-     * @param checkpointer stores progress
-     * @throws Exception when it cannot end: the shard is not done and stands still, as with {@link
-     *     FailurePolicy.Action#STOP}
+     * @param checkpointer the checkpointer for storing progress
+     * @throws Exception if the processor cannot finish; the shard then remains incomplete and stops, as with
+     *     {@link FailurePolicy.Action#STOP}
      */
     default void shardEnded(Checkpointer checkpointer) throws Exception {}
 
     /**
-     * Called when another worker is to get the shard, or when the group is being closed. No more records come. Store a
-     * last checkpoint here: the next holder processes again what comes after it.
+     * Called when the shard is about to move to another worker, or when the group is being closed. No further records
+     * are delivered. Store a final checkpoint here, because the next holder reprocesses all records after the last
+     * checkpoint.
      *
-     * @param checkpointer stores progress
-     * @throws Exception is logged; the shard moves all the same
+     * @param checkpointer the checkpointer for storing progress
+     * @throws Exception if the handover fails; the exception is logged, and the shard moves regardless
      */
     default void handOver(Checkpointer checkpointer) throws Exception {}
 
     /**
-     * Called when another worker has the shard already. Nothing can be stored any more.
+     * Called when another worker has already taken over the shard. Checkpoints can no longer be stored.
      *
-     * @throws Exception is logged
+     * @throws Exception if the processor fails; the exception is logged
      */
     default void leaseLost() throws Exception {}
 }

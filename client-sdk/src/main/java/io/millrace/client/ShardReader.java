@@ -3,38 +3,39 @@ package io.millrace.client;
 import java.util.List;
 
 /**
- * Reads one shard from any position, pushed or polled. At the end of a closed shard it ends and names the child shards.
- * With {@link ReaderOptions#followingChildren} it goes on with them instead. It reads a child with two parents only
- * after both, as far as both descend from the first shard. So the order of each key holds. Made by {@link
- * MillraceClient#shardReader}.
+ * Reads one shard from any position, by subscription or by polling. At the end of a closed shard, the reader finishes
+ * and reports the child shards. With {@link ReaderOptions#followingChildren}, it continues with the children instead. A
+ * child with two parents is read only after both parents, provided that both descend from the first shard, so the order
+ * of each partition key is preserved. Create instances with {@link MillraceClient#shardReader}.
  *
- * <p>The rules for threads are those of {@link StreamReader}.
+ * <p>The threading rules of {@link StreamReader} apply.
  */
 public interface ShardReader extends StreamReader {
 
-    /** {@return the id of the shard that reading began with} */
+    /** {@return the ID of the shard with which reading started} */
     String shardId();
 
     /**
-     * The shards that continue the first one.
+     * Returns the children of the first shard.
      *
-     * @return empty until the shard's end was received, and when the shard's records have all expired
+     * @return the children; empty until the end of the shard has been received, and also if all records of the shard
+     *     have expired
      */
     List<Child> children();
 
     /**
-     * A shard that continues a closed one.
+     * A child of a closed shard.
      *
-     * @param shardId its id
-     * @param parents ids of its one (split) or two (merge) parents
+     * @param shardId the ID of the child shard
+     * @param parents the IDs of its parents: one after a split, or two after a merge
      */
     record Child(String shardId, List<String> parents) {
 
         /**
-         * Keeps an own copy of the parents.
+         * Creates a child, copying the parent IDs.
          *
-         * @param shardId its id
-         * @param parents ids of its one (split) or two (merge) parents
+         * @param shardId the ID of the child shard
+         * @param parents the IDs of its parents: one after a split, or two after a merge
          */
         public Child {
             parents = List.copyOf(parents);

@@ -6,35 +6,36 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where reading starts. The kinds are those of ShardIteratorType in the Kinesis API.
+ * The position at which reading starts. The kinds correspond to {@code ShardIteratorType} in the Kinesis API.
  *
- * @param kind kind of position
- * @param sequenceNumber decimal sequence number for the two SEQUENCE_NUMBER kinds, else null
- * @param timestampMillis milliseconds since the epoch for AT_TIMESTAMP, else 0
+ * @param kind the kind of position
+ * @param sequenceNumber the sequence number in decimal for the two SEQUENCE_NUMBER kinds, otherwise {@code null}
+ * @param timestampMillis the time in milliseconds since the epoch for AT_TIMESTAMP, otherwise 0
  */
 public record StartPosition(Kind kind, @Nullable String sequenceNumber, long timestampMillis) {
 
-    /** Kinds of positions. */
+    /** The kind of position. */
     public enum Kind {
-        /** Oldest record that is still kept. */
+        /** Starts at the oldest retained record. */
         TRIM_HORIZON,
-        /** Only records put after the call. */
+        /** Starts with the records that are written after the call. */
         LATEST,
-        /** The record with this sequence number. */
+        /** Starts at the record with the given sequence number. */
         AT_SEQUENCE_NUMBER,
-        /** The record after this sequence number. */
+        /** Starts after the record with the given sequence number. */
         AFTER_SEQUENCE_NUMBER,
-        /** First record that arrived at this time or later. */
+        /** Starts at the first record that arrived at or after the given time. */
         AT_TIMESTAMP
     }
 
     /**
-     * Checks that the values fit together.
+     * Creates a position and checks that the values are consistent.
      *
-     * @param kind kind of position
-     * @param sequenceNumber decimal sequence number for the two SEQUENCE_NUMBER kinds, else null
-     * @param timestampMillis milliseconds since the epoch for AT_TIMESTAMP, else 0
-     * @throws IllegalArgumentException when a sequence number is missing, or given for a kind that takes none
+     * @param kind the kind of position
+     * @param sequenceNumber the sequence number in decimal for the two SEQUENCE_NUMBER kinds, otherwise {@code null}
+     * @param timestampMillis the time in milliseconds since the epoch for AT_TIMESTAMP, otherwise 0
+     * @throws IllegalArgumentException if the kind requires a sequence number and none is given, or if one is given for
+     *     any other kind
      */
     public StartPosition {
         boolean needsNumber = kind == Kind.AT_SEQUENCE_NUMBER || kind == Kind.AFTER_SEQUENCE_NUMBER;
@@ -44,41 +45,41 @@ public record StartPosition(Kind kind, @Nullable String sequenceNumber, long tim
         }
     }
 
-    /** {@return the oldest record that is still kept} */
+    /** {@return the position of the oldest retained record} */
     public static StartPosition trimHorizon() {
         return new StartPosition(Kind.TRIM_HORIZON, null, 0);
     }
 
-    /** {@return the shard's tip: only records put after the call} */
+    /** {@return the position at the tip of the shard, from which only records written after the call are read} */
     public static StartPosition latest() {
         return new StartPosition(Kind.LATEST, null, 0);
     }
 
     /**
-     * Starts at a record.
+     * Returns the position of the given record.
      *
-     * @param number sequence number of the first record to read
-     * @return that position; it belongs to one shard
+     * @param number the sequence number of the first record to read
+     * @return the position, which applies to one shard only
      */
     public static StartPosition at(SequenceNumber number) {
         return new StartPosition(Kind.AT_SEQUENCE_NUMBER, number.toString(), 0);
     }
 
     /**
-     * Starts behind a record.
+     * Returns the position immediately after the given record.
      *
-     * @param number sequence number of the last record not to read
-     * @return that position; it belongs to one shard
+     * @param number the sequence number of the last record to skip
+     * @return the position, which applies to one shard only
      */
     public static StartPosition after(SequenceNumber number) {
         return new StartPosition(Kind.AFTER_SEQUENCE_NUMBER, number.toString(), 0);
     }
 
     /**
-     * Starts at a time.
+     * Returns the position for the given time.
      *
-     * @param time earliest arrival time, in whole milliseconds
-     * @return the first record that arrived then or later
+     * @param time the earliest arrival time, in whole milliseconds
+     * @return the position of the first record that arrived at or after that time
      */
     public static StartPosition at(Instant time) {
         return new StartPosition(Kind.AT_TIMESTAMP, null, time.toEpochMilli());

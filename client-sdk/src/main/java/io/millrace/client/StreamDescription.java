@@ -6,17 +6,17 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A stream without its shards.
+ * The status and settings of a stream, without its shards.
  *
- * @param name name of the stream
- * @param uid unique number of the stream; a re-created stream has another
- * @param status state
- * @param retention how long records are kept
- * @param created creation time
- * @param openShards shards that take records
- * @param consumers registered consumers
- * @param maxRecordKib largest record in KiB
- * @param mode who decides about the number of shards
+ * @param name the name of the stream
+ * @param uid a number that uniquely identifies the stream; a re-created stream has a different number
+ * @param status the status of the stream
+ * @param retention how long records are retained
+ * @param created the creation time
+ * @param openShards the number of shards that accept records
+ * @param consumers the number of registered consumers
+ * @param maxRecordKib the maximum record size in KiB
+ * @param mode the capacity mode, which determines how the shard count is managed
  */
 public record StreamDescription(
         String name,

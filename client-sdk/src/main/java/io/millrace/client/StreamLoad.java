@@ -3,14 +3,14 @@ package io.millrace.client;
 import java.util.List;
 
 /**
- * How much load a stream gets, as its shards' leaders measured it in the last seconds.
+ * The load on a stream, as measured by the leaders of its shards over the last few seconds.
  *
- * @param bytesPerSecond data and partition keys that were accepted
- * @param recordsPerSecond records that were accepted
- * @param refusedPerSecond records that were refused because of a shard's rate
- * @param openShards open shards of the stream
- * @param measuredShards open shards whose load is known; fewer for some seconds after a leader has changed
- * @param shards open shards with load, the hottest first
+ * @param bytesPerSecond the rate of accepted bytes, counting data and partition keys
+ * @param recordsPerSecond the rate of accepted records
+ * @param refusedPerSecond the rate of records rejected by the throughput limit of a shard
+ * @param openShards the number of open shards in the stream
+ * @param measuredShards the number of open shards whose load is known; lower for a few seconds after a leader change
+ * @param shards the open shards that have load, hottest first
  */
 public record StreamLoad(
         double bytesPerSecond,
@@ -21,28 +21,29 @@ public record StreamLoad(
         List<Shard> shards) {
 
     /**
-     * Keeps an own copy of the shards.
+     * Creates a load report, copying the shards.
      *
-     * @param bytesPerSecond data and partition keys that were accepted
-     * @param recordsPerSecond records that were accepted
-     * @param refusedPerSecond records that were refused because of a shard's rate
-     * @param openShards open shards of the stream
-     * @param measuredShards open shards whose load is known; fewer for some seconds after a leader has changed
-     * @param shards open shards with load, the hottest first
+     * @param bytesPerSecond the rate of accepted bytes, counting data and partition keys
+     * @param recordsPerSecond the rate of accepted records
+     * @param refusedPerSecond the rate of records rejected by the throughput limit of a shard
+     * @param openShards the number of open shards in the stream
+     * @param measuredShards the number of open shards whose load is known; lower for a few seconds after a leader
+     *     change
+     * @param shards the open shards that have load, hottest first
      */
     public StreamLoad {
         shards = List.copyOf(shards);
     }
 
     /**
-     * Load of one shard.
+     * The load on one shard.
      *
-     * @param shardId for example {@code shardId-000000000003}
-     * @param bytesPerSecond data and partition keys that were accepted
-     * @param recordsPerSecond records that were accepted
-     * @param refusedPerSecond records that were refused because of its rate
-     * @param use part of its write capacity that is used; above 1 when records are refused
-     * @param hotKeys partition keys with a good part of the load, the heaviest first
+     * @param shardId the ID of the shard, for example {@code shardId-000000000003}
+     * @param bytesPerSecond the rate of accepted bytes, counting data and partition keys
+     * @param recordsPerSecond the rate of accepted records
+     * @param refusedPerSecond the rate of records rejected by the throughput limit of the shard
+     * @param use the fraction of the write capacity in use; greater than 1 when records are being rejected
+     * @param hotKeys the partition keys that account for a significant share of the load, heaviest first
      */
     public record Shard(
             String shardId,
@@ -53,14 +54,14 @@ public record StreamLoad(
             List<HotKey> hotKeys) {
 
         /**
-         * Keeps an own copy of the keys.
+         * Creates a load report, copying the hot keys.
          *
-         * @param shardId for example {@code shardId-000000000003}
-         * @param bytesPerSecond data and partition keys that were accepted
-         * @param recordsPerSecond records that were accepted
-         * @param refusedPerSecond records that were refused because of its rate
-         * @param use part of its write capacity that is used; above 1 when records are refused
-         * @param hotKeys partition keys with a good part of the load, the heaviest first
+         * @param shardId the ID of the shard, for example {@code shardId-000000000003}
+         * @param bytesPerSecond the rate of accepted bytes, counting data and partition keys
+         * @param recordsPerSecond the rate of accepted records
+         * @param refusedPerSecond the rate of records rejected by the throughput limit of the shard
+         * @param use the fraction of the write capacity in use; greater than 1 when records are being rejected
+         * @param hotKeys the partition keys that account for a significant share of the load, heaviest first
          */
         public Shard {
             hotKeys = List.copyOf(hotKeys);
@@ -68,10 +69,10 @@ public record StreamLoad(
     }
 
     /**
-     * A partition key with a good part of a shard's load.
+     * A partition key that accounts for a significant share of the load on a shard.
      *
-     * @param partitionKey the key
-     * @param share part of the shard's load that is certainly its own, 0 to 1
+     * @param partitionKey the partition key
+     * @param share a lower bound on the key's share of the shard's load, from 0 to 1
      */
     public record HotKey(String partitionKey, double share) {}
 }

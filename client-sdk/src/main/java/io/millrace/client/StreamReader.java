@@ -7,59 +7,63 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Reads a stream, or one shard of it. The records of a shard come in order, each once. The records of a child shard
- * come after those of all its parents, so the order of each key holds across splits and merges. When a server is lost,
- * the reader goes on at another replica after the last record, without a gap or a repeat. It checks the checksum of
- * each block, and reads a damaged one again from another replica. Made by {@link MillraceClient#reader}.
+ * Reads a stream or one of its shards. The records of a shard are delivered in order, each exactly once. The records of
+ * a child shard follow those of all its parents, so the order of each partition key is preserved across splits and
+ * merges. If a server fails, the reader resumes on another replica after the last record, without gaps or duplicates.
+ * It verifies the checksum of each block and rereads a corrupt block from another replica. Create instances with
+ * {@link MillraceClient#reader}.
  *
- * <p>When the stream is deleted, the reader ends with RESOURCE_NOT_FOUND. It does so even if a new stream has the same
- * name: make a new reader for that one.
+ * <p>If the stream is deleted, the reader fails with RESOURCE_NOT_FOUND, even if a new stream has the same name. Create
+ * a new reader to read the new stream.
  *
- * <p>Use either {@link #poll} from one thread or {@link #forEach}. Any thread may call {@link #close}.
+ * <p>Use either {@link #poll}, from a single thread, or {@link #forEach}. Any thread may call {@link #close}.
  */
 public interface StreamReader extends AutoCloseable {
 
     /**
-     * Next records, all of one shard, in order.
+     * Returns the next records, in order. All returned records belong to the same shard.
      *
-     * @param wait longest wait for a first one
-     * @return empty when none came in time, when all is read, or when the reader is closed
-     * @throws io.millrace.common.error.MillraceException when reading cannot go on, for example RESOURCE_NOT_FOUND once
-     *     the stream is deleted
+     * @param wait the maximum time to wait for the first record
+     * @return the records; empty if none arrived in time, all records have been read, or the reader is closed
+     * @throws io.millrace.common.error.MillraceException if reading cannot continue, for example with
+     *     RESOURCE_NOT_FOUND after the stream is deleted
      */
     List<ReadRecord> poll(Duration wait);
 
     /**
-     * Calls the consumer for each record on the calling thread until all is read or the reader is closed.
+     * Passes each record to the consumer, on the calling thread, until all records have been read or the reader is
+     * closed.
      *
-     * @param consumer gets the records
-     * @throws io.millrace.common.error.MillraceException as {@link #poll}
+     * @param consumer the action to perform for each record
+     * @throws io.millrace.common.error.MillraceException under the same conditions as {@link #poll}
      */
     void forEach(Consumer<? super ReadRecord> consumer);
 
-    /** {@return true when all shards are read to their end and nothing more can come, or the reader is closed} */
+    /**
+     * {@return {@code true} if all shards have been read to their end and no more records can arrive, or if the reader
+     * is closed}
+     */
     boolean isFinished();
 
-    /** {@return the last delivered sequence number per shard id} */
+    /** {@return the sequence number of the last delivered record of each shard, by shard ID} */
     Map<String, SequenceNumber> positions();
 
     /**
-     * {@return how many milliseconds the reader was behind the end of its slowest shard when the servers last said so}
-     * It is 0 only when the reader has delivered every record that was there. While records wait for {@link #poll}, it
-     * is at least 1.
+     * {@return the most recently reported lag of the slowest shard, in milliseconds} The lag is 0 only if the reader
+     * has delivered every available record. It is at least 1 while records are waiting for {@link #poll}.
      */
     long millisBehindLatest();
 
-    /** {@return the number of records that were trimmed by retention before this reader came to them} */
+    /** {@return the number of records that retention removed before this reader reached them} */
     long trimmedRecords();
 
     /**
-     * {@return the number of user records of aggregates whose hash key belongs to another shard than the one that holds
-     * them}
-     * Delivered or left out as {@link ReaderOptions.Aggregates} says.
+     * {@return the number of aggregated user records whose hash key is outside the range of the shard that contains
+     * them} {@link ReaderOptions.Aggregates} determines whether these records are delivered or dropped.
      */
     long outOfRangeRecords();
 
+    /** Stops reading and releases the resources of the reader. */
     @Override
     void close();
 }

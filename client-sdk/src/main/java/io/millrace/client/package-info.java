@@ -1,7 +1,7 @@
 /**
- * The Java client of Millrace. Begin with {@link io.millrace.client.MillraceClient}: it makes producers, readers and
- * consumer groups. Signatures hold only JDK types and value types of {@code io.millrace.common}. Refusals are
- * {@link io.millrace.common.error.MillraceException}s.
+ * The Java client for Millrace. Start with {@link io.millrace.client.MillraceClient}, which creates producers, readers
+ * and consumer groups. Method signatures use only JDK types and value types from {@code io.millrace.common}. Rejected
+ * requests are reported as {@link io.millrace.common.error.MillraceException}.
  */
 @NullMarked
 package io.millrace.client;

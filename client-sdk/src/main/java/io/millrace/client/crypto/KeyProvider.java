@@ -4,31 +4,32 @@ import java.util.Optional;
 import javax.crypto.SecretKey;
 
 /**
- * Gives a client the keys for its payloads, for example from a key management service behind a cache. The client asks
- * for every record, on the thread that puts or processes it. Any thread.
+ * Supplies the keys with which a client encrypts and decrypts payloads, for example from a cache in front of a key
+ * management service. The client requests a key for every record, on the thread that writes or processes the record.
+ * Implementations must be thread-safe.
  */
 public interface KeyProvider {
 
     /**
-     * The key for new records.
+     * Returns the key with which new records are encrypted.
      *
-     * @return the key and its name
+     * @return the key and its ID
      */
     DataKey current();
 
     /**
-     * The key of an id that was current once.
+     * Looks up a current or previous key by its ID.
      *
-     * @param keyId id that came with a record
-     * @return the key; empty when it is not known here, and reading ends with ACCESS_DENIED
+     * @param keyId the key ID that was stored with a record
+     * @return the key, or empty if it is unknown, in which case reading fails with ACCESS_DENIED
      */
     Optional<SecretKey> find(String keyId);
 
     /**
-     * A key and its name.
+     * An encryption key and its ID.
      *
-     * @param id 1 to 255 bytes of UTF-8; travels with each record in clear
-     * @param key AES key of 128, 192 or 256 bits
+     * @param id the key ID, 1 to 255 bytes of UTF-8; it is stored unencrypted with each record
+     * @param key an AES key of 128, 192 or 256 bits
      */
     record DataKey(String id, SecretKey key) {}
 }

@@ -1,4 +1,4 @@
-/** Encryption of payloads in the client: what an application provides. */
+/** Defines the interface that an application implements for client-side encryption of payloads. */
 @NullMarked
 package io.millrace.client.crypto;
 

@@ -57,7 +57,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Makes the big parts of a client and connects them. No other class does. Any thread. */
+/**
+ * Creates the major components of a client and wires them together. No other class does so. This class is thread-safe.
+ */
 public final class ClientCore implements AutoCloseable {
 
     private final Parts parts;
@@ -76,16 +78,16 @@ public final class ClientCore implements AutoCloseable {
     private final Executor callbacks;
 
     /**
-     * What a client is built from.
+     * The dependencies and settings from which a client is built.
      *
-     * @param endpoints servers to begin with
-     * @param opener how an endpoint is reached
-     * @param environment time, timers and randomness
-     * @param ownedEnvironment the environment again when the client must close it
-     * @param callbacks where futures of producers end; empty = an own thread
-     * @param requestTimeout how long one data call may take
-     * @param adminTimeout how long an admin call may take, tries included
-     * @param metrics takes what producers and consumers measure
+     * @param endpoints the bootstrap servers
+     * @param opener the function that opens a channel to an endpoint
+     * @param environment the clock, timers and source of randomness
+     * @param ownedEnvironment the same environment, if the client is responsible for closing it
+     * @param callbacks the executor on which producer futures complete, or empty to use a dedicated thread
+     * @param requestTimeout the timeout of a single data request
+     * @param adminTimeout the timeout of an admin call, including retries
+     * @param metrics the collector for the metrics of producers and consumers
      */
     public record Parts(
             List<String> endpoints,
@@ -110,7 +112,7 @@ public final class ClientCore implements AutoCloseable {
         deliveries = new GrpcDeliveryClient(calls, parts.adminTimeout());
         schemas = new GrpcSchemaClient(calls, parts.adminTimeout());
         data = new DataCalls(calls, parts.requestTimeout());
-        // What a map still says when the client is closed concerns nobody.
+        // Shard map updates that arrive after the client is closed can be discarded.
         mapThread = thread("millrace-client-maps", new ThreadPoolExecutor.DiscardPolicy());
         maps = new SharedMaps(channels, parts.environment(), mapThread);
         shardLimits = new ShardLimits(channels, parts.requestTimeout());
@@ -195,10 +197,10 @@ public final class ClientCore implements AutoCloseable {
     }
 
     /**
-     * Starts a worker of a consumer group and waits until it has joined.
+     * Starts a consumer group worker and waits until it has joined.
      *
-     * @param onStopped is told of shards that stand still
-     * @throws MillraceException when the servers do not take it in
+     * @param onStopped the callback that is notified when a shard stops
+     * @throws MillraceException if the servers reject the worker
      */
     public ConsumerGroup consumerGroup(WorkerSettings settings, Consumer<HeldShard> onStopped) {
         settings.consumer()
@@ -232,7 +234,7 @@ public final class ClientCore implements AutoCloseable {
     private ShardMap mapOf(String stream, ShardMapFollower follower) {
         try {
             ShardMap first = follower.first().get(parts.adminTimeout().toNanos(), TimeUnit.NANOSECONDS);
-            // Another producer or reader may have asked for the first one long ago.
+            // The first map may be stale if another producer or reader requested it long ago.
             return follower.current().orElse(first);
         } catch (ExecutionException e) {
             throw GrpcErrors.fromStatus(e);
@@ -250,7 +252,10 @@ public final class ClientCore implements AutoCloseable {
         }
     }
 
-    /** One daemon thread while there is work. Its queue is bounded by who feeds it: what producers may hold, maps of streams. */
+    /**
+     * Creates an executor with one daemon thread that exists only while there is work. The submitters bound its queue:
+     * it holds only what fits in the producers' buffers, or the shard maps of streams.
+     */
     private static ExecutorService thread(String name, RejectedExecutionHandler afterClose) {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
                 1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named(name), afterClose);
@@ -268,9 +273,9 @@ public final class ClientCore implements AutoCloseable {
     }
 
     /**
-     * Reads one endpoint, or several with commas.
+     * Parses one endpoint or a comma-separated list of endpoints.
      *
-     * @throws MillraceException INVALID_ARGUMENT that says what to write
+     * @throws MillraceException with INVALID_ARGUMENT and a message that describes the expected format
      */
     public static List<String> checkedEndpoints(String endpoints) {
         try {

@@ -8,14 +8,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packs user records of one shard into one record, in the format of the Kinesis Producer Library. It is for
- * applications that put records themselves, for example with an AWS SDK. All records of an aggregate must belong to the
- * same shard, because the aggregate is stored as a whole, by the hash key of its first record. Not thread-safe;
- * reusable after {@link #take}.
+ * Packs user records of one shard into a single record in the format of the Kinesis Producer Library. This class is for
+ * applications that write records directly, for example with an AWS SDK. All records in an aggregate must belong to the
+ * same shard, because the whole aggregate is routed by the hash key of its first record.
+ *
+ * <p>This class is not thread-safe. An instance can be reused after {@link #take}.
  */
 public final class KplAggregator {
 
-    /** Bytes of an aggregate unless told otherwise (AggregationMaxSize). */
+    /** The default maximum size of an aggregate in bytes (AggregationMaxSize). */
     public static final int DEFAULT_MAX_BYTES = 51_200;
 
     private final int maxBytes;
@@ -23,16 +24,16 @@ public final class KplAggregator {
     private final AggregateEncoder encoder = new AggregateEncoder();
     private @Nullable UserRecord first;
 
-    /** Aggregates of up to {@link #DEFAULT_MAX_BYTES}, with as many records as fit. */
+    /** Creates an aggregator that packs as many records as fit in {@link #DEFAULT_MAX_BYTES}. */
     public KplAggregator() {
         this(DEFAULT_MAX_BYTES, Integer.MAX_VALUE);
     }
 
     /**
-     * An aggregator.
+     * Creates an aggregator with the given limits.
      *
-     * @param maxBytes most bytes of an aggregate, at least 64; a larger record is passed on alone
-     * @param maxRecords most user records of an aggregate, at least 1
+     * @param maxBytes the maximum size of an aggregate in bytes, at least 64; a larger record is returned on its own
+     * @param maxRecords the maximum number of user records in an aggregate, at least 1
      */
     public KplAggregator(int maxBytes, int maxRecords) {
         if (maxBytes < 64 || maxRecords < 1) {
@@ -44,11 +45,12 @@ public final class KplAggregator {
     }
 
     /**
-     * Adds a record. An empty aggregator takes every record.
+     * Adds a record. An empty aggregator accepts a record of any size.
      *
-     * @param record the record; its data is not to be changed before {@link #take}
-     * @return false when it does not fit: {@link #take} first, then add it again
-     * @throws io.millrace.common.error.MillraceException VALIDATION when its partition key has no UTF-8 form
+     * @param record the record; its data must not be modified until {@link #take} is called
+     * @return {@code false} if the record does not fit, in which case call {@link #take} and add the record again
+     * @throws io.millrace.common.error.MillraceException with VALIDATION if the partition key cannot be encoded as
+     *     UTF-8
      */
     public boolean add(UserRecord record) {
         byte[] key = Utf8.ofPartitionKey(record.partitionKey());
@@ -62,21 +64,21 @@ public final class KplAggregator {
         return true;
     }
 
-    /** {@return the number of user records that wait} */
+    /** {@return the number of user records in the current aggregate} */
     public int count() {
         return encoder.count();
     }
 
-    /** {@return the bytes of the aggregate as it is now; 0 when empty} */
+    /** {@return the size of the current aggregate in bytes, or 0 if it is empty} */
     public int sizeBytes() {
         return encoder.size();
     }
 
     /**
-     * Gives what was collected, and begins anew.
+     * Returns the collected records as one record and resets the aggregator.
      *
-     * @return what to put: an aggregate with partition key and hash key of its first record; a single user record as it
-     *     came; empty when there is none
+     * @return an aggregate with the partition key and hash key of its first record; the user record itself if only one
+     *     was added; or empty if none were added
      */
     public Optional<UserRecord> take() {
         UserRecord head = first;

@@ -10,30 +10,31 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Unpacks aggregates of the Kinesis Producer Library. A payload that has the magic bytes, but a wrong MD5 or a wrong
- * structure, is an ordinary record. Pure; any thread.
+ * Unpacks aggregates in the format of the Kinesis Producer Library. A payload that starts with the magic bytes but has
+ * a wrong MD5 checksum or an invalid structure is treated as an ordinary record. This class is stateless and
+ * thread-safe.
  */
 public final class KplDeaggregator {
 
     private KplDeaggregator() {}
 
     /**
-     * User records of one stored record, told apart by the range of the shard that holds it.
+     * The user records of one stored record, partitioned by the hash key range of the shard that contains it.
      *
-     * @param inRange those that the shard owns, in order
-     * @param outOfRange those whose hash key belongs to another shard: the aggregate was made before a reshard and stored
-     *     after it. The Kinesis Client Library drops the whole aggregate then, because the Kinesis Producer Library sends
-     *     such records again; other producers do not
+     * @param inRange the records that belong to the shard, in order
+     * @param outOfRange the records whose hash key belongs to another shard, because the aggregate was built before
+     *     resharding and stored after it. The Kinesis Client Library drops the whole aggregate in this case, because
+     *     the Kinesis Producer Library resends such records. Other producers do not resend them.
      */
     public record Parts(List<ReadRecord> inRange, List<ReadRecord> outOfRange) {
 
         /**
-         * Keeps own copies of the lists.
+         * Creates an instance, copying the lists.
          *
-         * @param inRange those that the shard owns, in order
-         * @param outOfRange those whose hash key belongs to another shard: the aggregate was made before a reshard and stored
-         *     after it. The Kinesis Client Library drops the whole aggregate then, because the Kinesis Producer Library sends
-         *     such records again; other producers do not
+         * @param inRange the records that belong to the shard, in order
+         * @param outOfRange the records whose hash key belongs to another shard, because the aggregate was built before
+         *     resharding and stored after it. The Kinesis Client Library drops the whole aggregate in this case,
+         *     because the Kinesis Producer Library resends such records. Other producers do not resend them.
          */
         public Parts {
             inRange = List.copyOf(inRange);
@@ -42,20 +43,20 @@ public final class KplDeaggregator {
     }
 
     /**
-     * Tells aggregates from other payloads.
+     * Checks whether a payload is an aggregate.
      *
-     * @param data payload of a stored record
-     * @return true when the payload is a whole and valid aggregate
+     * @param data the payload of a stored record
+     * @return {@code true} if the payload is a complete and valid aggregate
      */
     public static boolean isAggregate(byte[] data) {
         return AggregateDecoder.decode(data).isPresent();
     }
 
     /**
-     * Takes an aggregate apart.
+     * Extracts the user records from an aggregate.
      *
-     * @param stored a record as it was stored
-     * @return the user records in order, numbered from 0; empty when the stored record is no aggregate
+     * @param stored the record as it was stored
+     * @return the user records, in order and numbered from 0, or empty if the stored record is not an aggregate
      */
     public static Optional<List<ReadRecord>> userRecords(ReadRecord stored) {
         return AggregateDecoder.hasMagic(ByteBuffer.wrap(stored.data()))
@@ -64,21 +65,22 @@ public final class KplDeaggregator {
     }
 
     /**
-     * Takes a record apart, if it can be.
+     * Deaggregates a record if it is an aggregate.
      *
-     * @param stored a record as it was stored
-     * @return its user records in order; the record itself when it is no aggregate
+     * @param stored the record as it was stored
+     * @return the user records, in order, or the record itself if it is not an aggregate
      */
     public static List<ReadRecord> deaggregate(ReadRecord stored) {
         return userRecords(stored).orElseGet(() -> List.of(stored));
     }
 
     /**
-     * As {@link #deaggregate(ReadRecord)}, told apart by the shard's range. A plain record is in its range always.
+     * Deaggregates a record like {@link #deaggregate(ReadRecord)} and partitions the result by the hash key range of
+     * the shard. A record that is not an aggregate is always considered in range.
      *
-     * @param stored a record as it was stored
-     * @param shard hash keys of the shard that holds it
-     * @return its user records
+     * @param stored the record as it was stored
+     * @param shard the hash key range of the shard that contains the record
+     * @return the user records
      */
     public static Parts deaggregate(ReadRecord stored, HashKeyRange shard) {
         Optional<List<ReadRecord>> users = userRecords(stored);

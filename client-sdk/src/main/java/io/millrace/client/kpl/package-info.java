@@ -1,7 +1,8 @@
 /**
- * Aggregates as the Kinesis Producer Library makes them and the Kinesis Client Library reads them: many user records in one
- * stored record. For applications that put or get records themselves; a {@link io.millrace.client.Producer} aggregates and
- * a {@link io.millrace.client.StreamReader} takes apart on their own.
+ * Builds and unpacks aggregates, which hold multiple user records in one stored record, in the format that the Kinesis
+ * Producer Library writes and the Kinesis Client Library reads. This package is for applications that write or fetch
+ * records directly. {@link io.millrace.client.Producer} and {@link io.millrace.client.StreamReader} have built-in
+ * support for aggregation.
  */
 @NullMarked
 package io.millrace.client.kpl;

@@ -2,31 +2,31 @@ package io.millrace.client.metrics;
 
 import java.util.List;
 
-/** Everything that a client measures. Names and labels are stable. The last word of a name is its unit. */
+/** The metrics that a client reports. Names and labels are stable. The last word of each name is its unit. */
 public enum ClientMetric {
-    /** Bytes that a producer holds, queued or in flight. */
+    /** The number of bytes that a producer has queued or in flight. */
     PRODUCER_BUFFERED_BYTES(
             Kind.GAUGE, "millrace_producer_buffered_bytes", "Bytes queued or in flight in producers.", "stream"),
-    /** User records whose future ended well. */
+    /** The number of user records whose future completed successfully. */
     PRODUCER_RECORDS(Kind.COUNTER, "millrace_producer_records", "User records stored.", "stream"),
-    /** Blocks of one shard that were stored. */
+    /** The number of blocks stored. Each block belongs to one shard. */
     PRODUCER_BATCHES(Kind.COUNTER, "millrace_producer_batches", "Blocks of records stored.", "stream"),
-    /** User records per stored block. */
+    /** The number of user records per stored block. */
     PRODUCER_RECORDS_PER_BATCH(
             Kind.DISTRIBUTION, "millrace_producer_records_per_batch", "User records per stored block.", "stream"),
-    /** Times a block was sent, first tries included. */
+    /** The number of times that a block was sent, including first attempts. */
     PRODUCER_ATTEMPTS(Kind.COUNTER, "millrace_producer_attempts", "Times a block was sent.", "stream"),
-    /** Attempts that were refused or had no answer, by error code. */
+    /** The number of attempts that were rejected or received no response, by error code. */
     PRODUCER_ERRORS(Kind.COUNTER, "millrace_producer_errors", "Attempts that failed, by error code.", "stream", "code"),
-    /** Time from send to the record's result, successful ones only. */
+    /** The time from {@code send} to the result, for records that were stored successfully. */
     PRODUCER_PUT_SECONDS(
             Kind.DISTRIBUTION, "millrace_producer_put_seconds", "Time from send to a stored record.", "stream"),
-    /** Shards that a worker of a consumer group holds. */
+    /** The number of shards that a consumer group worker holds. */
     GROUP_SHARDS(Kind.GAUGE, "millrace_group_shards", "Shards held.", "group", "stream"),
-    /** Shards that a worker holds and that stand still because the application failed. */
+    /** The number of shards that a worker holds but has stopped because the application failed. */
     GROUP_STOPPED_SHARDS(
             Kind.GAUGE, "millrace_group_stopped_shards", "Shards that stand still after failures.", "group", "stream"),
-    /** How far reading of a shard was behind its tip when it last heard. */
+    /** The most recently reported lag behind the tip of a shard. */
     GROUP_LAG_SECONDS(
             Kind.GAUGE,
             "millrace_group_lag_seconds",
@@ -34,7 +34,7 @@ public enum ClientMetric {
             "group",
             "stream",
             "shard"),
-    /** Since when a shard has progress that no checkpoint holds; 0 = all is stored. */
+    /** How long a shard has had progress that is not checkpointed, or 0 if all progress is stored. */
     GROUP_CHECKPOINT_AGE_SECONDS(
             Kind.GAUGE,
             "millrace_group_checkpoint_age_seconds",
@@ -42,53 +42,56 @@ public enum ClientMetric {
             "group",
             "stream",
             "shard"),
-    /** Bytes that the shards of a worker hold, read ahead or being processed. */
+    /** The number of bytes that a worker has prefetched or is processing. */
     GROUP_BUFFERED_BYTES(
             Kind.GAUGE, "millrace_group_buffered_bytes", "Bytes read ahead or being processed.", "group", "stream"),
-    /** Records by what became of them: processed, parked or skipped. */
+    /** The number of records by outcome: processed, parked or skipped. */
     GROUP_RECORDS(
             Kind.COUNTER, "millrace_group_records", "Records by what became of them.", "group", "stream", "result"),
-    /** Calls of the application that failed. */
+    /** The number of processor calls that failed. */
     GROUP_FAILURES(Kind.COUNTER, "millrace_group_failures", "Calls of the processor that failed.", "group", "stream"),
-    /** User records of aggregates whose hash key is not of the shard that holds them; they are processed there. */
+    /**
+     * The number of aggregated user records whose hash key is outside the range of the shard that contains them. These
+     * records are processed with that shard.
+     */
     GROUP_FOREIGN_RECORDS(
             Kind.COUNTER,
             "millrace_group_foreign_records",
             "Records of aggregates whose hash key another shard owns.",
             "group",
             "stream"),
-    /** Records that retention removed before they were read. */
+    /** The number of records that retention removed before they were read. */
     GROUP_TRIMMED_RECORDS(
             Kind.COUNTER,
             "millrace_group_trimmed_records",
             "Records trimmed before they were read.",
             "group",
             "stream"),
-    /** Time of one call of the application. */
+    /** The duration of a processor call. */
     GROUP_PROCESSING_SECONDS(
             Kind.DISTRIBUTION,
             "millrace_group_processing_seconds",
             "Time of one call of the processor.",
             "group",
             "stream"),
-    /** Time from the wish to hand a shard over until it was given back. */
+    /** The time from a handover request until the shard was released. */
     GROUP_HANDOVER_SECONDS(
             Kind.DISTRIBUTION,
             "millrace_group_handover_seconds",
             "Time to give a shard back when asked.",
             "group",
             "stream"),
-    /** Shards that were lost without a hand-over. */
+    /** The number of shards that were lost without a handover. */
     GROUP_LOST_SHARDS(
             Kind.COUNTER, "millrace_group_lost_shards", "Shards lost without a hand-over.", "group", "stream");
 
-    /** How a number behaves. */
+    /** The type of a metric. */
     public enum Kind {
-        /** Only grows. */
+        /** A value that only increases. */
         COUNTER,
-        /** Goes up and down; read when asked for. */
+        /** A value that can increase or decrease and is read on demand. */
         GAUGE,
-        /** Many observations; count, sum and quantiles are of interest. */
+        /** A series of observations that is summarized by its count, sum and quantiles. */
         DISTRIBUTION
     }
 
@@ -104,22 +107,22 @@ public enum ClientMetric {
         this.labels = List.of(labels);
     }
 
-    /** {@return how the number behaves, and so which method of {@link ClientMetrics} takes it} */
+    /** {@return the type of this metric, which determines the {@link ClientMetrics} method that accepts it} */
     public Kind kind() {
         return kind;
     }
 
-    /** {@return the name in Prometheus' style, without the {@code _total} of counters} */
+    /** {@return the Prometheus-style name, without the {@code _total} suffix of counters} */
     public String metricName() {
         return metricName;
     }
 
-    /** {@return one sentence for those who look at it} */
+    /** {@return a one-sentence description of this metric} */
     public String help() {
         return help;
     }
 
-    /** {@return the label names, in the order in which values are given} */
+    /** {@return the label names, in the order in which label values are passed} */
     public List<String> labels() {
         return labels;
     }

@@ -3,69 +3,72 @@ package io.millrace.client.metrics;
 import java.util.function.DoubleSupplier;
 
 /**
- * Takes the numbers that a client measures. An implementation passes them on to a metrics library: {@link
- * io.millrace.client.prometheus.PrometheusRegistryMetrics} to Prometheus, {@link
- * io.millrace.client.micrometer.MicrometerMetrics} to Micrometer. Any thread may call the methods, and they must not
- * block. Callers pass one value for each label of the metric. Two handles of the same series add up.
+ * Receives the metrics of a client. An implementation forwards them to a metrics library:
+ * {@link io.millrace.client.prometheus.PrometheusRegistryMetrics} to Prometheus, and
+ * {@link io.millrace.client.micrometer.MicrometerMetrics} to Micrometer.
+ *
+ * <p>Methods may be called from any thread and must not block. Callers pass one value for each label of the metric.
+ * Values reported through different handles for the same series are summed.
  */
 public interface ClientMetrics {
 
-    /** Measures nothing. */
+    /** An implementation that discards all metrics. */
     ClientMetrics NONE = new NoMetrics();
 
     /**
-     * A series of kind COUNTER.
+     * Returns a handle for a counter series.
      *
-     * @param metric what is counted, of kind COUNTER
-     * @param labelValues one value per label of the metric, in its order
-     * @return takes what is counted
+     * @param metric a metric of kind COUNTER
+     * @param labelValues one value for each label of the metric, in the order of the labels
+     * @return the handle that receives increments
      */
     Counter counter(ClientMetric metric, String... labelValues);
 
     /**
-     * A series of kind DISTRIBUTION.
+     * Returns a handle for a distribution series.
      *
-     * @param metric what is observed, of kind DISTRIBUTION
-     * @param labelValues one value per label of the metric, in its order
-     * @return takes the observations
+     * @param metric a metric of kind DISTRIBUTION
+     * @param labelValues one value for each label of the metric, in the order of the labels
+     * @return the handle that receives observations
      */
     Distribution distribution(ClientMetric metric, String... labelValues);
 
     /**
-     * Registers a series of kind GAUGE. Values registered for the same series are added up.
+     * Registers a gauge series. Values that are registered for the same series are summed.
      *
-     * @param metric what is shown, of kind GAUGE
-     * @param value asked for when the metric is read, by any thread; must not block
-     * @param labelValues one value per label of the metric, in its order
-     * @return ends the registration
+     * @param metric a metric of kind GAUGE
+     * @param value the supplier that is called, from any thread, when the metric is read; it must not block
+     * @param labelValues one value for each label of the metric, in the order of the labels
+     * @return a handle that unregisters the gauge when it is closed
      */
     Registration gauge(ClientMetric metric, DoubleSupplier value, String... labelValues);
 
-    /** A number that only grows. */
+    /** A value that only increases. */
     interface Counter {
 
         /**
-         * Adds.
+         * Increments the counter.
          *
-         * @param amount how much, in the metric's unit; not negative
+         * @param amount the increment, in the unit of the metric; must not be negative
          */
         void add(double amount);
     }
 
-    /** Observations of one kind. */
+    /** A series of observations of one quantity. */
     interface Distribution {
 
         /**
-         * Adds an observation.
+         * Records an observation.
          *
-         * @param value what was observed, in the metric's unit
+         * @param value the observed value, in the unit of the metric
          */
         void observe(double value);
     }
 
-    /** A gauge that is being read. */
+    /** The registration of a gauge. Closing it unregisters the gauge. */
     interface Registration extends AutoCloseable {
 
+        /** Unregisters the gauge. */
         @Override
         void close();
     }

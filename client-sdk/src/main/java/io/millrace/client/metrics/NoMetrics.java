@@ -2,7 +2,7 @@ package io.millrace.client.metrics;
 
 import java.util.function.DoubleSupplier;
 
-/** {@link ClientMetrics#NONE}. */
+/** Implements {@link ClientMetrics#NONE}. */
 final class NoMetrics implements ClientMetrics {
 
     @Override

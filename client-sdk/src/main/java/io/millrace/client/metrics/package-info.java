@@ -1,4 +1,4 @@
-/** What a client measures, and the small interface by which it hands the numbers to whatever collects them. */
+/** Defines the metrics of a client and the interface through which they are passed to a collector. */
 @NullMarked
 package io.millrace.client.metrics;
 

@@ -16,19 +16,20 @@ import java.util.function.DoubleSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Binds a client's metrics to a Micrometer registry, as Spring Boot has one. Names have dots, {@code
- * millrace.producer.records}; a Prometheus registry makes {@code millrace_producer_records_total} of it. Distributions have the
- * percentiles 0.5, 0.9, 0.99 and 0.999. Any thread.
+ * Reports the metrics of a client to a Micrometer registry, such as the one that Spring Boot provides. Names are
+ * separated by dots, as in {@code millrace.producer.records}, which a Prometheus registry exports as
+ * {@code millrace_producer_records_total}. Distributions publish the percentiles 0.5, 0.9, 0.99 and 0.999. This class
+ * is thread-safe.
  */
 public final class MicrometerMetrics implements ClientMetrics {
 
     private static final double[] PERCENTILES = {0.5, 0.9, 0.99, 0.999};
 
     private final MeterRegistry registry;
-    /** By name and label values. Guarded by itself. */
+    /** The sums by metric and label values. Guarded by its own monitor. */
     private final Map<List<Object>, Sum> sums = new HashMap<>();
 
-    /** A gauge can be registered once; clients and workers share it. */
+    /** The sum behind a gauge. A gauge can be registered only once, so clients and workers share it. */
     private static final class Sum {
 
         private final List<DoubleSupplier> parts = new CopyOnWriteArrayList<>();
@@ -39,9 +40,9 @@ public final class MicrometerMetrics implements ClientMetrics {
     }
 
     /**
-     * For the registry of the application.
+     * Creates an instance that reports to the given registry.
      *
-     * @param registry where the metrics are registered, each when it is first used
+     * @param registry the registry in which each metric is registered on first use
      */
     public MicrometerMetrics(MeterRegistry registry) {
         this.registry = registry;

@@ -1,4 +1,7 @@
-/** A client's numbers for Micrometer. Needs {@code io.micrometer:micrometer-core}, which is an optional dependency. */
+/**
+ * Reports client metrics to Micrometer. This package requires the optional dependency
+ * {@code io.micrometer:micrometer-core}.
+ */
 @NullMarked
 package io.millrace.client.micrometer;
 

@@ -10,10 +10,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.DoubleSupplier;
 
 /**
- * Binds a client's metrics to a registry of Prometheus' first Java library, {@code io.prometheus:simpleclient}; {@link
- * PrometheusRegistryMetrics} is for the present one. Counters, gauges, and summaries with the quantiles 0.5, 0.9, 0.99 and
- * 0.999 over the last minute. One instance serves any number of clients of a process; two instances cannot share a registry.
- * Any thread.
+ * Reports the metrics of a client to a registry of the legacy Prometheus Java library,
+ * {@code io.prometheus:simpleclient}. For the current library, use {@link PrometheusRegistryMetrics}. Metrics are
+ * exported as counters, gauges, and summaries with the quantiles 0.5, 0.9, 0.99 and 0.999 over the last minute.
+ *
+ * <p>One instance can serve any number of clients in a process, but two instances cannot share a registry. This class
+ * is thread-safe.
  */
 public final class PrometheusMetrics implements ClientMetrics {
 
@@ -25,9 +27,9 @@ public final class PrometheusMetrics implements ClientMetrics {
     private final Map<ClientMetric, SummedGauge> gauges = new ConcurrentHashMap<>();
 
     /**
-     * For the registry that the process exposes.
+     * Creates an instance that reports to the given registry.
      *
-     * @param registry where the metrics are registered, each when it is first used
+     * @param registry the registry in which each metric is registered on first use
      */
     public PrometheusMetrics(CollectorRegistry registry) {
         this.registry = registry;

@@ -6,7 +6,7 @@ import io.prometheus.client.Collector;
 import io.prometheus.client.GaugeMetricFamily;
 import java.util.List;
 
-/** Shows {@link SummedSeries} to {@code simpleclient}. Any thread. */
+/** Exposes a {@link SummedSeries} to {@code simpleclient}. This class is thread-safe. */
 final class SummedGauge extends Collector implements Collector.Describable {
 
     private final ClientMetric metric;

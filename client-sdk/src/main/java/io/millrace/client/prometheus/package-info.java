@@ -1,7 +1,7 @@
 /**
- * A client's numbers for Prometheus. {@link io.millrace.client.prometheus.PrometheusRegistryMetrics} needs {@code
- * io.prometheus:prometheus-metrics-core}, {@link io.millrace.client.prometheus.PrometheusMetrics} {@code
- * io.prometheus:simpleclient}; both are optional dependencies.
+ * Reports client metrics to Prometheus. {@link io.millrace.client.prometheus.PrometheusRegistryMetrics} requires
+ * {@code io.prometheus:prometheus-metrics-core}, and {@link io.millrace.client.prometheus.PrometheusMetrics} requires
+ * {@code io.prometheus:simpleclient}. Both are optional dependencies.
  */
 @NullMarked
 package io.millrace.client.prometheus;

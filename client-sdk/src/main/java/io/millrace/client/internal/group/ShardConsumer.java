@@ -19,12 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Processes one shard of a worker. It reads ahead, unpacks records, gives them to the application in lanes by key, and
- * stops either in order or at once. Any thread.
+ * Processes one shard for a worker. It prefetches and deaggregates records, delivers them to the application in lanes
+ * by partition key, and stops either gracefully or immediately. This class is thread-safe.
  *
- * <p>One lock guards all that changes. Tasks on the pool's threads do the work. {@link #active} counts them, and the
- * last one to end checks whether the shard has come to rest. The application is never called under the lock. Feeds are
- * not either, because they have their own locks and call this class under them.
+ * <p>One lock guards all mutable state. The work is done by tasks on the thread pool. {@link #active} counts these
+ * tasks, and the last one to finish checks whether the shard is finished. The application is never called with the lock
+ * held. Neither are feeds, because they call this class while holding their own locks.
  */
 final class ShardConsumer implements ShardFeed.Listener {
 
@@ -33,15 +33,15 @@ final class ShardConsumer implements ShardFeed.Listener {
     private static final Duration DISTRIBUTION_PAUSE = Duration.ofMillis(50);
     private static final Duration GATE_PAUSE = Duration.ofMillis(50);
 
-    /** What the shard is doing. */
+    /** The processing state of the shard. */
     private enum State {
-        /** Records are given to the application. */
+        /** Records are being delivered to the application. */
         RUNNING,
-        /** What was begun is finished, then the application may store a checkpoint. */
+        /** Work in progress is being finished, after which the application may store a checkpoint. */
         DRAINING,
-        /** The application has failed for good. */
+        /** The application has failed permanently. */
         STOPPED,
-        /** Others may process the shard: nothing more is given. */
+        /** Other workers may be processing the shard, so no more records are delivered. */
         ABORTED
     }
 
@@ -52,7 +52,7 @@ final class ShardConsumer implements ShardFeed.Listener {
     private final FailureRule rule;
     private final CompletableFuture<Void> rested = new CompletableFuture<>();
     private final Object lock = new Object();
-    // Guarded by lock.
+    // Guarded by the lock.
     private final ShardIntake intake;
     private final ShardLanes lanes;
     private State state = State.RUNNING;
@@ -90,31 +90,31 @@ final class ShardConsumer implements ShardFeed.Listener {
         }
     }
 
-    /** Ends when the application runs no more for this shard. */
+    /** Returns a future that completes when the application is no longer running for this shard. */
     CompletableFuture<Void> rested() {
         return rested;
     }
 
-    /** How far the shard is processed without gaps. */
+    /** Returns the position up to which the shard has been processed without gaps. */
     Optional<Position> processed() {
         synchronized (lock) {
             return lanes.processed();
         }
     }
 
-    /** Why the shard stands still. */
+    /** Returns the failure that stopped the shard, if any. */
     Optional<Throwable> failure() {
         synchronized (lock) {
             return Optional.ofNullable(failure);
         }
     }
 
-    /** At least 1 until a server has said that there is nothing more. */
+    /** Returns the lag in milliseconds, which is at least 1 until a server reports that no records remain. */
     long millisBehind() {
         return feed().map(ShardFeed::millisBehind).orElse(1L);
     }
 
-    /** What the application is told of the shard. */
+    /** Returns the state of the shard as it is reported to the application. */
     HeldShard held() {
         return new HeldShard(lease.stream(), lease.shardId(), failure(), counters.processed(), millisBehind());
     }
@@ -123,9 +123,9 @@ final class ShardConsumer implements ShardFeed.Listener {
         feed().ifPresent(ShardFeed::checkServer);
     }
 
-    // ---- what the worker says
+    // ---- Commands from the worker
 
-    /** Begins. */
+    /** Starts processing the shard. */
     void start() {
         parts.budget().enter();
         synchronized (lock) {
@@ -134,7 +134,8 @@ final class ShardConsumer implements ShardFeed.Listener {
         parts.pool().execute(() -> {
             @Nullable Throwable thrown = processor.started();
             if (thrown == null) {
-                // Behind the first calls for the shards that came with this one: connections take longer than those.
+                // Queue this behind the start calls of shards assigned at the same time, because connecting takes
+                // longer than those calls.
                 parts.pool().execute(() -> {
                     openFeed();
                     leave();
@@ -146,7 +147,7 @@ final class ShardConsumer implements ShardFeed.Listener {
         });
     }
 
-    /** Finishes what the application has begun, then says so. */
+    /** Finishes the records that the application has started, and then notifies the worker. */
     void drain() {
         counters.drains(parts.gate().now());
         synchronized (lock) {
@@ -163,12 +164,12 @@ final class ShardConsumer implements ShardFeed.Listener {
         closeFeed();
     }
 
-    /** The group has taken the shard back. */
+    /** Notes that the group has taken the shard back. */
     void released() {
         counters.released(parts.gate().now());
     }
 
-    /** Stops at once: what the application has now it keeps, nothing more is given. */
+    /** Stops immediately. The application keeps the records that it has, but receives no more. */
     void abort() {
         synchronized (lock) {
             if (state != State.ABORTED) {
@@ -181,7 +182,7 @@ final class ShardConsumer implements ShardFeed.Listener {
         closeFeed();
     }
 
-    /** The shard cannot be processed: it stands still until the group takes it back. */
+    /** Stops a shard that cannot be processed. It remains stopped until the group takes it back. */
     private void stop(Throwable cause) {
         Optional<Position> processed;
         synchronized (lock) {
@@ -191,7 +192,7 @@ final class ShardConsumer implements ShardFeed.Listener {
             lanes.clear();
             failure = cause;
             if (state == State.DRAINING) {
-                return; // the next holder tries it
+                return; // the next holder retries the record
             }
             intake.cutOff();
             state = State.STOPPED;
@@ -203,7 +204,7 @@ final class ShardConsumer implements ShardFeed.Listener {
         parts.stopped().accept(held());
     }
 
-    // ---- reading
+    // ---- Reading
 
     private Optional<ShardFeed> feed() {
         synchronized (lock) {
@@ -215,7 +216,7 @@ final class ShardConsumer implements ShardFeed.Listener {
         feed().ifPresent(ShardFeed::close);
     }
 
-    /** Begins to read, or begins again behind what was taken apart. */
+    /** Starts reading, or resumes after the last record that was distributed to the lanes. */
     private void openFeed() {
         Optional<Position> from;
         synchronized (lock) {
@@ -232,7 +233,7 @@ final class ShardConsumer implements ShardFeed.Listener {
             return;
         }
         synchronized (lock) {
-            if (!mayRead()) { // it came to its end while the feed was made
+            if (!mayRead()) { // the shard stopped or ended while the feed was being opened
                 return;
             }
             intake.feed(opened);
@@ -240,12 +241,12 @@ final class ShardConsumer implements ShardFeed.Listener {
         opened.start();
     }
 
-    /** Not once the shard is given back or lost, nor behind its end; under the lock. */
+    /** Returns false once the shard is released, lost or read to its end. The caller must hold the lock. */
     private boolean mayRead() {
         return state == State.RUNNING && !intake.hasEnded();
     }
 
-    /** A piece that is being distributed must be counted as received first. */
+    /** Reopens the feed, but only after any piece that is being distributed has been counted as received. */
     private void reopenFeed() {
         boolean wait;
         synchronized (lock) {
@@ -294,9 +295,9 @@ final class ShardConsumer implements ShardFeed.Listener {
         parts.timers().after(FEED_PAUSE, this::reopenFeed);
     }
 
-    // ---- what was received is taken apart and spread over the lanes, one piece at a time
+    // ---- Deaggregating received pieces and distributing them to the lanes, one piece at a time
 
-    /** Under the lock. */
+    /** Schedules distribution of the next piece if the lanes need more. The caller must hold the lock. */
     private void distributeSoon() {
         if (!distributing && !intake.isEmpty() && lanes.wantMore()) {
             distributing = true;
@@ -315,7 +316,7 @@ final class ShardConsumer implements ShardFeed.Listener {
             if (piece != null) {
                 resumed = distribute(piece, piece.records());
             }
-        } catch (RuntimeException e) { // a block whose structure is wrong although its checksum is right
+        } catch (RuntimeException e) { // a malformed block with a valid checksum
             stop(e);
         }
         synchronized (lock) {
@@ -346,9 +347,9 @@ final class ShardConsumer implements ShardFeed.Listener {
         }
     }
 
-    // ---- the lanes give records to the application, each lane's one after the other
+    // ---- Delivering records to the application, sequentially within each lane
 
-    /** Lets every lane work that has something to do; under the lock. */
+    /** Schedules every lane that has work. The caller must hold the lock. */
     private void scheduleLanes() {
         lanes.forEach(this::schedule);
     }
@@ -387,7 +388,7 @@ final class ShardConsumer implements ShardFeed.Listener {
             return List.of();
         }
         if (!parts.gate().isOpen()) {
-            pause(lane, GATE_PAUSE); // an abort is on its way, unless a heartbeat's answer is just being taken
+            pause(lane, GATE_PAUSE); // an abort is imminent, unless a heartbeat response is being handled
             return List.of();
         }
         return lanes.take(lane);
@@ -406,7 +407,7 @@ final class ShardConsumer implements ShardFeed.Listener {
         parts.progressed().run();
     }
 
-    /** Does what the policy says of records that the application has failed with. */
+    /** Applies the failure policy to records that the application failed to process. */
     private void failed(KeyLane lane, List<LaneRecord> items, Throwable thrown) {
         counters.failed();
         int failures;
@@ -428,7 +429,7 @@ final class ShardConsumer implements ShardFeed.Listener {
             }
             case PARK -> park(lane, items, failures, thrown);
             case RETRY, SPLIT -> {
-                // the lane goes on by itself
+                // The lane continues on its own.
             }
         }
     }
@@ -437,7 +438,7 @@ final class ShardConsumer implements ShardFeed.Listener {
         if (state == State.RUNNING) {
             pause(lane, parts.failures().pauseAfter(failures));
         } else {
-            lane.clear(); // it fails: the next holder tries it
+            lane.clear(); // the next holder retries the failed record
         }
     }
 
@@ -458,16 +459,16 @@ final class ShardConsumer implements ShardFeed.Listener {
             parts.deadLetters().park(item.record(), failures, thrown);
         } catch (RuntimeException e) {
             e.addSuppressed(thrown);
-            stop(e); // never skipped in silence
+            stop(e); // a record is never skipped silently
             return;
         }
         LOG.warn("Parked record {} after {} attempts", item.record(), failures, thrown);
         done(lane, items, Result.PARKED);
     }
 
-    // ---- coming to rest
+    // ---- Finishing
 
-    /** A task has ended. */
+    /** Notes that a task has finished. */
     private void leave() {
         synchronized (lock) {
             active--;
@@ -475,7 +476,7 @@ final class ShardConsumer implements ShardFeed.Listener {
         }
     }
 
-    /** Under the lock. */
+    /** Finishes the shard if no work remains. The caller must hold the lock. */
     private void finishIfIdle() {
         if (active > 0 || finishing) {
             return;
@@ -502,7 +503,7 @@ final class ShardConsumer implements ShardFeed.Listener {
         }
         synchronized (lock) {
             finishing = false;
-            intake.cut(); // not at its end, whatever was processed
+            intake.cut(); // the shard is not complete, regardless of what was processed
         }
         stop(thrown);
         leave();

@@ -14,10 +14,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Decides what a worker of a consumer group does: keep its session and its leases, store checkpoints, hand over shards.
- * It uses its leases only while the coordinator must still count them as the worker's (INV-7): for the failover time
- * after it has <em>sent</em> the last heartbeat that was answered. Pure: it gets events and the time, and returns
- * commands. For one thread.
+ * The state machine of a consumer group worker. It decides when to renew the session and its leases, store checkpoints
+ * and hand over shards. The worker uses its leases only while the coordinator is guaranteed to consider them held
+ * (INV-7), that is, for the failover time after the worker <em>sent</em> the last acknowledged heartbeat.
+ *
+ * <p>This class performs no I/O: it takes events and the current time, and returns commands. It is not thread-safe.
  */
 public final class WorkerMachine {
 
@@ -32,10 +33,10 @@ public final class WorkerMachine {
     private List<WorkerCommand> commands = new ArrayList<>();
     private long nextCheckpoint;
     private long calls;
-    /** Checkpoint calls that are not answered. One that is urgent does not wait for another. */
+    /** The checkpoint requests in flight. An urgent request does not wait for the others. */
     private final Map<Long, Map<FencingToken, Position>> inFlight = new HashMap<>();
 
-    /** Calls that prepare ranges and are not answered. */
+    /** The requests in flight that prepare ranges. */
     private final Map<Long, Map<FencingToken, Prepared>> preparing = new HashMap<>();
 
     private long callAt;
@@ -45,19 +46,19 @@ public final class WorkerMachine {
     private boolean finished;
 
     /**
-     * A worker that has not joined yet.
+     * Creates the state machine of a worker that has not joined yet.
      *
-     * @param checkpointInterval how often progress is stored by itself
+     * @param checkpointInterval the interval between automatic checkpoints
      */
     public WorkerMachine(Duration checkpointInterval) {
         checkpointNanos = checkpointInterval.toNanos();
     }
 
     /**
-     * Takes events that came together: what follows from all of them is done once.
+     * Handles events that arrived together. Work that follows from several of them is done only once.
      *
-     * @param now monotonic clock, nanoseconds since the worker began
-     * @return what to do, in order
+     * @param now the monotonic time, in nanoseconds since the worker started
+     * @return the commands to execute, in order
      */
     public List<WorkerCommand> on(List<WorkerEvent> events, long now) {
         commands = new ArrayList<>();
@@ -177,12 +178,12 @@ public final class WorkerMachine {
                 finish(Optional.of(event.cause()));
             }
             case BROKEN, NOT_LEADER, LEFT -> {
-                // the leases live on; tick() joins again unless the worker closes
+                // The leases remain valid, and tick() rejoins unless the worker is closing.
             }
         }
     }
 
-    /** Whether what was given back in it has arrived, the next session tells. */
+    /** Ends the session. The next session reveals whether the releases sent in this one arrived. */
     private void endSession(Optional<String> leader, long now) {
         session.ended(leader, now);
         leases.values().stream()
@@ -244,7 +245,7 @@ public final class WorkerMachine {
                 commands.add(new WorkerCommand.DrainShard(held.token()));
             }
             case DRAINING, LEAVING, RELEASED, ENDING -> {
-                // on its way
+                // The lease is already being released.
             }
         }
     }
@@ -327,14 +328,14 @@ public final class WorkerMachine {
         });
     }
 
-    /** A checkpoint that was overtaken by the lease's return finds another holder; that is no loss. */
+    /** Handles a rejected checkpoint. If the release of the lease overtook the checkpoint, the lease was not lost. */
     private void refused(HeldLease held) {
         if (held.phase != Phase.RELEASED) {
             abort(held.token(), "a checkpoint was refused: another worker holds the lease");
         }
     }
 
-    /** What follows from the state after any event. */
+    /** Issues the commands that follow from the current state. This runs after every batch of events. */
     private void settle(long now) {
         for (HeldLease held : List.copyOf(leases.values())) {
             completeTickets(held);
@@ -361,7 +362,7 @@ public final class WorkerMachine {
         held.takePreparing().forEach(ticket -> commands.add(new WorkerCommand.TicketRefused(ticket, reason)));
     }
 
-    /** Stores ranges that the application waits for, but for those that are on their way. */
+    /** Stores the ranges that the application is waiting for, except those already in flight. */
     private void prepare(long now) {
         if (preparing.size() >= MAX_CALLS || now < callAt) {
             return;
@@ -379,7 +380,7 @@ public final class WorkerMachine {
         }
     }
 
-    /** What was processed goes with the lease, so that a hand-over waits for no checkpoint. */
+    /** Releases leases together with their progress, so that a handover does not wait for a checkpoint. */
     private void release() {
         if (!session.isJoined()) {
             return;
@@ -397,7 +398,7 @@ public final class WorkerMachine {
         }
     }
 
-    /** Stores what is not on its way yet, when there is something of that kind. */
+    /** Stores all positions that are not yet in flight, if any of them belongs to a lease of the given kind. */
     private void store(long now, Predicate<HeldLease> kind) {
         boolean wanted = leases.values().stream().anyMatch(held -> kind.test(held) && isUnsent(held));
         if (!wanted || inFlight.size() >= MAX_CALLS || now < callAt) {
@@ -439,7 +440,7 @@ public final class WorkerMachine {
         commands.add(new WorkerCommand.Finish(failure));
     }
 
-    /** INV-7: others may hold the leases from now on. */
+    /** Aborts all leases once the failover time has passed, because other workers may now hold them (INV-7). */
     private void expire(long now) {
         if (!leases.isEmpty() && now >= session.actUntil()) {
             abortAll("no heartbeat was answered for " + session.failoverMillis() + " ms");

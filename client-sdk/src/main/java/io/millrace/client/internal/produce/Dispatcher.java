@@ -33,10 +33,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves a producer's records from lanes into calls, and answers back into lanes. It has no thread of its own: callers
- * of {@code send}, threads that deliver answers, and the timer do the work. One lock guards lanes and senders. Blocks
- * are encoded and calls started outside of the lock, by one thread at a time and in the order in which the blocks were
- * cut. So a shard's blocks leave in sequence.
+ * Moves the records of a producer from lanes into requests, and passes the responses back to the lanes. The dispatcher
+ * has no thread of its own. Its work is done by the callers of {@code send}, the threads that deliver responses, and
+ * the timer.
+ *
+ * <p>One lock guards the lanes and senders. Blocks are encoded and requests are started outside the lock, by one thread
+ * at a time and in the order in which the blocks were closed. The blocks of a shard are therefore sent in sequence.
  */
 final class Dispatcher implements AutoCloseable {
 
@@ -44,8 +46,8 @@ final class Dispatcher implements AutoCloseable {
     private static final long ORPHANED_NANOS = Duration.ofMillis(500).toNanos();
 
     /**
-     * A server that has said nothing for so long may have vanished without a word, which TCP notices after some more seconds. Then its
-     * calls wait for the next leader only.
+     * A server that has been silent for this long may have failed without closing the connection, which TCP detects
+     * only several seconds later. Its requests then wait only until a new leader is known.
      */
     private static final long SILENT_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -64,7 +66,7 @@ final class Dispatcher implements AutoCloseable {
     private final Set<BlockCall> underWay = ConcurrentHashMap.newKeySet();
     private final Signals starting = Signals.idle();
     private final io.millrace.common.env.Timers.Timer sweeper;
-    // Belongs to the thread that starts calls.
+    // Confined to the thread that is starting requests.
     private final BlockBuilder builder;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -76,10 +78,10 @@ final class Dispatcher implements AutoCloseable {
     private ShardLimiter.Rate rate = ShardLimiter.Rate.UNLIMITED;
 
     /**
-     * What a dispatcher works with.
+     * The dependencies of a dispatcher.
      *
-     * @param maps the stream's shard map, which has a first map already
-     * @param decided takes decided blocks, on any thread, outside of the lock
+     * @param maps the follower of the stream's shard map, which has already received its first map
+     * @param decided the callback that receives completed blocks; it is called on any thread, outside the lock
      */
     record Parts(
             ShardMapFollower maps,
@@ -115,7 +117,7 @@ final class Dispatcher implements AutoCloseable {
         return lane;
     }
 
-    /** Bounds what is sent to each shard from now on. */
+    /** Sets the rate limit for each shard. */
     void limit(ShardLimiter.Rate perShard) {
         lock.lock();
         try {
@@ -127,11 +129,11 @@ final class Dispatcher implements AutoCloseable {
     }
 
     private ProducerId newId() {
-        // Zero means "none"; a random 0 is as likely as any other number.
+        // Zero means "none", and a random number can be zero, so one bit is always set.
         return shape.idempotent() ? new ProducerId(random.nextLong(), random.nextLong() | 1) : ProducerId.NONE;
     }
 
-    /** Queues a record and sends what may be sent. Returns why not, if it takes no more. */
+    /** Queues a record and sends whatever is ready. Returns an error if records are no longer accepted. */
     Optional<MillraceException> append(Draft record) {
         lock.lock();
         try {
@@ -152,7 +154,7 @@ final class Dispatcher implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** All records without result; none of them waits for a fuller block any longer. */
+    /** Returns all records that have no result yet, and stops them from waiting for fuller blocks. */
     List<Pending> undecided() {
         List<Pending> all = new ArrayList<>();
         lock.lock();
@@ -171,7 +173,7 @@ final class Dispatcher implements AutoCloseable {
         return all;
     }
 
-    /** Takes no more records; those queued go on. */
+    /** Stops accepting records. Records that are already queued are still sent. */
     void end(MillraceException why) {
         lock.lock();
         try {
@@ -183,7 +185,7 @@ final class Dispatcher implements AutoCloseable {
         }
     }
 
-    /** Gives up all records without result; returns them. */
+    /** Fails all records that have no result yet and returns them. */
     Completions failAll(MillraceException why) {
         Completions done = new Completions();
         lock.lock();
@@ -202,9 +204,9 @@ final class Dispatcher implements AutoCloseable {
         sweeper.cancel();
     }
 
-    // Under the lock.
+    // The following methods must be called with the lock held.
 
-    /** Whoever offers also has the calls made, once all is offered. */
+    /** Offers a lane to its sender. The caller must create the requests after it has offered all lanes. */
     private void offer(Lane lane, long now) {
         if (lane.queued) {
             return;
@@ -221,7 +223,7 @@ final class Dispatcher implements AutoCloseable {
         }
     }
 
-    /** Hands a drained lane's records on, or offers the lane. */
+    /** Hands the records of a drained lane over to its successors, or otherwise offers the lane. */
     private void settle(Lane lane, long now) {
         if (!lane.isDrained()) {
             offer(lane, now);
@@ -234,14 +236,14 @@ final class Dispatcher implements AutoCloseable {
         if (lane.isIdle()) {
             stranded.remove(lane);
         } else {
-            // Nobody has said where its records go: the shard is asked again.
+            // The child shards are not known yet, so ask the closed shard again.
             stranded.add(lane);
             lane.strand(now);
             offer(lane, now);
         }
     }
 
-    // Not under the lock.
+    // The following methods must be called without the lock.
 
     private void wake(Lane lane) {
         lock.lock();
@@ -268,7 +270,7 @@ final class Dispatcher implements AutoCloseable {
             long now = now();
             for (Lane lane : change.uids().map(table::lanes).orElseGet(table::lanes)) {
                 map.flatMap(m -> m.byUid(lane.shard().uid())).ifPresentOrElse(lane::update, lane::shardGone);
-                // Of thousands of shards most are not being written to: their lanes go when the next record comes.
+                // With thousands of shards, most lanes are idle. They are settled when their next record arrives.
                 if (!lane.isIdle()) {
                     settle(lane, now);
                 }
@@ -302,7 +304,7 @@ final class Dispatcher implements AutoCloseable {
         startCalls();
         underWay.forEach(call -> leaveIfSilent(call, now));
         if (orphaned) {
-            maps.recheck(); // a shard has been closed for long, and neither its server nor this map names its children
+            maps.recheck(); // a shard closed long ago, but neither its server nor this map names its children
         }
     }
 
@@ -359,7 +361,7 @@ final class Dispatcher implements AutoCloseable {
             }
             verdicts = call.verdicts(refusal);
         }
-        // Before the lanes are looked at: their records go where the map says.
+        // Update the map before processing the lanes, because it determines where their records go.
         Map<Long, List<MapShard>> children = call.children(verdicts);
         if (!children.isEmpty()) {
             maps.hintChildren(children);
@@ -393,7 +395,7 @@ final class Dispatcher implements AutoCloseable {
         }
     }
 
-    /** Follows leader hints, and asks another server for the map when answers say that this one is old. */
+    /** Follows leader hints, and asks another server for the shard map if the responses show that it is stale. */
     private void heed(BlockCall call, List<BlockVerdict> verdicts) {
         boolean stale = false;
         for (int i = 0; i < call.size(); i++) {

@@ -17,18 +17,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of one producer's records into one shard: what waits, what is in flight, what must be sent again, and under which
- * producer id and sequence. A state machine without time, threads or I/O, guarded by the producer's lock.
+ * The path of one producer's records into one shard. A lane tracks which blocks are waiting, in flight or due for a
+ * retry, and their producer ID and sequence. It is a state machine without clocks, threads or I/O, and is guarded by
+ * the producer's lock.
  *
- * <p>Order. Blocks get sequences when first sent, and the server takes a block only behind its predecessor. One call of a
- * shard is in flight; it may hold several blocks, at most five, which is what servers remember of a producer. While it is in
- * flight records gather. What was not stored is resent one by one in order before anything new. A block that is given up
- * (refused for good, or too old) leaves a gap in the sequence, so the lane takes a new producer id ({@link BlockNumbers});
- * before that it resends blocks that may be stored under the old id until it knows.
+ * <p><b>Ordering.</b> A block is assigned its sequence when it is first sent, and the server accepts a block only after
+ * its predecessor. Each shard has one request in flight, which may carry up to five blocks, the number that servers
+ * remember per producer. Records accumulate while the request is in flight. Blocks that were not stored are resent one
+ * at a time, in order, before any new block. An abandoned block (permanently rejected or expired) leaves a gap in the
+ * sequence, so the lane switches to a new producer ID (see {@link BlockNumbers}). Before switching, it resends the
+ * blocks that may have been stored under the old ID until their outcome is known.
  *
- * <p>Close. Once the shard is closed, nothing but blocks that may be stored is sent. When none is left the lane is {@link
- * #isDrained drained} and its records, in order, belong to the child shards. While those are not known the first block
- * is sent again and again, for the sake of its refusal.
+ * <p><b>Closing.</b> Once the shard is closed, the lane sends only blocks that may have been stored. When none remain,
+ * the lane is {@linkplain #isDrained drained}, and its records move, in order, to the child shards. Until the children
+ * are known, the lane keeps resending its first block, because the rejection will name them.
  */
 final class Lane {
 
@@ -47,22 +49,22 @@ final class Lane {
     private boolean pausing;
     private long pausedUntil;
     private int failures;
-    /** Why no block is stored at the moment: the last refusal that is more than that of a successor. */
+    /** The reason why blocks are not being stored: the last rejection that was not merely about block order. */
     private @Nullable MillraceException obstacle;
 
     private final Linger gathering;
-    /** Bytes of the last block that was sent: the next one will be like it. */
+    /** The size in bytes of the last block sent, used as an estimate for the next one. */
     private int typicalBytes;
 
     final ShardLimiter limiter = new ShardLimiter();
 
-    /** Is in a sender's queue. Belongs to {@link Sender}. */
+    /** Whether the lane is in a sender's queue. Owned by {@link Sender}. */
     boolean queued;
-    /** For how many bytes it counts there. Belongs to {@link Sender}. */
+    /** The number of bytes that the lane accounts for in that queue. Owned by {@link Sender}. */
     long queuedBytes;
-    /** A timer will wake the lane. Belongs to {@link Dispatcher}. */
+    /** Whether a timer is set to wake the lane. Owned by {@link Dispatcher}. */
     boolean timerSet;
-    /** Where the blocks in flight were sent. Belongs to {@link Dispatcher}. */
+    /** The sender of the blocks in flight. Owned by {@link Dispatcher}. */
     @Nullable
     Sender sender;
 
@@ -77,7 +79,7 @@ final class Lane {
         return shard;
     }
 
-    /** The map has changed: another leader ends a pause, a closed shard closes the lane. */
+    /** Applies a shard map change. A new leader ends any backoff, and a closed shard closes the lane. */
     void update(MapShard now) {
         if (!now.leader().equals(shard.leader()) && !now.leader().isEmpty()) {
             pausing = false;
@@ -87,7 +89,7 @@ final class Lane {
         shard = now;
     }
 
-    /** The shard is not in the map: it has expired, or this map is older than what named it. */
+    /** Notes that the shard is not in the map: it has expired, or the map is older than the hint that named it. */
     void shardGone() {
         absent = true;
     }
@@ -105,7 +107,7 @@ final class Lane {
         last.add(record);
     }
 
-    /** Bytes of the block that {@link #take} would give, nearly. */
+    /** Returns the approximate size in bytes of the block that {@link #take} would return. */
     int nextBytes() {
         @Nullable Batch next = retry.isEmpty() ? waiting.peekFirst() : retry.get(0);
         return next == null ? 0 : next.bytes();
@@ -119,12 +121,12 @@ final class Lane {
         return !inFlight.isEmpty();
     }
 
-    /** True when {@link #take} would give a block. */
+    /** Returns whether {@link #take} would return a block. */
     boolean isSendable(long now) {
         return isEligible() && waitNanos(now) == 0;
     }
 
-    /** True when nothing but time keeps {@link #take} from giving a block. */
+    /** Returns whether {@link #take} would return a block once all delays have passed. */
     private boolean isEligible() {
         if (!inFlight.isEmpty()) {
             return false;
@@ -134,26 +136,27 @@ final class Lane {
                 : !isClosed() || stranded || firstMaybeStored().isPresent();
     }
 
-    /** Nanoseconds until a pause, the rate limit and the wait for a fuller block are over. */
+    /** Returns the nanoseconds until the backoff, the rate limit and the wait for a fuller block have all ended. */
     private long waitNanos(long now) {
         long pause = isPausing(now) ? pausedUntil - now : 0;
         long gather = retry.isEmpty() ? gathering.waitNanos(waiting, now) : 0;
         return Math.max(Math.max(pause, gather), limiter.waitNanos(now));
     }
 
-    /** When to ask again whether it {@link #isSendable}, if only time keeps it from that. */
+    /** Returns the delay before {@link #isSendable} should be checked again, or empty if waiting is not enough. */
     Optional<Duration> delay(long now) {
         return isEligible() ? Optional.of(Duration.ofNanos(waitNanos(now))) : Optional.empty();
     }
 
-    /** Does not wait for fuller blocks until all that waits now is sent. */
+    /** Stops waiting for fuller blocks until everything that is currently queued has been sent. */
     void hurry() {
         gathering.hurry(waiting);
     }
 
     /**
-     * True when {@link #take} would give another block for the call that took the last one. Only one call of a shard is in
-     * flight: calls may overtake each other on the way, the blocks of one call cannot.
+     * Returns whether {@link #take} would return another block for the request that took the previous one. Only one
+     * request per shard is in flight, because requests may be reordered in transit, whereas the blocks within one
+     * request cannot be.
      */
     boolean hasMoreForCall(long now) {
         return retry.isEmpty()
@@ -166,7 +169,10 @@ final class Lane {
                 && inFlight.stream().allMatch(batch -> batch.attempts == 1);
     }
 
-    /** The next block to send, moved to those in flight. Only when {@link #isSendable} or {@link #hasMoreForCall}. */
+    /**
+     * Returns the next block to send and marks it as in flight. Call this only if {@link #isSendable} or
+     * {@link #hasMoreForCall} is true.
+     */
     Batch take(long now) {
         Batch next = retry.isEmpty() ? waiting.removeFirst() : takeAgain();
         if (next.sequence == Batch.UNASSIGNED && inFlight.isEmpty()) {
@@ -181,7 +187,10 @@ final class Lane {
         return next;
     }
 
-    /** A block to resend: while the id is about to change or the shard is closed, those that may be stored come first. */
+    /**
+     * Returns a block to resend. If the producer ID is about to change or the shard is closed, blocks that may have
+     * been stored come first.
+     */
     private Batch takeAgain() {
         Optional<Batch> doubtful = numbers.isRenewing() || isClosed() ? firstMaybeStored() : Optional.empty();
         if (doubtful.isPresent()) {
@@ -196,10 +205,10 @@ final class Lane {
         return retry.stream().filter(batch -> batch.maybeStored).findFirst();
     }
 
-    /** A block was answered. Blocks that are decided by it go to the completions. */
+    /** Handles the response for a block, and adds the blocks that it completes to {@code done}. */
     void answered(Batch batch, BlockVerdict verdict, Completions done) {
         if (!inFlight.remove(batch)) {
-            return; // given up meanwhile
+            return; // abandoned in the meantime
         }
         batch.lastRefusal = verdict.refusal();
         obstacle = verdict.isOnlyAboutOrder() ? obstacle : verdict.refusal();
@@ -227,7 +236,7 @@ final class Lane {
                 again(batch);
             }
             case OUT_OF_ORDER -> {
-                // Only the last five and the next sequence are taken: a block out of order was never stored.
+                // The server accepts only the last five sequences and the next one, so this block was never stored.
                 batch.maybeStored = false;
                 strike(batch, done);
             }
@@ -241,12 +250,15 @@ final class Lane {
         return refusal != null && refusal.code() == ErrorCode.THROUGHPUT_EXCEEDED;
     }
 
-    /** The sequence did not fit: normal behind an undecided predecessor, else the shard has forgotten the producer. */
+    /**
+     * Handles a sequence mismatch. This is expected after a predecessor whose outcome is still open. Otherwise it means
+     * that the shard has evicted the producer.
+     */
     private void strike(Batch batch, Completions done) {
         if (hasEarlier(batch)) {
             again(batch);
         } else if (batch.strikes == 0 && batch.sequence > 0) {
-            // The predecessor may have been decided between this answer and now: ask once more.
+            // The predecessor may have completed since this response was sent, so retry once more.
             batch.strikes++;
             again(batch);
         } else if (batch.maybeStored) {
@@ -266,7 +278,7 @@ final class Lane {
         return Stream.concat(inFlight.stream(), retry.stream()).anyMatch(other -> BlockNumbers.isEarlier(other, batch));
     }
 
-    /** Blocks that are taken only behind this one: when it is not stored, they are not. */
+    /** Returns the blocks that are accepted only after this one, and so cannot be stored unless it is. */
     private Stream<Batch> successors(Batch batch) {
         return Stream.concat(inFlight.stream(), retry.stream()).filter(other -> BlockNumbers.isEarlier(batch, other));
     }
@@ -282,7 +294,7 @@ final class Lane {
         done.failed(batch, failure);
     }
 
-    /** Sends nothing until then. */
+    /** Suspends sending until the given time. */
     void pauseUntil(long nanos) {
         pausing = true;
         pausedUntil = nanos;
@@ -295,19 +307,19 @@ final class Lane {
         return pausing;
     }
 
-    /** Failed answers since the last block was stored. */
+    /** Returns the number of failed responses since a block was last stored. */
     int failures() {
         return failures;
     }
 
-    /** True once a block was stored. */
+    /** Returns whether any block has been stored. */
     boolean hasStored() {
         return stored;
     }
 
     /**
-     * The lane is drained and nobody knows yet where its records belong. From now on its first refused block is sent again: the
-     * refusal names the children as soon as the server knows them.
+     * Notes that the lane is drained but its child shards are not known yet. From now on, its first rejected block is
+     * resent, because the rejection names the children as soon as the server knows them.
      */
     void strand(long now) {
         if (!stranded) {
@@ -316,12 +328,12 @@ final class Lane {
         }
     }
 
-    /** True when it was stranded before, and is so still. */
+    /** Returns whether the lane was already stranded at the given time and still is. */
     boolean isStrandedSince(long nanos) {
         return stranded && strandedAt - nanos <= 0 && !isIdle();
     }
 
-    /** Gives up what is too old, but for blocks in flight, whose calls end by themselves. */
+    /** Fails expired blocks, except those in flight, whose requests time out on their own. */
     void expire(long now, Completions done) {
         while (!retry.isEmpty() && retry.get(0).isExpired(now)) {
             Batch batch = retry.remove(0);
@@ -331,7 +343,7 @@ final class Lane {
             Batch batch = waiting.removeFirst();
             giveUp(batch, tooOld(batch), done);
         }
-        // A pause is about the blocks that were refused: new ones do not wait for it.
+        // The backoff applies to the rejected blocks, so new blocks do not wait for it.
         pausing &= !isIdle();
     }
 
@@ -339,7 +351,7 @@ final class Lane {
         return batch.tooOld(Optional.ofNullable(obstacle));
     }
 
-    /** Gives up everything, blocks in flight too. */
+    /** Fails all blocks, including those in flight. */
     void failAll(MillraceException ifNotSent, Completions done) {
         for (Batch batch : inFlight) {
             done.failed(
@@ -359,12 +371,12 @@ final class Lane {
         waiting.clear();
     }
 
-    /** True when the shard is closed and every block sent to it is decided. */
+    /** Returns whether the shard is closed and the outcome of every block sent to it is known. */
     boolean isDrained() {
         return isClosed() && inFlight.isEmpty() && firstMaybeStored().isEmpty();
     }
 
-    /** Takes out all records that are not stored, in order. */
+    /** Removes and returns all records that are not stored, in order. */
     List<Draft> drain() {
         List<Draft> left = new ArrayList<>();
         for (Batch batch : retry) {
@@ -377,7 +389,7 @@ final class Lane {
         return left;
     }
 
-    /** Adds all records without result. */
+    /** Adds all records that have no result yet to {@code out}. */
     void collect(List<Pending> out) {
         inFlight.forEach(batch -> out.addAll(batch.records()));
         retry.forEach(batch -> out.addAll(batch.records()));

@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@link Producer}: it checks records, keeps them within the byte budget, and gives them to the {@link
- * Dispatcher}.
+ * Implements {@link Producer}. This class validates records, keeps them within the byte budget, and passes them to the
+ * {@link Dispatcher}.
  */
 public final class StreamProducer implements Producer {
 
@@ -52,12 +52,12 @@ public final class StreamProducer implements Producer {
     private final Runnable onClose;
 
     /**
-     * What a producer works with.
+     * The dependencies of a producer.
      *
-     * @param callbacks where futures end
-     * @param limits what a shard takes
-     * @param metrics takes what is measured
-     * @param onClose runs once the producer is closed
+     * @param callbacks the executor on which futures complete
+     * @param limits the throughput limits of a shard
+     * @param metrics the collector for metrics
+     * @param onClose the action to run after the producer is closed
      */
     public record Parts(
             ShardMapFollower maps,
@@ -133,7 +133,7 @@ public final class StreamProducer implements Producer {
         return record.result;
     }
 
-    /** A record that never left. */
+    /** Returns a failed future for a record that was never sent. */
     private static CompletableFuture<PutResult> refused(MillraceException why) {
         String message = Optional.ofNullable(why.getMessage()).orElse(why.code().name());
         return CompletableFuture.failedFuture(new PutFailedException(why.code(), message, List.of()));
@@ -151,7 +151,7 @@ public final class StreamProducer implements Producer {
         }
     }
 
-    /** The rules of a record that do not depend on the stream (AWS API, PutRecord). */
+    /** Checks the constraints on a record that do not depend on the stream, as defined by the AWS PutRecord API. */
     private static Optional<MillraceException> check(String partitionKey, byte[] key, byte[] data) {
         int characters =
                 key.length <= MAX_KEY_CHARACTERS ? key.length : partitionKey.codePointCount(0, partitionKey.length());
@@ -203,7 +203,7 @@ public final class StreamProducer implements Producer {
         return new CloseReport(asSent(left.notStored()), asSent(left.outcomeUnknown()));
     }
 
-    /** Records as the application gave them. */
+    /** Restores the records to the form in which the application supplied them. */
     private List<UserRecord> asSent(List<Draft> records) {
         return records.stream().map(this::asSent).toList();
     }
@@ -227,14 +227,14 @@ public final class StreamProducer implements Producer {
         }
     }
 
-    /** Waits for results; which they are is their futures' business. */
+    /** Waits for the records to complete. Their futures report the outcomes. */
     private static void await(List<Pending> records, Duration wait) {
         CompletableFuture<?>[] results =
                 records.stream().map(record -> record.result).toArray(CompletableFuture<?>[]::new);
         try {
             CompletableFuture.allOf(results).get(wait.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            // the records' futures tell
+            // The futures of the records report the failure.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
