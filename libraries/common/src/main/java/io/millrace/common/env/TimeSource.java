@@ -2,16 +2,25 @@ package io.millrace.common.env;
 
 import io.millrace.common.clock.ClusterTime;
 
-/** Two clocks that must not be mixed. */
+/** Provides a wall clock and a monotonic clock. Their values must not be mixed. */
 public interface TimeSource {
 
-    /** Milliseconds since the epoch; may jump. On a server it is the cluster's time, see {@link ClusterClock}. */
+    /**
+     * {@return the time in milliseconds since the epoch} This clock may jump. On a server it is the cluster time; see
+     * {@link ClusterClock}.
+     */
     long wallMillis();
 
-    /** Nanoseconds since some moment; only for differences; never goes back. */
+    /**
+     * {@return the nanoseconds since an arbitrary origin} This clock never goes backward, and only differences between
+     * its values are meaningful.
+     */
     long monotonicNanos();
 
-    /** The same as {@link #wallMillis}, with what is thought of it: for what cannot be undone, such as forgetting old records. */
+    /**
+     * {@return the same time as {@link #wallMillis}, with an assessment of its reliability} Use this for irreversible
+     * actions, such as deleting expired records.
+     */
     default ClusterTime clusterTime() {
         return ClusterTime.of(wallMillis());
     }

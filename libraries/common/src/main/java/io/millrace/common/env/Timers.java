@@ -2,18 +2,30 @@ package io.millrace.common.env;
 
 import java.time.Duration;
 
-/** Runs short tasks later on the environment's timer thread. A task must not block and must not throw. */
+/** Schedules short tasks on the timer thread of the environment. A task must not block or throw an exception. */
 public interface Timers {
 
-    /** Runs the task once after the delay. */
+    /**
+     * Runs a task once after a delay.
+     *
+     * @param delay the time to wait
+     * @param task the task to run
+     * @return a handle that cancels the task
+     */
     Timer after(Duration delay, Runnable task);
 
-    /** Runs the task again and again with this pause between the end of one run and the start of the next. */
+    /**
+     * Runs a task repeatedly with a fixed delay.
+     *
+     * @param pause the delay between the end of one run and the start of the next
+     * @param task the task to run
+     * @return a handle that cancels the task
+     */
     Timer every(Duration pause, Runnable task);
 
-    /** Something scheduled. */
+    /** A handle for a scheduled task. */
     interface Timer {
-        /** Keeps the task from running again; one that runs now is not interrupted. */
+        /** Prevents future runs of the task. A run that is in progress is not interrupted. */
         void cancel();
     }
 }

@@ -1,11 +1,11 @@
 package io.millrace.common.error;
 
-/** Whose doing an error is; decides log level and alerting. */
+/** The cause of an error, which determines its log level and whether it triggers alerts. */
 public enum Blame {
-    /** The caller sent something wrong. */
+    /** The caller sent an invalid request. */
     CALLER,
-    /** A fault of the service. */
+    /** The service failed. */
     SERVICE,
-    /** More was asked than is provisioned or available. */
+    /** Demand exceeded the provisioned or available capacity. */
     CAPACITY
 }

@@ -1,61 +1,61 @@
 package io.millrace.common.error;
 
 /**
- * The only table of errors. It says what each error is on gRPC and on the Kinesis port, whether to try again, and who
- * has caused it. The constants are part of the protocol: never rename one.
+ * The single table of error codes. Each code defines its gRPC status, its Kinesis exception, whether the request should
+ * be retried, and who caused the error. The constants are part of the protocol and must never be renamed.
  */
 public enum ErrorCode {
-    /** A request member is malformed or breaks a constraint. */
+    /** A request field is malformed or violates a constraint. */
     VALIDATION("INVALID_ARGUMENT", "ValidationException", Retry.NEVER, Blame.CALLER),
-    /** A request is well-formed but its values do not fit the resource. */
+    /** The request is well-formed, but its values are not valid for the resource. */
     INVALID_ARGUMENT("INVALID_ARGUMENT", "InvalidArgumentException", Retry.NEVER, Blame.CALLER),
-    /** No such stream, shard or consumer. */
+    /** The resource, such as a stream, shard or consumer, does not exist. */
     RESOURCE_NOT_FOUND("NOT_FOUND", "ResourceNotFoundException", Retry.NEVER, Blame.CALLER),
-    /** The resource exists already, or is in a state that does not allow the call. */
+    /** The resource already exists, or its state does not allow the operation. */
     RESOURCE_IN_USE("FAILED_PRECONDITION", "ResourceInUseException", Retry.NEVER, Blame.CALLER),
-    /** A limit of the active profile would be exceeded. */
+    /** The request would exceed a limit of the active profile. */
     LIMIT_EXCEEDED("RESOURCE_EXHAUSTED", "LimitExceededException", Retry.NEVER, Blame.CALLER),
-    /** The shard's provisioned throughput is used up; nothing was stored. */
+    /** The provisioned throughput of the shard is exceeded. Nothing was stored. */
     THROUGHPUT_EXCEEDED("RESOURCE_EXHAUSTED", "ProvisionedThroughputExceededException", Retry.BACKOFF, Blame.CAPACITY),
-    /** The iterator is older than 5 minutes. */
+    /** The shard iterator is older than 5 minutes. */
     EXPIRED_ITERATOR("FAILED_PRECONDITION", "ExpiredIteratorException", Retry.NEVER, Blame.CALLER),
     /** The pagination token is older than 5 minutes. */
     EXPIRED_NEXT_TOKEN("FAILED_PRECONDITION", "ExpiredNextTokenException", Retry.NEVER, Blame.CALLER),
-    /** The caller may not do this. */
+    /** The caller does not have permission to perform the operation. */
     ACCESS_DENIED("PERMISSION_DENIED", "AccessDeniedException", Retry.NEVER, Blame.CALLER),
-    /** The caller did not prove who it is. */
+    /** The caller did not provide valid credentials. */
     UNAUTHENTICATED("UNAUTHENTICATED", "UnrecognizedClientException", Retry.NEVER, Blame.CALLER),
-    /** The shard is closed: its children take the records. Nothing was stored. */
+    /** The shard is closed, and its children now accept the records. Nothing was stored. */
     SHARD_CLOSED("FAILED_PRECONDITION", "ResourceNotFoundException", Retry.REDIRECT, Blame.CALLER),
-    /** A record's hash key is outside of the shard that was named. Nothing was stored. */
+    /** The hash key of a record is outside the range of the specified shard. Nothing was stored. */
     WRONG_SHARD("FAILED_PRECONDITION", "InvalidArgumentException", Retry.REDIRECT, Blame.CALLER),
-    /** This server does not lead the group. Nothing was stored. */
+    /** This server is not the leader of the group. Nothing was stored. */
     NOT_LEADER("UNAVAILABLE", "InternalFailureException", Retry.REDIRECT, Blame.SERVICE),
-    /** The group has no leader at the moment. Nothing was stored. */
+    /** The group currently has no leader. Nothing was stored. */
     NO_LEADER("UNAVAILABLE", "InternalFailureException", Retry.BACKOFF, Blame.SERVICE),
-    /** The record may or may not be stored (leadership was lost meanwhile); a retry with the same producer sequence is safe. */
+    /** The record may or may not be stored (leadership was lost). A retry with the same producer sequence is safe. */
     OUTCOME_UNKNOWN("UNAVAILABLE", "InternalFailureException", Retry.BACKOFF, Blame.SERVICE),
-    /** Queues are full; nothing was stored. */
+    /** The queues are full. Nothing was stored. */
     OVERLOADED("RESOURCE_EXHAUSTED", "ProvisionedThroughputExceededException", Retry.BACKOFF, Blame.CAPACITY),
-    /** A producer's block came before its predecessor; send the predecessor first. Nothing was stored. */
+    /** A producer's block arrived before its predecessor. Send the predecessor first. Nothing was stored. */
     OUT_OF_ORDER_SEQUENCE("ABORTED", "InternalFailureException", Retry.BACKOFF, Blame.CALLER),
-    /** The shard no longer remembers this producer; go on with a new producer id from sequence 0. Nothing was stored. */
+    /** The shard has evicted this producer. Continue with a new producer ID from sequence 0. Nothing was stored. */
     UNKNOWN_PRODUCER("ABORTED", "InternalFailureException", Retry.REDIRECT, Blame.CALLER),
-    /** The lease is held under a newer epoch or not at all: stop working on the shard. Nothing was stored. */
+    /** The lease is held under a newer epoch or not at all. Stop processing the shard. Nothing was stored. */
     LEASE_LOST("ABORTED", "InvalidArgumentException", Retry.NEVER, Blame.CALLER),
-    /** Nothing was heard of the worker for the failover time and its leases are gone: join the group again. */
+    /** The worker sent no heartbeat within the failover time and lost its leases. Rejoin the group. */
     SESSION_EXPIRED("ABORTED", "InvalidArgumentException", Retry.REDIRECT, Blame.CALLER),
-    /** The server cannot answer yet or any more (starting, stopping, disk failed). */
+    /** The server cannot serve requests, for example because it is starting or stopping, or its disk has failed. */
     UNAVAILABLE("UNAVAILABLE", "InternalFailureException", Retry.BACKOFF, Blame.SERVICE),
-    /** Disks of a majority are full or failed: nothing new can be stored. */
+    /** The disks of a majority of replicas are full or have failed, so no new data can be stored. */
     STORAGE_FULL("RESOURCE_EXHAUSTED", "InternalFailureException", Retry.BACKOFF, Blame.CAPACITY),
-    /** The call did not end in its time; what it did is unknown. */
+    /** The request timed out, and its outcome is unknown. */
     TIMEOUT("DEADLINE_EXCEEDED", "InternalFailureException", Retry.BACKOFF, Blame.SERVICE),
-    /** Stored data failed its checksum and no other replica could serve it. */
+    /** Stored data failed checksum verification, and no other replica could serve it. */
     CORRUPT("DATA_LOSS", "InternalFailureException", Retry.BACKOFF, Blame.SERVICE),
-    /** The operation or option is not offered by this version. */
+    /** This version does not support the operation or option. */
     UNSUPPORTED("UNIMPLEMENTED", "InvalidArgumentException", Retry.NEVER, Blame.CALLER),
-    /** A fault of the service that has no better name. */
+    /** The service failed with an internal error that has no more specific code. */
     INTERNAL("INTERNAL", "InternalFailureException", Retry.BACKOFF, Blame.SERVICE);
 
     private final String grpcStatus;
@@ -70,25 +70,30 @@ public enum ErrorCode {
         this.blame = blame;
     }
 
-    /** Name of the io.grpc.Status.Code. */
+    /** {@return the name of the corresponding {@code io.grpc.Status.Code}} */
     public String grpcStatus() {
         return grpcStatus;
     }
 
-    /** Name of the exception on the Kinesis wire. */
+    /** {@return the name of the corresponding exception in the Kinesis protocol} */
     public String kinesisException() {
         return kinesisException;
     }
 
+    /** {@return whether and how the request should be retried} */
     public Retry retry() {
         return retry;
     }
 
+    /** {@return who caused the error} */
     public Blame blame() {
         return blame;
     }
 
-    /** True when a replica says so that does not lead its group, whether or not it knows who does; nothing was done. */
+    /**
+     * {@return whether this code means that the replica is not the leader of its group} The replica may or may not know
+     * the leader. The request had no effect.
+     */
     public boolean deniesLeadership() {
         return this == NOT_LEADER || this == NO_LEADER;
     }

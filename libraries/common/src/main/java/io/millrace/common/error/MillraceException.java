@@ -5,8 +5,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A refusal with its code. Made where a call is refused, translated once at each front door. Inside the pure core
- * refusals are values, not exceptions.
+ * Indicates that a request failed, with an {@link ErrorCode} that identifies the reason. Servers create the exception
+ * where they reject a request, and each endpoint translates it once into its protocol. The pure decision logic
+ * represents rejections as values instead of exceptions.
  */
 public class MillraceException extends RuntimeException {
 
@@ -16,10 +17,23 @@ public class MillraceException extends RuntimeException {
     private final Duration retryAfter;
     private final @Nullable String leaderEndpoint;
 
+    /**
+     * Creates an exception without a cause.
+     *
+     * @param code the error code
+     * @param message a sentence that describes the failure
+     */
     public MillraceException(ErrorCode code, String message) {
         this(code, message, Duration.ZERO, null, null);
     }
 
+    /**
+     * Creates an exception with a cause.
+     *
+     * @param code the error code
+     * @param message a sentence that describes the failure
+     * @param cause the underlying exception
+     */
     public MillraceException(ErrorCode code, String message, Throwable cause) {
         this(code, message, Duration.ZERO, null, cause);
     }
@@ -36,25 +50,37 @@ public class MillraceException extends RuntimeException {
         this.leaderEndpoint = leaderEndpoint;
     }
 
-    /** The same refusal with a hint when to try again. */
+    /**
+     * Returns a copy of this exception with a hint for when to retry.
+     *
+     * @param wait how long the caller should wait before retrying
+     * @return the modified copy
+     */
     public MillraceException withRetryAfter(Duration wait) {
         return new MillraceException(code, text(), wait, leaderEndpoint, getCause());
     }
 
-    /** The same refusal with the {@code host:port} that leads. */
+    /**
+     * Returns a copy of this exception that names the leader.
+     *
+     * @param endpoint the {@code host:port} of the leader
+     * @return the modified copy
+     */
     public MillraceException withLeaderEndpoint(String endpoint) {
         return new MillraceException(code, text(), retryAfter, endpoint, getCause());
     }
 
+    /** {@return the error code} */
     public ErrorCode code() {
         return code;
     }
 
-    /** Zero when the caller may choose. */
+    /** {@return how long to wait before retrying, or zero if the caller may choose the delay} */
     public Duration retryAfter() {
         return retryAfter;
     }
 
+    /** {@return the {@code host:port} of the leader, or empty if the error does not name one} */
     public Optional<String> leaderEndpoint() {
         return Optional.ofNullable(leaderEndpoint);
     }

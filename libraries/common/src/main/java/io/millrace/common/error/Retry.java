@@ -1,11 +1,11 @@
 package io.millrace.common.error;
 
-/** What a client should do with a refused call. */
+/** Indicates whether and how a client should retry a rejected request. */
 public enum Retry {
-    /** The same call will be refused again. */
+    /** Do not retry, because the same request would be rejected again. */
     NEVER,
-    /** The same call may succeed later: wait, with jitter. */
+    /** Retry after a backoff with jitter, because the same request may succeed later. */
     BACKOFF,
-    /** The same call may succeed at another server or with a newer shard map: at once. */
+    /** Retry immediately on another server or with a newer shard map. */
     REDIRECT
 }

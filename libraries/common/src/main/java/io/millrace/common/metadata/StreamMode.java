@@ -1,9 +1,12 @@
 package io.millrace.common.metadata;
 
-/** Who decides how many shards a stream has (Kinesis StreamMode). */
+/** The capacity mode of a stream, which determines how its shard count is managed (Kinesis {@code StreamMode}). */
 public enum StreamMode {
-    /** Its users: they split, merge and set the shard count. */
+    /** Users manage the shards by splitting them, merging them or setting the shard count. */
     PROVISIONED,
-    /** The controllers, by the load they see; users' calls to split, merge or set the shard count are refused. */
+    /**
+     * The controllers scale the stream with its load. Requests from users to split shards, merge shards or set the
+     * shard count are rejected.
+     */
     ON_DEMAND
 }

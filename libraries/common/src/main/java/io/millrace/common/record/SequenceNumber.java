@@ -5,23 +5,37 @@ import io.millrace.common.error.MillraceException;
 import java.math.BigInteger;
 
 /**
- * Position of a record in a shard, written as a decimal number of 56 digits in the layout of the real service: hex
- * {@code 2}, creation second of the shard (9 digits), low nibble of the shard number, offset (16), {@code 00}, zeros
- * where the real service has the record's second (9), shard number (8), version {@code 2}. Numbers rise with the offset
- * in a shard and, because a child is created at least a second after its parents, from parent to child (INV-5).
+ * The position of a record in a shard, written as a 56-digit decimal number with the same layout as in Amazon Kinesis.
  *
- * @param epochSeconds creation second of the shard, 0 to 2^36-1
- * @param shardNumber number of the shard in its stream
- * @param offset offset of the record in the shard, not negative
+ * <p>In hexadecimal, the number consists of {@code 2}, the creation time of the shard in seconds (9 digits), the low
+ * nibble of the shard number, the offset (16 digits), {@code 00}, zeros where Kinesis stores the time of the record (9
+ * digits), the shard number (8 digits), and the version {@code 2}.
+ *
+ * <p>Sequence numbers increase with the offset within a shard. They also increase from parent to child, because a child
+ * is created at least one second after its parents (INV-5).
+ *
+ * @param epochSeconds the creation time of the shard in seconds since the epoch, from 0 to 2^36-1
+ * @param shardNumber the number of the shard within its stream
+ * @param offset the offset of the record in the shard; must not be negative
  */
 public record SequenceNumber(long epochSeconds, int shardNumber, long offset) implements Comparable<SequenceNumber> {
 
-    /** Offset in a closed shard's EndingSequenceNumber, larger than that of any record. */
+    /**
+     * The offset in the {@code EndingSequenceNumber} of a closed shard. It is greater than the offset of any record.
+     */
     public static final long END_OFFSET = Long.MAX_VALUE;
 
     private static final int HEX_DIGITS = 47;
     private static final long EPOCH_LIMIT = 1L << 36;
 
+    /**
+     * Creates a sequence number.
+     *
+     * @param epochSeconds the creation time of the shard in seconds since the epoch
+     * @param shardNumber the number of the shard within its stream
+     * @param offset the offset of the record in the shard
+     * @throws IllegalArgumentException if a value is negative or {@code epochSeconds} exceeds 2^36-1
+     */
     public SequenceNumber {
         if (epochSeconds < 0 || epochSeconds >= EPOCH_LIMIT || shardNumber < 0 || offset < 0) {
             throw new IllegalArgumentException(
@@ -30,9 +44,12 @@ public record SequenceNumber(long epochSeconds, int shardNumber, long offset) im
     }
 
     /**
-     * Reads a decimal sequence number.
+     * Parses a sequence number.
      *
-     * @throws MillraceException INVALID_ARGUMENT when it is not one that this service writes
+     * @param decimal the sequence number in decimal
+     * @return the sequence number
+     * @throws MillraceException with INVALID_ARGUMENT if the string is not a sequence number in the format of this
+     *     service
      */
     public static SequenceNumber parse(String decimal) {
         if (decimal.length() == 56 && decimal.chars().allMatch(c -> c >= '0' && c <= '9')) {
@@ -52,7 +69,7 @@ public record SequenceNumber(long epochSeconds, int shardNumber, long offset) im
                 ErrorCode.INVALID_ARGUMENT, "'" + decimal + "' is not a sequence number of this service");
     }
 
-    /** The 56 decimal digits. */
+    /** Returns this sequence number as 56 decimal digits. */
     @Override
     public String toString() {
         // 2 | seconds 36 bit | nibble 4 bit | offset 64 bit | 8 + 36 zero bits | shard 32 bit | 2
@@ -65,7 +82,7 @@ public record SequenceNumber(long epochSeconds, int shardNumber, long offset) im
                 .toString();
     }
 
-    /** As integers compare. */
+    /** Compares two sequence numbers by their numeric values. */
     @Override
     public int compareTo(SequenceNumber other) {
         int bySecond = Long.compare(epochSeconds, other.epochSeconds);

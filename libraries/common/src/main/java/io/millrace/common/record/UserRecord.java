@@ -5,16 +5,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record as its producer made it.
+ * A record as its producer created it.
  *
- * @param partitionKey 1..256 Unicode characters
- * @param explicitHashKey hash key that overrides the MD5 of the partition key, or null
- * @param data payload; not copied, not to be changed
+ * @param partitionKey the partition key, 1 to 256 Unicode characters
+ * @param explicitHashKey a hash key that overrides the MD5 hash of the partition key, or {@code null}
+ * @param data the payload, which is not copied and must not be modified
  */
-@SuppressWarnings("ArrayRecordComponent") // payloads are shared without copies; nobody compares records
+@SuppressWarnings("ArrayRecordComponent") // Payloads are shared without copying, and records are never compared.
 public record UserRecord(String partitionKey, @Nullable HashKey explicitHashKey, byte[] data) {
 
-    /** The hash key that chooses the shard. */
+    /** {@return the hash key that selects the shard} */
     public HashKey hashKey() {
         return Optional.ofNullable(explicitHashKey).orElseGet(() -> HashKey.ofPartitionKey(partitionKey));
     }

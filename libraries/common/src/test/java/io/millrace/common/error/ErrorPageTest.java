@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Writes docs/errors.md from the table of errors and its comments. Run with -Dupdate to rewrite the page. */
+/** Generates docs/errors.md from ErrorCode and its comments. Run with -Dupdate to rewrite the page. */
 class ErrorPageTest {
 
     private static final Path PAGE = Path.of("../..", "docs", "errors.md");
@@ -21,18 +21,20 @@ class ErrorPageTest {
     private static final String HEAD = """
             # Errors
 
-            Each error has a code and a sentence that names the bad value and what to do. The Java SDK has the code in `MillraceException.code()`, gRPC in the `ErrorDetail`
-            of the status. Kinesis clients get the exception of the last column.
+            Every error has a code and a message that names the invalid value and the remedy. The Java SDK reports the
+            code in `MillraceException.code()`, and gRPC reports it in the `ErrorDetail` of the status. Kinesis clients
+            receive the exception in the last column.
 
-            The Java SDK tries again by itself where that can help, until its time limit ends. Programs that call gRPC themselves go by the third column:
+            The Java SDK retries automatically, where a retry can succeed, until its timeout expires. Programs that call
+            gRPC directly should follow the Retry column:
 
-            * **no**: the same call will be refused again.
-            * **later**: wait a little, longer each time, and send the same call again.
-            * **elsewhere**: ask another server, or read the stream's shards again, and send it at once.
+            * **no**: Do not retry, because the same request would be rejected again.
+            * **later**: Retry the same request with exponential backoff.
+            * **elsewhere**: Retry immediately on another server, or after refreshing the stream's list of shards.
 
             This page is generated from `ErrorCode`.
 
-            | Code | Meaning | Try again | gRPC status | Kinesis exception |
+            | Code | Meaning | Retry | gRPC status | Kinesis exception |
             |---|---|---|---|---|
             """;
 
