@@ -5,21 +5,25 @@ import io.millrace.common.error.ExponentialBackoff;
 import java.time.Duration;
 
 /**
- * How long to wait before a retry: full jitter over an exponentially growing span, never shorter than the server asked.
+ * Determines the delay before a retry. It applies full jitter to an exponentially growing interval, and never waits
+ * less than the server requested.
  *
- * @param base span of the first retry
- * @param max longest span
+ * @param base the interval for the first retry
+ * @param max the maximum interval
  */
 public record RetryPolicy(Duration base, Duration max) {
 
-    /** For calls that wait for a new leader or for room: quick at first, at most half a second apart. */
+    /**
+     * The policy for requests that wait for a new leader or for capacity. It retries quickly at first, and the interval
+     * grows to at most half a second.
+     */
     public static final RetryPolicy DEFAULT = new RetryPolicy(Duration.ofMillis(20), Duration.ofMillis(500));
 
     /**
-     * The wait before the next attempt.
+     * Returns the delay before the next attempt.
      *
-     * @param failures failed attempts so far, at least 1
-     * @param retryAfter what the server asked for; zero = nothing
+     * @param failures the number of failed attempts so far, at least 1
+     * @param retryAfter the delay that the server requested, or zero if it requested none
      */
     public Duration next(int failures, Duration retryAfter, RandomSource random) {
         long span = new ExponentialBackoff(base, max).delay(failures).toNanos();
