@@ -136,10 +136,8 @@ public final class ProducerOptions {
     }
 
     /**
-     * {@return the maximum time that a record waits for others to fill its block} This applies only with {@link
-     * Gather#FULL_Every method blocks until the response arrives or the client's admin timeout expires, and reports
-     * failures by throwing {@link io.millrace.common.error.MillraceException}. Instances are thread-safe.}. The default
-     * is 100 ms.
+     * {@return the maximum time that a record waits for others to fill its block} This applies only with
+     * {@link Gather#FULL_BLOCKS}. The default is 100 ms.
      */
     public Duration recordMaxBufferedTime() {
         return values.recordMaxBufferedTime;

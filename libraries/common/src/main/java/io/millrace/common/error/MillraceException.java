@@ -13,8 +13,13 @@ public class MillraceException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
+    /** The error code. */
     private final ErrorCode code;
+
+    /** How long to wait before retrying, or zero if the caller may choose. */
     private final Duration retryAfter;
+
+    /** The {@code host:port} of the leader, or null if it is not known. */
     private final @Nullable String leaderEndpoint;
 
     /**
