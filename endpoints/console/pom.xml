@@ -24,7 +24,7 @@
     <!-- Its HTTP server. -->
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-gateway</artifactId>
+      <artifactId>millrace-web</artifactId>
     </dependency>
     <!-- Takes blocks and aggregates apart. -->
     <dependency>

@@ -250,17 +250,17 @@ class ArchitectureTest {
             .resideInAPackage("org.rocksdb..");
 
     @ArchTest
-    static final ArchRule onlyTheGatewaysHttpPackageKnowsItsServer = noClasses()
+    static final ArchRule onlyHttpServersKnowArmeriaAndNetty = noClasses()
             .that()
-            .resideOutsideOfPackage("io.millrace.gateway.http..")
+            .resideOutsideOfPackages("io.millrace.web..", "io.millrace.gateway.http..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("com.linecorp.armeria..", "io.netty..");
 
     @ArchTest
-    static final ArchRule onlyPlacesOfObjectsKnowTheAwsSdk = noClasses()
+    static final ArchRule onlyTheObjectStoreKnowsTheAwsSdk = noClasses()
             .that()
-            .resideOutsideOfPackages("io.millrace.cli.backup.place..", "io.millrace.delivery.sink..")
+            .resideOutsideOfPackage("io.millrace.objectstore..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("software.amazon.awssdk..");

@@ -17,7 +17,7 @@ import io.millrace.delivery.shard.Reasons;
 import io.millrace.delivery.shard.Target;
 import io.millrace.delivery.sink.Place;
 import io.millrace.delivery.sink.Places;
-import io.millrace.delivery.sink.Sink;
+import io.millrace.objectstore.ObjectStore;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliveryStatus;
 import io.millrace.proto.api.v1.ReportDeliveryRequest;
@@ -240,7 +240,7 @@ public final class DeliveryEngine implements AutoCloseable {
             target.steps().forEach(this::check);
             for (Target.Check object : target.checks(
                     delivery.getSpec().getStreamName(), environment.time().wallMillis(), random.nextLong())) {
-                Sink sink = places.sink(object.bucket());
+                ObjectStore sink = places.sink(object.bucket());
                 sink.write(object.key(), new ObjectBytes(), target.route().traits());
                 sink.delete(object.key());
             }

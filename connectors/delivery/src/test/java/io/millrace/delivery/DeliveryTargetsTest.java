@@ -13,7 +13,7 @@ import io.millrace.delivery.format.RecordFormat;
 import io.millrace.delivery.name.ChannelNames;
 import io.millrace.delivery.name.ObjectNames;
 import io.millrace.delivery.shard.Target;
-import io.millrace.delivery.sink.Sink;
+import io.millrace.objectstore.ObjectStore;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.FirehoseNames;
@@ -63,7 +63,7 @@ class DeliveryTargetsTest {
         ChannelNames names = (ChannelNames) target.route().names();
         assertThat(names.key()).hasToString(KeyTemplate.DEFAULT.toString());
         assertThat(names.deadLetterKey()).hasToString("bad/!{yyyy}/!{MM}/!{dd}/!{HH}/!{channel-name}!{extension}");
-        assertThat(target.route().traits()).isEqualTo(new Sink.Traits("123456789012", "STANDARD_IA"));
+        assertThat(target.route().traits()).isEqualTo(new ObjectStore.Traits("123456789012", "STANDARD_IA"));
         assertThat(target.output().format()).isEqualTo(RecordFormat.TEXT);
         assertThat(target.route().compression()).isEqualTo(Compression.ZSTD);
         assertThat(target.route().freshness()).isEqualTo(Duration.ofSeconds(20));

@@ -2,8 +2,8 @@ package io.millrace.console;
 
 import io.millrace.common.error.Blame;
 import io.millrace.common.error.ErrorCode;
-import io.millrace.gateway.http.WebServer.Answer;
-import io.millrace.gateway.http.WebServer.Request;
+import io.millrace.web.WebServer.Answer;
+import io.millrace.web.WebServer.Request;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

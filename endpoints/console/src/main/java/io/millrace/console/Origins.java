@@ -3,7 +3,7 @@ package io.millrace.console;
 import io.millrace.common.auth.Loopback;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.gateway.http.WebServer.Request;
+import io.millrace.web.WebServer.Request;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;

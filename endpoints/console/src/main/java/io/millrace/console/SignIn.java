@@ -5,8 +5,8 @@ import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.console.IdentityProvider.Attempt;
-import io.millrace.gateway.http.WebServer.Request;
 import io.millrace.proto.api.v1.Caller;
+import io.millrace.web.WebServer.Request;
 import java.util.Base64;
 
 /** Signing in, with an access key or at the identity provider, and signing out. Any thread; may wait for the provider. */

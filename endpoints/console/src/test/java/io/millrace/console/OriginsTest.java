@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.gateway.http.WebServer.Request;
+import io.millrace.web.WebServer.Request;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

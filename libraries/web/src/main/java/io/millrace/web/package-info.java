@@ -1,4 +1,4 @@
-/** The small web server of the console and the health port. */
+/** The small web servers of the console and the health port, and the connection and body limits that the gateway shares with them. */
 @NullMarked
 package io.millrace.web;
 

@@ -2,6 +2,7 @@ package io.millrace.cli.backup.place;
 
 import io.millrace.common.file.DurableFiles;
 import io.millrace.common.file.FileTree;
+import io.millrace.objectstore.Content;
 import io.millrace.raft.checkpoint.CheckpointCopy.Earlier;
 import io.millrace.raft.checkpoint.CheckpointCopy.KnownFile;
 import java.io.IOException;
@@ -15,28 +16,31 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
-/** {@link BackupDraft} in a directory: files are gathered where they stay, and those of the back-up before are linked. */
+/** A {@link BackupDraft} in a directory. Files are gathered in place, and those of the previous backup are hard-linked. */
 final class DirectoryDraft implements BackupDraft {
 
+    private final BackupPlace place;
     private final Path partial;
     private final Path finished;
     private final Map<String, KnownFile> known = new HashMap<>();
     private boolean complete;
 
-    private DirectoryDraft(Path partial, Path finished) {
+    private DirectoryDraft(BackupPlace place, Path partial, Path finished) {
+        this.place = place;
         this.partial = partial;
         this.finished = finished;
     }
 
     /** Makes the directory, which is for its owner only: it will hold the cluster's secrets. */
-    static DirectoryDraft create(Path partial, Path finished, Path former, KeptFiles before) throws IOException {
+    static DirectoryDraft create(BackupPlace place, Path partial, Path finished, Path former, KeptFiles before)
+            throws IOException {
         try {
             Files.createDirectory(
                     partial, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         } catch (UnsupportedOperationException otherFileSystem) {
             Files.createDirectory(partial);
         }
-        DirectoryDraft draft = new DirectoryDraft(partial, finished);
+        DirectoryDraft draft = new DirectoryDraft(place, partial, finished);
         before.files()
                 .forEach(file -> draft.known.put(
                         key(file.name(), file.bytes()), new KnownFile(former.resolve(file.name()), file.sha256())));
@@ -72,14 +76,13 @@ final class DirectoryDraft implements BackupDraft {
     }
 
     @Override
-    public void write(String file, byte[] bytes) throws IOException {
-        DurableFiles.write(partial.resolve(file), bytes);
+    public void write(String file, byte[] bytes) {
+        place.write(partial.getFileName() + "/" + file, Content.of(bytes));
     }
 
     @Override
     public void finish(String file, byte[] bytes) throws IOException {
         write(file, bytes);
-        DurableFiles.sync(partial);
         Files.move(partial, finished, StandardCopyOption.ATOMIC_MOVE);
         DurableFiles.sync(finished.resolveSibling("."));
         complete = true;

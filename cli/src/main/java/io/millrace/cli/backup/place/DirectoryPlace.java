@@ -1,22 +1,22 @@
 package io.millrace.cli.backup.place;
 
 import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.objectstore.DirectoryObjectStore;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 
-/** {@link BackupPlace} in a directory. A back-up that is being made has a name of its own, {@value #PARTIAL} at its end. */
-final class DirectoryPlace implements BackupPlace {
+/** A {@link BackupPlace} in a directory. The folder of an unfinished backup has the suffix {@value #PARTIAL}. */
+final class DirectoryPlace extends BackupPlace {
 
     private static final String PARTIAL = ".partial";
 
     private final Path root;
 
     DirectoryPlace(Path root) {
+        // Each draft has a directory of its own, so writers need no distinct ids.
+        super(new DirectoryObjectStore(root.toAbsolutePath().normalize(), "", () -> 0, problem -> ""), "");
         this.root = root.toAbsolutePath().normalize();
     }
 
@@ -30,27 +30,7 @@ final class DirectoryPlace implements BackupPlace {
         if (!Files.isDirectory(root)) {
             return List.of();
         }
-        try (Stream<Path> entries = Files.list(root)) {
-            return entries.filter(Files::isDirectory)
-                    .map(entry -> String.valueOf(entry.getFileName()))
-                    .filter(name -> !name.endsWith(PARTIAL))
-                    .sorted()
-                    .toList();
-        }
-    }
-
-    @Override
-    public Optional<InputStream> read(String file) throws IOException {
-        Path path = root.resolve(file).normalize();
-        if (!path.startsWith(root)) {
-            throw CommandFailure.refused("'" + file + "' is outside of " + root);
-        }
-        return Files.isRegularFile(path) ? Optional.of(Files.newInputStream(path)) : Optional.empty();
-    }
-
-    @Override
-    public boolean isArchived(String file) {
-        return false;
+        return super.folders().stream().filter(name -> !name.endsWith(PARTIAL)).toList();
     }
 
     @Override
@@ -60,7 +40,8 @@ final class DirectoryPlace implements BackupPlace {
             throw CommandFailure.refused(finished + " exists already; wait a second");
         }
         Files.createDirectories(root);
-        return DirectoryDraft.create(root.resolve(folder + PARTIAL), finished, root.resolve(before.folder()), before);
+        return DirectoryDraft.create(
+                this, root.resolve(folder + PARTIAL), finished, root.resolve(before.folder()), before);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.cli.backup.place;
 
+import io.millrace.objectstore.S3Connection;
 import java.nio.file.Path;
 import picocli.CommandLine.Mixin;
 
@@ -29,7 +30,6 @@ public final class PlaceOptions {
             return new DirectoryPlace(Path.of(location));
         }
         S3Address address = S3Address.parse(location);
-        S3Failures failures = new S3Failures(address, s3.store());
-        return new S3Place(failures.translated(s3::client), address, failures, scratch);
+        return new S3Place(new S3Connection(s3.settings()), address, scratch);
     }
 }

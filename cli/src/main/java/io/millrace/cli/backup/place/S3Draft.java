@@ -2,50 +2,44 @@ package io.millrace.cli.backup.place;
 
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.file.FileTree;
+import io.millrace.objectstore.Content;
+import io.millrace.objectstore.FileContent;
 import io.millrace.raft.checkpoint.CheckpointCopy.Earlier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongConsumer;
-import java.util.stream.Collectors;
-import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
-import software.amazon.awssdk.services.s3.model.S3Exception;
-import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
- * {@link BackupDraft} in a bucket. Files are gathered in a directory of this machine, one part at a time. What the back-up before has is
- * copied inside of the store; the rest is uploaded.
+ * A {@link BackupDraft} in an S3 bucket. Files are gathered in a local directory, one part at a time. Files that the previous backup contains
+ * are copied within the store, and the others are uploaded.
  */
 final class S3Draft implements BackupDraft {
 
-    private final S3Place place;
+    private final BackupPlace place;
     private final String folder;
     private final Scratch scratch;
     private final ScratchDirectory directory;
-    private final S3Upload upload;
 
-    /** Keys of the objects that are there already, by the hash of what is in them. */
+    /** The files of the previous backup, by the hash of their contents. */
     private final Map<String, String> there = new HashMap<>();
 
     private final Map<String, Long> kept = new HashMap<>();
     private boolean complete;
 
-    private S3Draft(S3Place place, String folder, Scratch scratch, ScratchDirectory directory) {
+    private S3Draft(BackupPlace place, String folder, Scratch scratch, ScratchDirectory directory) {
         this.place = place;
         this.folder = folder;
         this.scratch = scratch;
         this.directory = directory;
-        upload = new S3Upload(place.client(), place.address().bucket());
     }
 
-    static S3Draft create(S3Place place, String folder, KeptFiles before, Scratch scratch) throws IOException {
+    static S3Draft create(BackupPlace place, String folder, KeptFiles before, Scratch scratch) throws IOException {
         S3Draft draft = new S3Draft(place, folder, scratch, ScratchDirectory.in(scratch.directory()));
-        before.files()
-                .forEach(file ->
-                        draft.there.put(file.sha256(), place.address().key(before.folder() + "/" + file.name())));
+        before.files().forEach(file -> draft.there.put(file.sha256(), before.folder() + "/" + file.name()));
         return draft;
     }
 
@@ -59,7 +53,7 @@ final class S3Draft implements BackupDraft {
         return directory.path().resolve(part);
     }
 
-    /** What lies in the store would have to be downloaded from there. */
+    /** Earlier files are of no use here, because they would have to be downloaded. */
     @Override
     public Earlier earlier(String part) {
         return Earlier.NONE;
@@ -69,56 +63,37 @@ final class S3Draft implements BackupDraft {
     public long keep(String part, List<StoredFile> files, LongConsumer onBytes) throws IOException {
         long sent = 0;
         for (StoredFile file : files) {
-            String key = place.address().key(folder + "/" + file.name());
-            if (!place.failures().translated(() -> isCopied(file, key))) {
-                place.failures().translated(() -> upload.send(gather(file.name()), file, key));
+            String name = folder + "/" + file.name();
+            String source = there.get(file.sha256());
+            if (source == null || !place.copy(source, name)) {
+                place.write(name, new FileContent(gather(file.name()), file.bytes(), Optional.of(file.sha256())));
                 sent += file.bytes();
             }
-            kept.put(key, file.bytes());
+            kept.put(name, file.bytes());
             onBytes.accept(file.bytes());
         }
         FileTree.delete(gather(part));
         return sent;
     }
 
-    private boolean isCopied(StoredFile file, String key) {
-        String source = there.get(file.sha256());
-        if (source == null) {
-            return false;
-        }
-        try {
-            upload.copy(source, key);
-            return true;
-        } catch (NoSuchKeyException deletedMeanwhile) {
-            return false;
-        } catch (S3Exception e) {
-            if (S3Failures.isArchived(e)) {
-                return false;
-            }
-            throw e;
-        }
-    }
-
     @Override
     public void write(String file, byte[] bytes) {
-        String key = place.address().key(folder + "/" + file);
-        place.failures().translated(() -> upload.send(bytes, key));
-        kept.put(key, (long) bytes.length);
+        place.write(folder + "/" + file, Content.of(bytes));
+        kept.put(folder + "/" + file, (long) bytes.length);
     }
 
-    /** Looks first whether all is there: a rule of the bucket, or somebody, may have deleted some of it. */
+    /** First checks that all files still exist, because a lifecycle rule or a user may have deleted some. */
     @Override
     public void finish(String file, byte[] bytes) {
-        Map<String, Long> found =
-                place.objects(folder + "/").stream().collect(Collectors.toMap(S3Object::key, S3Object::size));
+        Map<String, Long> found = place.files(folder + "/");
         if (!found.equals(kept)) {
-            String key = kept.entrySet().stream()
+            String name = kept.entrySet().stream()
                     .filter(entry -> !entry.getValue().equals(found.get(entry.getKey())))
                     .map(Map.Entry::getKey)
                     .findFirst()
-                    .orElse(place.address().key(folder));
-            throw CommandFailure.refused("the back-up cannot be finished: " + key + " in bucket "
-                    + place.address().bucket() + " is not as it was written; does somebody delete there?");
+                    .orElse(folder);
+            throw CommandFailure.refused("the backup cannot be finished: " + place.locate(name)
+                    + " changed after it was written; check whether something deletes objects there");
         }
         write(file, bytes);
         complete = true;
@@ -128,14 +103,7 @@ final class S3Draft implements BackupDraft {
     public void close() throws IOException {
         directory.close();
         if (!complete) {
-            place.objects(folder + "/")
-                    .forEach(object -> place.failures()
-                            .translated(() -> client().deleteObject(delete ->
-                                    delete.bucket(place.address().bucket()).key(object.key()))));
+            place.files(folder + "/").keySet().forEach(place::delete);
         }
-    }
-
-    private S3Client client() {
-        return place.client();
     }
 }

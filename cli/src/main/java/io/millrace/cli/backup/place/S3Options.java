@@ -1,97 +1,63 @@
 package io.millrace.cli.backup.place;
 
-import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.objectstore.Problem;
+import io.millrace.objectstore.S3Connection;
+import io.millrace.objectstore.S3Settings;
 import java.net.URI;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
-import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
-import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
-import software.amazon.awssdk.core.exception.SdkClientException;
-import software.amazon.awssdk.core.exception.SdkException;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
-import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
-import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
-import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
 /** How to reach an S3 store; what is left out comes from the environment and files that every AWS tool reads. */
 final class S3Options {
 
-    /** Stores that are not Amazon's want some region in signatures, and most do not care which. */
-    private static final String ANY_REGION = "us-east-1";
-
     @Option(
             names = "--s3-endpoint",
             paramLabel = "URL",
-            description = "The store of s3:// when it is not Amazon's; else AWS_ENDPOINT_URL_S3.")
+            description = "URL of an S3 store other than Amazon S3. Default: AWS_ENDPOINT_URL_S3.")
     private @Nullable URI endpoint;
 
     @Option(
             names = "--s3-region",
             paramLabel = "REGION",
-            description = "Region of the bucket; else AWS_REGION or the profile's.")
+            description = "Region of the bucket. Default: AWS_REGION or the profile's region.")
     private @Nullable String region;
 
     @Option(
             names = "--s3-path-style",
             negatable = true,
             description =
-                    "The bucket in the path of addresses, not in the host name; the rule for stores that are not Amazon's.")
+                    "Put the bucket in the URL's path instead of its host name. This is the default for stores other than Amazon S3.")
     private @Nullable Boolean pathStyle;
 
-    /**
-     * The store when it is not Amazon's: what the option says, or else what every AWS tool goes by, {@code AWS_ENDPOINT_URL_S3} and {@code
-     * endpoint_url} of a profile among others.
-     */
-    private Optional<URI> ownStore() {
-        if (endpoint != null) {
-            return Optional.of(endpoint);
-        }
-        // The SDK alone knows all the places. This client makes no call, so any region will do.
-        try (S3Client asConfigured = S3Client.builder()
-                .httpClientBuilder(UrlConnectionHttpClient.builder())
-                .region(Region.of(ANY_REGION))
-                .build()) {
-            return asConfigured.serviceClientConfiguration().endpointOverride();
-        } catch (SdkException e) {
-            throw CommandFailure.refused("the address of the S3 store cannot be used: " + e.getMessage(), e);
-        }
+    /** Combines the options with the environment. */
+    S3Settings settings() {
+        Optional<URI> store =
+                Optional.ofNullable(endpoint).or(() -> BackupPlace.translate(S3Connection::configuredEndpoint));
+        return new S3Settings(
+                store,
+                Optional.ofNullable(region),
+                pathStyle == null ? store.isPresent() : pathStyle,
+                Optional.empty(),
+                /* useRole= */ true);
     }
 
-    /** As the environment or the profile has it, without asking the machine's provider: that is for Amazon's store. */
-    private static Region regionOfOwnStore() {
-        try {
-            return new AwsRegionProviderChain(new SystemSettingsRegionProvider(), new AwsProfileRegionProvider())
-                    .getRegion();
-        } catch (SdkClientException nobodySays) {
-            return Region.of(ANY_REGION);
-        }
-    }
-
-    /** Connects to nothing yet. Credentials are looked for at the first call. */
-    S3Client client() {
-        Optional<URI> own = ownStore();
-        S3ClientBuilder builder = S3Client.builder()
-                .httpClientBuilder(UrlConnectionHttpClient.builder())
-                // What newer clients add to each request, older stores refuse; the hashes of a back-up say more.
-                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                .serviceConfiguration(service -> service.chunkedEncodingEnabled(false))
-                .forcePathStyle(pathStyle == null ? own.isPresent() : pathStyle);
-        own.ifPresent(builder::endpointOverride);
-        if (region != null) {
-            builder.region(Region.of(region));
-        } else if (own.isPresent()) {
-            builder.region(regionOfOwnStore());
-        }
-        return builder.build();
-    }
-
-    /** Whom {@link #client} asks, for messages. */
-    String store() {
-        return ownStore().map(URI::toString).orElse("Amazon S3");
+    /** Tells the user of a command how to fix a problem. */
+    static String remedy(Problem problem) {
+        return switch (problem) {
+            case NO_BUCKET -> "create it, or correct the name or --s3-endpoint";
+            case OTHER_REGION, NO_REGION -> "set the region with --s3-region or AWS_REGION";
+            case ARCHIVED ->
+                "restore them first, with 'aws s3api restore-object' for each of them or a batch job, or name a backup"
+                        + " that is not archived";
+            case BAD_CREDENTIALS -> "check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN and AWS_PROFILE";
+            case NO_CREDENTIALS ->
+                "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or give this machine or pod a role";
+            case DENIED ->
+                "the credentials need s3:ListBucket on the bucket, and s3:GetObject, s3:PutObject, s3:DeleteObject"
+                        + " and s3:AbortMultipartUpload on its objects";
+            case NO_RESPONSE -> "check --s3-endpoint, --s3-region and the network";
+            case NO_DIRECTORY, WRONG_CLOCK, OTHER -> "";
+        };
     }
 }

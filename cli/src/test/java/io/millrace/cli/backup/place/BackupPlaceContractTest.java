@@ -40,7 +40,7 @@ abstract class BackupPlaceContractTest {
     @Test
     void whatWasFinishedIsThereByteForByte() throws IOException {
         byte[] small = "small".getBytes(UTF_8);
-        byte[] large = random(2 * S3Upload.PART_BYTES + 12_345);
+        byte[] large = random(20_000_001);
         AtomicLong heard = new AtomicLong();
         try (BackupDraft draft = place().begin(FIRST, KeptFiles.NONE)) {
             draft.keep(PART, List.of(gather(draft, "a", small), gather(draft, "b", large)), heard::addAndGet);

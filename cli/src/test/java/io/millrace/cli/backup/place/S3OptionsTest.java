@@ -2,10 +2,13 @@ package io.millrace.cli.backup.place;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.objectstore.Problem;
+import io.millrace.objectstore.S3Settings;
+import java.net.URI;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
-import software.amazon.awssdk.services.s3.S3Client;
 
 /** Where objects are looked for. The SDK takes system properties for the variables of the environment; nothing is called. */
 class S3OptionsTest {
@@ -28,27 +31,30 @@ class S3OptionsTest {
         return options;
     }
 
-    private static String address(S3Options options) {
-        try (S3Client client = options.client()) {
-            return client.utilities()
-                    .getUrl(object -> object.bucket("backups").key("one"))
-                    .toString();
-        }
-    }
-
     @Test
-    void aStoreOfTheEnvironmentIsCalledLikeOneOfTheOption() {
-        assertThat(address(options("--s3-endpoint", STORE))).isEqualTo(STORE + "/backups/one");
+    void anEndpointOfTheEnvironmentIsUsedLikeOneOfTheOption() {
+        S3Settings expected =
+                new S3Settings(Optional.of(URI.create(STORE)), Optional.empty(), true, Optional.empty(), true);
+        assertThat(options("--s3-endpoint", STORE).settings()).isEqualTo(expected);
         System.setProperty(ENDPOINT, STORE);
-        assertThat(address(options())).isEqualTo(STORE + "/backups/one");
-        assertThat(options().store()).isEqualTo(STORE);
-        assertThat(address(options("--no-s3-path-style"))).isEqualTo("http://backups.store:9000/one");
+        assertThat(options().settings()).isEqualTo(expected);
+        assertThat(options("--no-s3-path-style").settings().pathStyle()).isFalse();
     }
 
     @Test
-    void amazonsStoreHasTheBucketInTheHostName() {
-        assertThat(address(options("--s3-region", "eu-central-1")))
-                .isEqualTo("https://backups.s3.eu-central-1.amazonaws.com/one");
-        assertThat(options().store()).isEqualTo("Amazon S3");
+    void amazonS3HasTheBucketInTheHostName() {
+        assertThat(options("--s3-region", "eu-central-1").settings())
+                .isEqualTo(
+                        new S3Settings(Optional.empty(), Optional.of("eu-central-1"), false, Optional.empty(), true));
+    }
+
+    @Test
+    void remediesNameTheOptionsAndVariablesOfTheCommand() {
+        assertThat(S3Options.remedy(Problem.OTHER_REGION)).contains("--s3-region");
+        assertThat(S3Options.remedy(Problem.NO_REGION)).contains("--s3-region");
+        assertThat(S3Options.remedy(Problem.DENIED)).contains("s3:ListBucket", "s3:PutObject");
+        assertThat(S3Options.remedy(Problem.ARCHIVED)).contains("restore-object");
+        assertThat(S3Options.remedy(Problem.BAD_CREDENTIALS)).contains("AWS_SECRET_ACCESS_KEY");
+        assertThat(S3Options.remedy(Problem.NO_CREDENTIALS)).contains("AWS_ACCESS_KEY_ID");
     }
 }

@@ -9,7 +9,6 @@ import io.millrace.testkit.S3Server;
 import io.millrace.testkit.TestPorts;
 import io.millrace.testkit.Tool;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -91,10 +90,8 @@ class S3PlaceIT extends BackupPlaceContractTest {
 
     @Override
     void delete(String folder) throws IOException {
-        S3Place place = (S3Place) place();
-        place.objects(folder + "/")
-                .forEach(object -> place.client()
-                        .deleteObject(delete -> delete.bucket(S3Server.BUCKET).key(object.key())));
+        BackupPlace place = place();
+        place.files(folder + "/").keySet().forEach(place::delete);
     }
 
     @Test
@@ -114,7 +111,7 @@ class S3PlaceIT extends BackupPlaceContractTest {
                 }
             }
         }
-        assertThat(((S3Place) place()).objects("many/")).hasSize(S3_PAGE + 1);
+        assertThat(place().files("many/")).hasSize(S3_PAGE + 1);
     }
 
     @Test
@@ -202,16 +199,5 @@ class S3PlaceIT extends BackupPlaceContractTest {
                 .isInstanceOf(CommandFailure.class)
                 .hasMessageContaining("no answer from " + nobody)
                 .hasMessageContaining("--s3-endpoint");
-    }
-
-    @Test
-    void anObjectIsReadFromWhereAConnectionBroke() throws IOException {
-        try (BackupDraft draft = place().begin("one", KeptFiles.NONE)) {
-            draft.finish("last", new byte[] {1, 2, 3, 4, 5});
-        }
-        S3Place place = (S3Place) place();
-        try (InputStream in = place.readFrom("one/last", 2)) {
-            assertThat(in.readAllBytes()).containsExactly(3, 4, 5);
-        }
     }
 }

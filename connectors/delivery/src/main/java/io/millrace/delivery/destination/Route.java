@@ -2,7 +2,7 @@ package io.millrace.delivery.destination;
 
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.name.ObjectNames;
-import io.millrace.delivery.sink.Sink;
+import io.millrace.objectstore.ObjectStore;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -22,7 +22,7 @@ public record Route(
         Output output,
         String bucket,
         ObjectNames names,
-        Sink.Traits traits,
+        ObjectStore.Traits traits,
         Compression compression,
         Duration freshness,
         long size,

@@ -5,7 +5,7 @@ import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.name.DeliveryStreamNames;
 import io.millrace.delivery.name.ObjectNames;
 import io.millrace.delivery.parquet.ParquetFile;
-import io.millrace.delivery.sink.Sink;
+import io.millrace.objectstore.ObjectStore;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.FirehoseNames;
@@ -31,7 +31,7 @@ public final class Routes {
                 new Output.Remote(recipient, Duration.ofSeconds(http.getRetrySeconds())),
                 failed.getBucket(),
                 names(delivery, failed, errors(failed, errorType)),
-                new Sink.Traits(failed.getExpectedBucketOwner(), failed.getStorageClass()),
+                new ObjectStore.Traits(failed.getExpectedBucketOwner(), failed.getStorageClass()),
                 compression(failed),
                 Duration.ofSeconds(Math.max(1, http.getFreshnessSeconds())),
                 (long) http.getSizeMib() << 20,

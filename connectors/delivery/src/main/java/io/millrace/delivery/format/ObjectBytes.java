@@ -1,5 +1,6 @@
 package io.millrace.delivery.format;
 
+import io.millrace.objectstore.Content;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,7 +12,7 @@ import java.util.Collections;
 import java.util.List;
 
 /** Contents of an object while it grows. They lie in pieces, so growing copies nothing. One thread at a time. */
-public final class ObjectBytes extends OutputStream {
+public final class ObjectBytes extends OutputStream implements Content {
 
     private static final int SMALLEST_PIECE = 4 << 10;
     private static final int LARGEST_PIECE = 1 << 20;
@@ -25,6 +26,7 @@ public final class ObjectBytes extends OutputStream {
     private long allocated;
 
     /** Bytes written. */
+    @Override
     public long length() {
         return length;
     }
@@ -149,6 +151,7 @@ public final class ObjectBytes extends OutputStream {
     }
 
     /** Reads a part; nothing may be written meanwhile. */
+    @Override
     public InputStream open(long from, long count) {
         List<InputStream> parts = new ArrayList<>();
         long start = 0;

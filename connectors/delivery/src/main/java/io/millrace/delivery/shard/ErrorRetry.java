@@ -9,7 +9,7 @@ import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.shard.Range.Entry;
 import io.millrace.delivery.shard.RequestWriter.TryAgainException;
-import io.millrace.delivery.sink.Sink;
+import io.millrace.objectstore.ObjectStore;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -71,17 +71,17 @@ public final class ErrorRetry {
      * @param stream that the delivery reads
      * @param after name of the one before; empty: from the first
      * @return empty: there is none
-     * @throws io.millrace.delivery.sink.SinkException when the store does not do its part; everything is as it was, or can be tried again
+     * @throws io.millrace.objectstore.ObjectStoreException when the store does not do its part; everything is as it was, or can be tried again
      */
     public Optional<Outcome> next(String stream, String after) {
-        Sink sink = parts.sinks().apply(parts.target().route().bucket());
+        ObjectStore sink = parts.sinks().apply(parts.target().route().bucket());
         return parts.target().errorBeginnings(stream).stream()
                 .flatMap(beginning -> first(sink, beginning, after).stream())
                 .min(Comparator.naturalOrder())
                 .map(object -> retry(sink, stream, object));
     }
 
-    private Optional<String> first(Sink sink, String beginning, String after) {
+    private Optional<String> first(ObjectStore sink, String beginning, String after) {
         String last = after;
         while (true) {
             List<String> page = sink.list(beginning, last, PAGE);
@@ -96,8 +96,9 @@ public final class ErrorRetry {
         }
     }
 
-    private Outcome retry(Sink sink, String stream, String object) {
-        ObjectBytes stored = sink.read(object);
+    private Outcome retry(ObjectStore sink, String stream, String object) {
+        ObjectBytes stored = new ObjectBytes();
+        sink.readTo(object, stored);
         Compression compression = Compression.of(stored, parts.target().errorCompression());
         List<String> lines = new ArrayList<>();
         List<FailedRecord> records = new ArrayList<>();

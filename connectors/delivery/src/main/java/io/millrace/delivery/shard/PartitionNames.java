@@ -2,7 +2,7 @@ package io.millrace.delivery.shard;
 
 import io.millrace.common.hash.MessageDigests;
 import io.millrace.delivery.format.ObjectBytes;
-import io.millrace.delivery.sink.Sink;
+import io.millrace.objectstore.ObjectStore;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,11 +43,11 @@ final class PartitionNames {
     }
 
     private final RangePlan plan;
-    private final Sink sink;
+    private final ObjectStore sink;
     private final Map<String, Verdict> verdicts = new HashMap<>();
     private final Set<String> identities = new HashSet<>();
 
-    PartitionNames(RangePlan plan, Sink sink) {
+    PartitionNames(RangePlan plan, ObjectStore sink) {
         this.plan = plan;
         this.sink = sink;
     }
@@ -56,7 +56,7 @@ final class PartitionNames {
      * Decides about a name; the second time it asks nobody.
      *
      * @param isPlain whether every store takes its partition values
-     * @throws io.millrace.delivery.sink.SinkException when the store takes no name at all; nothing is decided then
+     * @throws io.millrace.objectstore.ObjectStoreException when the store takes no name at all; nothing is decided then
      */
     Verdict of(String key, boolean isPlain) {
         if (key.equals(plan.key())) {
@@ -122,8 +122,8 @@ final class PartitionNames {
     }
 
     /** Without the storage class, for some are billed for months, however soon an object is deleted. */
-    private Sink.Traits traits() {
-        return new Sink.Traits(plan.bucketOwner(), "");
+    private ObjectStore.Traits traits() {
+        return new ObjectStore.Traits(plan.bucketOwner(), "");
     }
 
     /** All objects of a range have one file name, so two names that lead to one folder would overwrite each other. */

@@ -89,7 +89,7 @@ final class RangeSorter {
      * Goes on where it was.
      *
      * @throws TryAgainException when the function has to be asked again
-     * @throws io.millrace.delivery.sink.SinkException when the store cannot tell whether it takes a name
+     * @throws io.millrace.objectstore.ObjectStoreException when the store cannot tell whether it takes a name
      */
     void run() {
         for (WaitingRecords.Batch batch = waiting.next(batchBytes);

@@ -2,7 +2,7 @@ package io.millrace.delivery.shard;
 
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.shard.RequestWriter.TryAgainException;
-import io.millrace.delivery.sink.Sink;
+import io.millrace.objectstore.ObjectStore;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -29,7 +29,7 @@ final class RangeWriter {
     }
 
     /** Where the range's objects go. */
-    Sink sink(Range range) {
+    ObjectStore sink(Range range) {
         return parts.sinks().apply(range.plan().bucket());
     }
 
@@ -61,7 +61,7 @@ final class RangeWriter {
      */
     void store(Range range, boolean mayBeWhole) {
         RangePlan plan = range.plan();
-        Sink sink = sink(range);
+        ObjectStore sink = sink(range);
         write(sink, range, plan.key(), range.records(), mayBeWhole);
         range.partitions().forEach((key, contents) -> write(sink, range, key, contents, mayBeWhole));
         write(sink, range, plan.deadLetterKey(), range.deadLetters(), mayBeWhole);
@@ -71,7 +71,7 @@ final class RangeWriter {
         }
     }
 
-    private void write(Sink sink, Range range, String key, ObjectBytes contents, boolean mayBeWhole) {
+    private void write(ObjectStore sink, Range range, String key, ObjectBytes contents, boolean mayBeWhole) {
         RangePlan plan = range.plan();
         if (plan.records() > 0) {
             sink.discardInterrupted(key);
@@ -80,7 +80,7 @@ final class RangeWriter {
             }
         }
         if (contents.length() > 0 && !(mayBeWhole && sink.exists(key))) {
-            sink.write(key, contents, new Sink.Traits(plan.bucketOwner(), plan.storageClass()));
+            sink.write(key, contents, new ObjectStore.Traits(plan.bucketOwner(), plan.storageClass()));
             parts.series().object(contents.length());
         }
         steps.incrementAndGet();

@@ -2,7 +2,7 @@ package io.millrace.delivery.shard;
 
 import io.millrace.common.error.MillraceException;
 import io.millrace.delivery.shard.RequestWriter.TryAgainException;
-import io.millrace.delivery.sink.SinkException;
+import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.workers.http.HostException;
 
 /** Turns failures into the text that statuses and logs show. */
@@ -12,7 +12,7 @@ public final class Reasons {
 
     /** Returns the message of an expected failure, and the class name with the message for any other. */
     public static String of(Throwable e) {
-        return e instanceof SinkException
+        return e instanceof ObjectStoreException
                         || e instanceof HostException
                         || e instanceof MillraceException
                         || e instanceof TryAgainException

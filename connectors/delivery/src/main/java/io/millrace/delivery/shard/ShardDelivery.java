@@ -13,7 +13,7 @@ import io.millrace.delivery.function.FunctionCalls;
 import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.delivery.shard.Range.Entry;
 import io.millrace.delivery.shard.RequestWriter.TryAgainException;
-import io.millrace.delivery.sink.Sink;
+import io.millrace.objectstore.ObjectStore;
 import io.millrace.workers.Stall;
 import io.millrace.workers.http.EndpointCalls;
 import java.time.Duration;
@@ -58,7 +58,7 @@ final class ShardDelivery implements DeliveryMemory.Holder {
      */
     record Parts(
             Target target,
-            Function<String, Sink> sinks,
+            Function<String, ObjectStore> sinks,
             EndpointCalls endpoints,
             FunctionCalls functions,
             DeliveryMemory memory,

@@ -1,6 +1,7 @@
 package io.millrace.delivery.sink;
 
 import io.millrace.common.file.UserPath;
+import io.millrace.objectstore.S3Settings;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -27,9 +28,6 @@ public record Place(String written, String bucket, Target target) {
     private static final Pattern CREDENTIALS = Pattern.compile("://[^/]*@");
     private static final Set<String> OPTIONS = Set.of("region", "path-style", "profile");
     private static final String AMAZON = "amazon:";
-
-    /** Stores that are not Amazon's want some region in signatures, and most do not care which. */
-    private static final String ANY_REGION = "us-east-1";
 
     /** What a place is. */
     public sealed interface Target {}
@@ -94,7 +92,7 @@ public record Place(String written, String bucket, Target target) {
         }
         return new Store(
                 Optional.of(url(written, address)),
-                options.getOrDefault("region", ANY_REGION),
+                options.getOrDefault("region", S3Settings.DEFAULT_REGION),
                 options.getOrDefault("path-style", "true").equals("true"),
                 profile);
     }

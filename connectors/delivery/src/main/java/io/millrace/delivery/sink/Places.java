@@ -2,94 +2,80 @@ package io.millrace.delivery.sink;
 
 import io.millrace.common.delivery.Buckets;
 import io.millrace.common.env.RandomSource;
-import java.net.URI;
+import io.millrace.objectstore.DirectoryObjectStore;
+import io.millrace.objectstore.ObjectStore;
+import io.millrace.objectstore.ObjectStoreException;
+import io.millrace.objectstore.Problem;
+import io.millrace.objectstore.S3Connection;
+import io.millrace.objectstore.S3Settings;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
-import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.EnvironmentVariableCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.SystemPropertyCredentialsProvider;
-import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
-import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
-/** The places of a server. Who defines deliveries names buckets; where those are, and with which credentials, says the operator alone. Any thread. */
+/** The places of a server. A delivery only names a bucket; the operator alone decides where it is and which credentials it uses. Thread-safe. */
 public final class Places implements AutoCloseable {
 
     private final List<Place> places;
     private final RandomSource random;
-    private final Map<Place.Store, S3Client> clients = new ConcurrentHashMap<>();
+    private final Map<Place.Store, S3Connection> connections = new ConcurrentHashMap<>();
 
-    /** @param places the first that has a bucket counts */
+    /** @param places the first one that matches a bucket is used */
     public Places(List<Place> places, RandomSource random) {
         this.places = List.copyOf(places);
         this.random = random;
     }
 
     /**
-     * Where the objects of a bucket go. Asks nobody.
+     * Returns the store of a bucket without contacting it.
      *
-     * @throws SinkException when no place has the bucket
+     * @throws ObjectStoreException when no place has the bucket
      */
-    public Sink sink(String bucket) {
+    public ObjectStore sink(String bucket) {
         if (!Buckets.canBe(bucket)) {
-            throw new SinkException(
+            throw new ObjectStoreException(
                     "'" + bucket + "' is not a bucket's name: 3 to 63 small letters, digits, dots and hyphens");
         }
         Place place = places.stream()
                 .filter(candidate -> candidate.has(bucket))
                 .findFirst()
-                .orElseThrow(() -> new SinkException("no place has the bucket '" + bucket
+                .orElseThrow(() -> new ObjectStoreException("no place has the bucket '" + bucket
                         + "'; write it into delivery.places of the servers, as in " + bucket + "=https://store:9000"));
         if (place.target() instanceof Place.Directory directory) {
-            return new DirectorySink(directory.path(), bucket, random);
+            return new DirectoryObjectStore(directory.path(), bucket, random::nextLong, Places::remedy);
         }
-        Place.Store store = (Place.Store) place.target();
-        return new S3Sink(
-                clients.computeIfAbsent(store, Places::client),
-                bucket,
-                store.endpoint().isEmpty() ? S3Sink.Owner.AMAZON : S3Sink.Owner.OTHERS,
-                new S3Failures(bucket, store.endpoint().map(URI::toString).orElse("Amazon S3")));
+        return connections
+                .computeIfAbsent((Place.Store) place.target(), Places::connection)
+                .bucket(bucket, Places::remedy);
     }
 
-    /** Connects to nothing yet. */
-    private static S3Client client(Place.Store store) {
-        S3ClientBuilder builder = S3Client.builder()
-                .httpClientBuilder(UrlConnectionHttpClient.builder())
-                .region(Region.of(store.region()))
-                .credentialsProvider(credentials(store))
-                // What newer clients add to each request, older stores refuse; each part has its MD5.
-                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                .serviceConfiguration(service -> service.chunkedEncodingEnabled(false))
-                .forcePathStyle(store.pathStyle());
-        store.endpoint().ifPresent(builder::endpointOverride);
-        return builder.build();
+    /** The machine's role is used only for Amazon S3: elsewhere the metadata address may not respond, or may belong to someone else. */
+    private static S3Connection connection(Place.Store store) {
+        boolean useRole = store.endpoint().isEmpty();
+        return new S3Connection(new S3Settings(
+                store.endpoint(), Optional.of(store.region()), store.pathStyle(), store.profile(), useRole));
     }
 
-    /** Only for Amazon's own store is the machine asked for a role: elsewhere nobody may answer there, or somebody else. */
-    private static AwsCredentialsProvider credentials(Place.Store store) {
-        @Nullable String profile = store.profile().orElse(null);
-        if (store.endpoint().isEmpty()) {
-            return DefaultCredentialsProvider.builder().profileName(profile).build();
-        }
-        return profile != null
-                ? ProfileCredentialsProvider.create(profile)
-                : AwsCredentialsProviderChain.of(
-                        SystemPropertyCredentialsProvider.create(),
-                        EnvironmentVariableCredentialsProvider.create(),
-                        ProfileCredentialsProvider.create());
+    private static String remedy(Problem problem) {
+        return switch (problem) {
+            case NO_DIRECTORY -> "create it on this server, mount its disk, or correct delivery.places";
+            case NO_BUCKET -> "create it, or correct the bucket's name or delivery.places";
+            case OTHER_REGION, NO_REGION -> "set the region in delivery.places, as in ?region=eu-west-1";
+            case BAD_CREDENTIALS ->
+                "check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY of the server, or the profile in delivery.places";
+            case NO_CREDENTIALS ->
+                "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY for the server, or name a profile in delivery.places";
+            case DENIED ->
+                "this server's credentials need s3:PutObject, s3:GetObject, s3:DeleteObject and s3:AbortMultipartUpload"
+                        + " on its objects, and s3:ListBucketMultipartUploads on the bucket";
+            case ARCHIVED -> "restore them first, for example with 'aws s3api restore-object'";
+            case NO_RESPONSE -> "check delivery.places and the network";
+            case WRONG_CLOCK, OTHER -> "";
+        };
     }
 
     @Override
     public void close() {
-        clients.values().forEach(S3Client::close);
+        connections.values().forEach(S3Connection::close);
     }
 }

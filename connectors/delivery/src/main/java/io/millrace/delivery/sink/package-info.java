@@ -1,4 +1,4 @@
-/** Where objects go: directories and S3 stores. Only what the operator has written down as a place is ever called. */
+/** Maps the buckets of deliveries to object stores. Only the places that the operator has configured are ever contacted. */
 @NullMarked
 package io.millrace.delivery.sink;
 

@@ -25,7 +25,7 @@ import io.millrace.delivery.parquet.ParquetContents;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.delivery.sink.Place;
 import io.millrace.delivery.sink.Places;
-import io.millrace.delivery.sink.Sink;
+import io.millrace.objectstore.ObjectStore;
 import io.millrace.testkit.SimulatedEnvironment;
 import io.millrace.workers.http.Endpoint;
 import io.millrace.workers.http.EndpointAnswer;
@@ -200,7 +200,7 @@ class HostileRecordsTest {
                                     ZoneOffset.UTC,
                                     "",
                                     ""),
-                            Sink.Traits.NONE,
+                            ObjectStore.Traits.NONE,
                             payloads.any(
                                     destination == Destination.PARQUET
                                             ? List.of(
@@ -337,7 +337,7 @@ class HostileRecordsTest {
         }
 
         private byte[] plain(String key, Compression compression) throws IOException {
-            try (InputStream in = compression.plain(shard.sink.read(key).open())) {
+            try (InputStream in = compression.plain(shard.sink.read(key).orElseThrow())) {
                 return in.readAllBytes();
             }
         }

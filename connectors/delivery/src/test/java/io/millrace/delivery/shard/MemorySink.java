@@ -2,20 +2,22 @@ package io.millrace.delivery.shard;
 
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.ObjectBytes;
-import io.millrace.delivery.sink.Sink;
-import io.millrace.delivery.sink.SinkException;
+import io.millrace.objectstore.Content;
+import io.millrace.objectstore.ObjectStore;
+import io.millrace.objectstore.ObjectStoreException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.zip.GZIPInputStream;
 
 /** A store in memory that can be away. */
-final class MemorySink implements Sink {
+final class MemorySink implements ObjectStore {
 
     final Map<String, String> objects = new TreeMap<>();
 
@@ -29,18 +31,18 @@ final class MemorySink implements Sink {
     int tries;
 
     @Override
-    public void write(String key, ObjectBytes contents, Traits traits) {
+    public void write(String key, Content contents, Traits traits) {
         tries++;
         if (away) {
-            throw new SinkException("the store is away");
+            throw new ObjectStoreException("the store is away");
         }
         if (refuses.test(key)) {
-            throw new SinkException("the name is invalid");
+            throw new ObjectStoreException("the name is invalid");
         }
-        try (InputStream in = contents.open();
+        try (InputStream in = contents.open(0, contents.length());
                 InputStream plain = key.endsWith(".gz") ? new GZIPInputStream(in) : in) {
             objects.put(key, new String(plain.readAllBytes(), StandardCharsets.UTF_8));
-            files.put(key, contents.open().readAllBytes());
+            files.put(key, contents.open(0, contents.length()).readAllBytes());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -52,15 +54,32 @@ final class MemorySink implements Sink {
     }
 
     @Override
-    public List<String> list(String beginning, String after, int most) {
+    public List<Entry> entries(String beginning, String after, int most) {
         return objects.keySet().stream()
                 .filter(key -> key.startsWith(beginning) && key.compareTo(after) > 0)
                 .limit(most)
+                .map(key -> new Entry(key, stored(key).length()))
                 .toList();
     }
 
     @Override
-    public ObjectBytes read(String key) {
+    public List<String> folders(String prefix) {
+        throw new UnsupportedOperationException("deliveries do not list folders");
+    }
+
+    @Override
+    public boolean copy(String source, String key) {
+        throw new UnsupportedOperationException("deliveries do not copy objects");
+    }
+
+    @Override
+    public Optional<InputStream> read(String key, long offset, long length) {
+        return exists(key)
+                ? Optional.of(stored(key).open(offset, Math.min(length, Integer.MAX_VALUE)))
+                : Optional.empty();
+    }
+
+    private ObjectBytes stored(String key) {
         ObjectBytes contents = new ObjectBytes();
         contents.write(objects.get(key).getBytes(StandardCharsets.UTF_8));
         return key.endsWith(".gz") ? Compression.GZIP.compress(contents, key) : contents;

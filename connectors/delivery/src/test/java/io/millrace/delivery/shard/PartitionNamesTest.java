@@ -13,7 +13,7 @@ import io.millrace.delivery.name.DeliveryStreamNames;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.delivery.sink.Place;
 import io.millrace.delivery.sink.Places;
-import io.millrace.delivery.sink.Sink;
+import io.millrace.objectstore.ObjectStore;
 import io.millrace.testkit.S3Proxy;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.io.IOException;
@@ -67,7 +67,7 @@ class PartitionNamesTest {
                                 ZoneOffset.UTC,
                                 "",
                                 ""),
-                        Sink.Traits.NONE,
+                        ObjectStore.Traits.NONE,
                         Compression.NONE,
                         TestShard.FRESHNESS,
                         Output.MAX_OBJECT_BYTES,
@@ -96,7 +96,7 @@ class PartitionNamesTest {
     private List<String> lines(String beginning) throws IOException {
         List<String> lines = new ArrayList<>();
         for (String key : shard.sink.list(beginning, "", 1000)) {
-            lines.addAll(new String(shard.sink.read(key).open().readAllBytes(), StandardCharsets.UTF_8)
+            lines.addAll(new String(shard.sink.read(key).orElseThrow().readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .toList());
         }
@@ -157,7 +157,7 @@ class PartitionNamesTest {
     void aValueThatNamesAnExistingFileGoesToTheErrorOutput() throws IOException {
         ObjectBytes contents = new ObjectBytes();
         contents.write('x');
-        shard.sink.write("data/read me.txt", contents, Sink.Traits.NONE);
+        shard.sink.write("data/read me.txt", contents, ObjectStore.Traits.NONE);
         deliver(FOLDERS, "read me.txt", "later");
         assertThat(lines("data/later/")).hasSize(1);
         assertThat(lines("bad/")).singleElement().asString().contains("the store refuses");

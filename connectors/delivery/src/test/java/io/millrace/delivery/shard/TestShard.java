@@ -14,17 +14,18 @@ import io.millrace.delivery.destination.http.HttpRecipient;
 import io.millrace.delivery.destination.search.SearchIndex;
 import io.millrace.delivery.destination.search.SearchRecipient;
 import io.millrace.delivery.format.Compression;
-import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.RecordFormat;
 import io.millrace.delivery.function.FunctionCalls;
 import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.delivery.name.ChannelNames;
-import io.millrace.delivery.sink.Sink;
+import io.millrace.objectstore.Content;
+import io.millrace.objectstore.ObjectStore;
 import io.millrace.workers.http.Endpoint;
 import io.millrace.workers.http.EndpointAnswer;
 import io.millrace.workers.http.EndpointCalls;
 import io.millrace.workers.http.NamedFunction;
 import io.prometheus.client.CollectorRegistry;
+import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -40,7 +41,7 @@ final class TestShard {
 
     final MemorySink store = new MemorySink();
     /** Gets the objects. */
-    Sink sink = store;
+    ObjectStore sink = store;
 
     final MemoryEndpoint endpoint = new MemoryEndpoint();
     /** Called by deliveries that have an endpoint. */
@@ -103,7 +104,7 @@ final class TestShard {
                                 KeyTemplate.parse("dead/!{stream-name}/!{channel-name}!{extension}"),
                                 compression.extension(),
                                 compression.extension()),
-                        Sink.Traits.NONE,
+                        ObjectStore.Traits.NONE,
                         compression,
                         FRESHNESS,
                         Output.MAX_OBJECT_BYTES,
@@ -253,10 +254,10 @@ final class TestShard {
             };
         }
 
-        default Sink around(Sink sink) {
-            return new Sink() {
+        default ObjectStore around(ObjectStore sink) {
+            return new ObjectStore() {
                 @Override
-                public void write(String key, ObjectBytes contents, Traits traits) {
+                public void write(String key, Content contents, Traits traits) {
                     step();
                     sink.write(key, contents, traits);
                     step();
@@ -268,13 +269,23 @@ final class TestShard {
                 }
 
                 @Override
-                public List<String> list(String beginning, String after, int most) {
-                    return sink.list(beginning, after, most);
+                public List<Entry> entries(String beginning, String after, int most) {
+                    return sink.entries(beginning, after, most);
                 }
 
                 @Override
-                public ObjectBytes read(String key) {
-                    return sink.read(key);
+                public List<String> folders(String prefix) {
+                    return sink.folders(prefix);
+                }
+
+                @Override
+                public boolean copy(String source, String key) {
+                    return sink.copy(source, key);
+                }
+
+                @Override
+                public Optional<InputStream> read(String key, long offset, long length) {
+                    return sink.read(key, offset, length);
                 }
 
                 @Override

@@ -13,7 +13,7 @@ import io.millrace.delivery.format.RecordStep;
 import io.millrace.delivery.format.RecordStep.Kind;
 import io.millrace.delivery.name.DeliveryStreamNames;
 import io.millrace.delivery.shard.TestShard.Steps;
-import io.millrace.delivery.sink.Sink;
+import io.millrace.objectstore.ObjectStore;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.io.IOException;
 import java.time.Duration;
@@ -50,7 +50,7 @@ class TransformedDeliveryTest {
                                 ZoneOffset.UTC,
                                 "",
                                 ""),
-                        Sink.Traits.NONE,
+                        ObjectStore.Traits.NONE,
                         Compression.NONE,
                         TestShard.FRESHNESS,
                         Output.MAX_OBJECT_BYTES,

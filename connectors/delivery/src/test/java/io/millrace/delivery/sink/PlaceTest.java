@@ -3,6 +3,7 @@ package io.millrace.delivery.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.net.URI;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ class PlaceTest {
     void callsNobodyWhomTheOperatorHasNotNamed() {
         Places none = new Places(List.of(Place.parse("archive=/a")), new SimulatedEnvironment(1).random("sinks"));
         assertThatThrownBy(() -> none.sink("logs"))
-                .isInstanceOf(SinkException.class)
+                .isInstanceOf(ObjectStoreException.class)
                 .hasMessage("no place has the bucket 'logs'; write it into delivery.places of the servers, as in"
                         + " logs=https://store:9000");
         assertThatThrownBy(() -> none.sink("../etc")).hasMessageStartingWith("'../etc' is not a bucket's name");

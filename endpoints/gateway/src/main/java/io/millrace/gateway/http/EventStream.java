@@ -6,12 +6,12 @@ import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpHeaders;
 import com.linecorp.armeria.common.HttpResponseWriter;
 import com.linecorp.armeria.common.ResponseHeaders;
-import io.millrace.gateway.http.BytesInFlight.Reservation;
 import io.millrace.gateway.model.Shape.StructureShape;
 import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.EventSink;
 import io.millrace.gateway.wire.BodyFormat;
 import io.millrace.gateway.wire.EventFrames;
+import io.millrace.web.BytesInFlight.Reservation;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.millrace.gateway.http;
 
 import com.linecorp.armeria.common.HttpHeaders;
 import com.linecorp.armeria.common.HttpResponseWriter;
-import io.millrace.gateway.http.BytesInFlight.Reservation;
+import io.millrace.web.BytesInFlight.Reservation;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;

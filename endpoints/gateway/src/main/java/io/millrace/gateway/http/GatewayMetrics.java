@@ -2,6 +2,7 @@ package io.millrace.gateway.http;
 
 import io.millrace.gateway.model.OperationModel;
 import io.millrace.gateway.model.ServiceModel;
+import io.millrace.web.BytesInFlight;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
 import io.prometheus.client.Gauge;

@@ -13,7 +13,7 @@ import io.millrace.delivery.format.RecordFormat;
 import io.millrace.delivery.name.ChannelNames;
 import io.millrace.delivery.name.ObjectNames;
 import io.millrace.delivery.parquet.ParquetFile;
-import io.millrace.delivery.sink.Sink;
+import io.millrace.objectstore.ObjectStore;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.ObjectDestination;
@@ -56,7 +56,7 @@ public final class BucketDestination implements Destination {
                                 object,
                                 FirehosePrefix.ofRecords(object.getNames().getPrefix(), spec.getFirehoseLayout()))
                         : channelNames(delivery, object),
-                new Sink.Traits(object.getExpectedBucketOwner(), object.getStorageClass()),
+                new ObjectStore.Traits(object.getExpectedBucketOwner(), object.getStorageClass()),
                 Routes.compression(object),
                 Duration.ofSeconds(Math.max(1, object.getFreshnessSeconds())),
                 object.getSizeMib() == 0 ? Output.MAX_OBJECT_BYTES : (long) object.getSizeMib() << 20,

@@ -1,0 +1,105 @@
+package io.millrace.objectstore;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A bucket of objects. Writes are atomic: an object is either complete or absent, and writing it again replaces it. Implementations are
+ * thread-safe. Calls block, and throw {@link ObjectStoreException} when the store is unavailable or returns an error.
+ */
+public interface ObjectStore {
+
+    /** The maximum that lists all objects. */
+    int UNLIMITED = Integer.MAX_VALUE;
+
+    /**
+     * Options of a write that only Amazon S3 supports. Other stores ignore them.
+     *
+     * @param bucketOwner the account that must own the bucket, or empty for any account
+     * @param storageClass the storage class of the object, or empty for the store's default
+     */
+    record Traits(String bucketOwner, String storageClass) {
+
+        public static final Traits NONE = new Traits("", "");
+    }
+
+    /** An object in a listing, with its size in bytes. */
+    record Entry(String key, long size) {}
+
+    /** Writes an object durably. If this fails, the object may or may not have been written. */
+    void write(String key, Content contents, Traits traits);
+
+    /**
+     * Copies an object within the store.
+     *
+     * @return false if the source is missing or archived, in which case nothing is written
+     */
+    boolean copy(String source, String key);
+
+    /** Returns whether an object exists. */
+    boolean exists(String key);
+
+    /**
+     * Lists objects in the order of their keys.
+     *
+     * @param prefix the prefix of all returned keys
+     * @param after the key after which the listing starts, or empty to start at the first key
+     * @param max the maximum number of results, or {@link #UNLIMITED}; a shorter result is the end of the listing
+     */
+    List<Entry> entries(String prefix, String after, int max);
+
+    /** Returns the keys of {@link #entries}. */
+    default List<String> list(String prefix, String after, int max) {
+        return entries(prefix, after, max).stream().map(Entry::key).toList();
+    }
+
+    /**
+     * Returns the sorted names of the folders directly below a prefix.
+     *
+     * @param prefix empty, or ending in a slash
+     */
+    List<String> folders(String prefix);
+
+    /**
+     * Opens a range of an object. The caller closes the stream. The part of the range beyond the end of the object is ignored.
+     *
+     * @param offset the position of the first byte
+     * @param length the maximum number of bytes, at least 1; {@link Long#MAX_VALUE} reads to the end
+     * @return empty if the object does not exist
+     */
+    Optional<InputStream> read(String key, long offset, long length);
+
+    /** Opens a whole object, or returns empty if it does not exist. The caller closes the stream. */
+    default Optional<InputStream> read(String key) {
+        return read(key, 0, Long.MAX_VALUE);
+    }
+
+    /** Writes a whole object, which must exist, to a stream. */
+    default void readTo(String key, OutputStream out) {
+        try (InputStream in =
+                read(key).orElseThrow(() -> new ObjectStoreException("the object " + key + " does not exist"))) {
+            in.transferTo(out);
+        } catch (IOException e) {
+            throw new ObjectStoreException("cannot read the object " + key + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Deletes an object if it exists. If this fails, the object may still exist. */
+    void delete(String key);
+
+    /** Removes what interrupted writes of an object left behind. Leftovers only cost space, so a failure is logged and not thrown. */
+    void discardInterrupted(String key);
+
+    /** Returns the same value for all keys that may name one object, as {@code a/b} and {@code a//b} do in any store backed by files. */
+    default String identity(String key) {
+        return key.replaceAll("/+", "/");
+    }
+
+    /** Returns whether something in the store may prevent writing a valid key, such as a file in the place of its folder. */
+    default boolean mayBeBlocked(String key) {
+        return false;
+    }
+}

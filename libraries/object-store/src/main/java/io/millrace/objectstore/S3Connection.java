@@ -1,0 +1,114 @@
+package io.millrace.objectstore;
+
+import java.net.URI;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.EnvironmentVariableCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.SystemPropertyCredentialsProvider;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
+import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
+import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+
+/** The client of one S3 store, shared by its buckets. It neither connects nor looks up credentials before the first call. Thread-safe. */
+public final class S3Connection implements AutoCloseable {
+
+    private final S3Settings settings;
+    private @Nullable S3Client client;
+
+    public S3Connection(S3Settings settings) {
+        this.settings = settings;
+    }
+
+    /**
+     * Returns the endpoint that AWS tools would use instead of Amazon S3, from sources such as {@code AWS_ENDPOINT_URL_S3} and a profile's
+     * {@code endpoint_url}.
+     *
+     * @throws ObjectStoreException if the configured value is invalid
+     */
+    public static Optional<URI> configuredEndpoint() {
+        // Only the SDK knows all the sources. This client makes no call, so its region does not matter.
+        try (S3Client configured =
+                builder().region(Region.of(S3Settings.DEFAULT_REGION)).build()) {
+            return configured.serviceClientConfiguration().endpointOverride();
+        } catch (SdkException e) {
+            throw new ObjectStoreException("the address of the S3 store cannot be used: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Returns a bucket without checking that it exists. It is usable until this connection is closed.
+     *
+     * @throws ObjectStoreException if the client cannot be configured, for example because no region is known
+     */
+    public ObjectStore bucket(String name, Remedies remedies) {
+        S3Failures failures =
+                new S3Failures(name, settings.endpoint().map(URI::toString).orElse("Amazon S3"), remedies);
+        return new S3ObjectStore(
+                failures.translate(this::client), name, settings.endpoint().isEmpty(), failures);
+    }
+
+    synchronized S3Client client() {
+        if (client == null) {
+            S3ClientBuilder builder = builder()
+                    .credentialsProvider(credentials())
+                    // Older stores reject the checksums that newer clients add by default. S3Upload sends its own.
+                    .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                    .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                    .serviceConfiguration(service -> service.chunkedEncodingEnabled(false))
+                    .forcePathStyle(settings.pathStyle());
+            settings.endpoint().ifPresent(builder::endpointOverride);
+            settings.region()
+                    .map(Region::of)
+                    .or(() -> settings.endpoint().map(endpoint -> localRegion()))
+                    .ifPresent(builder::region);
+            client = builder.build();
+        }
+        return client;
+    }
+
+    private static S3ClientBuilder builder() {
+        return S3Client.builder().httpClientBuilder(UrlConnectionHttpClient.builder());
+    }
+
+    /** Reads the region from the environment or the profile. The instance metadata service is consulted only for Amazon S3. */
+    private static Region localRegion() {
+        try {
+            return new AwsRegionProviderChain(new SystemSettingsRegionProvider(), new AwsProfileRegionProvider())
+                    .getRegion();
+        } catch (SdkClientException notConfigured) {
+            return Region.of(S3Settings.DEFAULT_REGION);
+        }
+    }
+
+    private AwsCredentialsProvider credentials() {
+        String profile = settings.profile().orElse(null);
+        if (settings.useRole()) {
+            return DefaultCredentialsProvider.builder().profileName(profile).build();
+        }
+        return profile != null
+                ? ProfileCredentialsProvider.create(profile)
+                : AwsCredentialsProviderChain.of(
+                        SystemPropertyCredentialsProvider.create(),
+                        EnvironmentVariableCredentialsProvider.create(),
+                        ProfileCredentialsProvider.create());
+    }
+
+    @Override
+    public synchronized void close() {
+        if (client != null) {
+            client.close();
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.millrace.objectstore;
+
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.util.Set;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.SdkException;
+
+/** Translates the failures of the AWS SDK for one bucket into {@link ObjectStoreException}s. */
+final class S3Failures {
+
+    private static final int FORBIDDEN = 403;
+    private static final int MOVED = 301;
+
+    private static final Set<String> OTHER_REGIONS = Set.of(
+            "PermanentRedirect",
+            "TemporaryRedirect",
+            "AuthorizationHeaderMalformed",
+            "IllegalLocationConstraintException");
+
+    private static final Set<String> UNKNOWN_CALLERS = Set.of(
+            "InvalidAccessKeyId", "SignatureDoesNotMatch", "InvalidToken", "ExpiredToken", "TokenRefreshRequired");
+
+    /** The error codes for reading and for copying an archived object. */
+    private static final Set<String> ARCHIVES = Set.of("InvalidObjectState", "ObjectNotInActiveTierError");
+
+    private final String bucket;
+    private final String store;
+    private final Remedies remedies;
+
+    /** @param store the name of the store in messages */
+    S3Failures(String bucket, String store, Remedies remedies) {
+        this.bucket = bucket;
+        this.store = store;
+        this.remedies = remedies;
+    }
+
+    /** Makes a call and translates its failure. */
+    <T> T translate(Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (AwsServiceException e) {
+            throw rejection(e);
+        } catch (SdkException e) {
+            throw clientFailure(e);
+        }
+    }
+
+    /** Returns the error code of a response, or an empty string if it has none. */
+    static String code(AwsServiceException e) {
+        AwsErrorDetails details = e.awsErrorDetails();
+        return details == null || details.errorCode() == null ? "" : details.errorCode();
+    }
+
+    static boolean isArchived(AwsServiceException e) {
+        return ARCHIVES.contains(code(e));
+    }
+
+    private ObjectStoreException rejection(AwsServiceException e) {
+        String code = code(e);
+        String shownCode = code.isEmpty() ? "" : " (" + code + ")";
+        if (code.equals("NoSuchBucket")) {
+            return failure(Problem.NO_BUCKET, "there is no bucket '" + bucket + "' at " + store, e);
+        }
+        if (OTHER_REGIONS.contains(code) || e.statusCode() == MOVED) {
+            String region = region(e).isEmpty() ? "" : ", " + region(e);
+            return failure(Problem.OTHER_REGION, "bucket '" + bucket + "' is in another region" + region, e);
+        }
+        if (isArchived(e)) {
+            return failure(Problem.ARCHIVED, "objects in bucket '" + bucket + "' are archived" + shownCode, e);
+        }
+        if (UNKNOWN_CALLERS.contains(code)) {
+            return failure(Problem.BAD_CREDENTIALS, store + " does not accept the credentials" + shownCode, e);
+        }
+        if (code.equals("RequestTimeTooSkewed")) {
+            return failure(Problem.WRONG_CLOCK, store + " says that this machine's clock is wrong; set it", e);
+        }
+        if (e.statusCode() == FORBIDDEN) {
+            return failure(
+                    Problem.DENIED, "access to bucket '" + bucket + "' at " + store + " is denied" + shownCode, e);
+        }
+        AwsErrorDetails details = e.awsErrorDetails();
+        String reason = (code.isEmpty() ? "status " + e.statusCode() : code) + ", "
+                + (details == null ? e.getMessage() : details.errorMessage());
+        return failure(Problem.OTHER, store + " rejected a request for bucket '" + bucket + "': " + reason, e);
+    }
+
+    private static String region(AwsServiceException e) {
+        AwsErrorDetails details = e.awsErrorDetails();
+        return details == null || details.sdkHttpResponse() == null
+                ? ""
+                : details.sdkHttpResponse()
+                        .firstMatchingHeader("x-amz-bucket-region")
+                        .orElse("");
+    }
+
+    private ObjectStoreException clientFailure(SdkException e) {
+        String message = String.valueOf(e.getMessage());
+        if (message.contains("Unable to load credentials")) {
+            return failure(Problem.NO_CREDENTIALS, "no credentials for " + store, e);
+        }
+        if (message.contains("Unable to load region")) {
+            return failure(Problem.NO_REGION, "no region for bucket '" + bucket + "'", e);
+        }
+        for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+            if (isNetworkFailure(cause)) {
+                String reason = cause.getClass().getSimpleName() + ": " + cause.getMessage();
+                return failure(Problem.NO_RESPONSE, "no answer from " + store + " (" + reason + ")", e);
+            }
+        }
+        return failure(Problem.OTHER, store + ": " + message, e);
+    }
+
+    private static boolean isNetworkFailure(Throwable cause) {
+        return cause instanceof UnknownHostException
+                || cause instanceof ConnectException
+                || cause instanceof NoRouteToHostException
+                || cause instanceof SocketTimeoutException
+                || cause instanceof SSLException;
+    }
+
+    private ObjectStoreException failure(Problem problem, String description, SdkException cause) {
+        return new ObjectStoreException(problem, description, remedies, cause);
+    }
+}

@@ -1,0 +1,183 @@
+package io.millrace.objectstore;
+
+import io.millrace.objectstore.ObjectStore.Traits;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.MultipartUpload;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/** An {@link ObjectStore} in an S3 bucket. */
+final class S3ObjectStore implements ObjectStore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(S3ObjectStore.class);
+    private static final int FORBIDDEN = 403;
+    private static final int NOT_FOUND = 404;
+    private static final int RANGE_NOT_SATISFIABLE = 416;
+    private static final int MAX_PAGE_KEYS = 1000;
+
+    private final S3Client client;
+    private final String bucket;
+    private final boolean isAmazon;
+    private final S3Failures failures;
+
+    /** @param isAmazon whether the store is Amazon S3, the only one that receives {@link Traits} */
+    S3ObjectStore(S3Client client, String bucket, boolean isAmazon, S3Failures failures) {
+        this.client = client;
+        this.bucket = bucket;
+        this.isAmazon = isAmazon;
+        this.failures = failures;
+    }
+
+    @Override
+    public void write(String key, Content contents, Traits traits) {
+        failures.translate(() -> {
+            new S3Upload(client, bucket, key, contents, isAmazon ? traits : Traits.NONE).send();
+            return true;
+        });
+    }
+
+    @Override
+    public boolean copy(String source, String key) {
+        return failures.translate(() -> {
+            try {
+                client.copyObject(copy -> copy.sourceBucket(bucket)
+                        .sourceKey(source)
+                        .destinationBucket(bucket)
+                        .destinationKey(key));
+                return true;
+            } catch (S3Exception e) {
+                if (e instanceof NoSuchKeyException || S3Failures.isArchived(e)) {
+                    return false;
+                }
+                throw e;
+            }
+        });
+    }
+
+    @Override
+    public boolean exists(String key) {
+        return failures.translate(() -> {
+            try {
+                client.headObject(head -> head.bucket(bucket).key(key));
+                return true;
+            } catch (S3Exception e) {
+                if (e.statusCode() == NOT_FOUND) {
+                    return false;
+                }
+                if (e.statusCode() == FORBIDDEN) {
+                    return canRead(key);
+                }
+                throw e;
+            }
+        });
+    }
+
+    /**
+     * Without {@code s3:ListBucket}, S3 denies access to a missing object. The response to HEAD has no body, so only GET distinguishes that from wrong
+     * credentials or a wrong clock.
+     */
+    private boolean canRead(String key) {
+        try {
+            client.getObject(get -> get.bucket(bucket).key(key).range("bytes=0-0"))
+                    .abort();
+            return true;
+        } catch (S3Exception e) {
+            if (e.statusCode() == NOT_FOUND || S3Failures.code(e).equals("AccessDenied")) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public List<Entry> entries(String prefix, String after, int max) {
+        return failures.translate(() -> {
+            List<Entry> entries = new ArrayList<>();
+            for (var page : client.listObjectsV2Paginator(list -> list.bucket(bucket)
+                    .prefix(prefix)
+                    .startAfter(after.isEmpty() ? null : after)
+                    .maxKeys(Math.min(max, MAX_PAGE_KEYS)))) {
+                page.contents().forEach(object -> entries.add(new Entry(object.key(), object.size())));
+                if (entries.size() >= max) {
+                    return List.copyOf(entries.subList(0, max));
+                }
+            }
+            return entries;
+        });
+    }
+
+    @Override
+    public List<String> folders(String prefix) {
+        return failures.translate(() ->
+                client
+                        .listObjectsV2Paginator(
+                                list -> list.bucket(bucket).prefix(prefix).delimiter("/"))
+                        .commonPrefixes()
+                        .stream()
+                        .map(common -> common.prefix()
+                                .substring(prefix.length(), common.prefix().length() - 1))
+                        .sorted()
+                        .toList());
+    }
+
+    /** The stream resumes after a broken connection, and fails if the object was replaced in the meantime. */
+    @Override
+    public Optional<InputStream> read(String key, long offset, long length) {
+        String last = length >= Long.MAX_VALUE - offset ? "" : Long.toString(offset + length - 1);
+        return failures.translate(() -> {
+            try {
+                ResponseInputStream<GetObjectResponse> first = get(key, offset, last, null);
+                String tag = first.response().eTag();
+                Long size = first.response().contentLength();
+                return Optional.of(
+                        size == null
+                                ? first
+                                : new ResumingStream(
+                                        first,
+                                        size,
+                                        position -> failures.translate(() -> get(key, offset + position, last, tag))));
+            } catch (NoSuchKeyException e) {
+                return Optional.empty();
+            } catch (S3Exception e) {
+                if (e.statusCode() == RANGE_NOT_SATISFIABLE) {
+                    return Optional.of(InputStream.nullInputStream());
+                }
+                throw e;
+            }
+        });
+    }
+
+    /** @param last the position of the last byte, or empty to read to the end */
+    private ResponseInputStream<GetObjectResponse> get(String key, long first, String last, @Nullable String tag) {
+        String range = first == 0 && last.isEmpty() ? null : "bytes=" + first + "-" + last;
+        return client.getObject(get -> get.bucket(bucket).key(key).range(range).ifMatch(tag));
+    }
+
+    @Override
+    public void delete(String key) {
+        failures.translate(
+                () -> client.deleteObject(delete -> delete.bucket(bucket).key(key)));
+    }
+
+    @Override
+    public void discardInterrupted(String key) {
+        try {
+            client.listMultipartUploads(list -> list.bucket(bucket).prefix(key)).uploads().stream()
+                    .filter(upload -> upload.key().equals(key))
+                    .map(MultipartUpload::uploadId)
+                    .forEach(upload -> S3Upload.abort(client, bucket, key, upload));
+        } catch (SdkException e) {
+            LOG.debug("Bucket {} does not list interrupted uploads: {}", bucket, e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,174 @@
+package io.millrace.web;
+
+import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpRequest;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.RequestHeaders;
+import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.common.ResponseHeadersBuilder;
+import com.linecorp.armeria.common.SessionProtocol;
+import com.linecorp.armeria.common.util.EventLoopGroups;
+import com.linecorp.armeria.common.util.Exceptions;
+import com.linecorp.armeria.server.ServerBuilder;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import javax.net.ssl.X509ExtendedKeyManager;
+
+/** Serves a site for browsers, over plain HTTP or TLS: whole requests come in, whole answers go out. Thread-safe. */
+public final class WebServer implements AutoCloseable {
+
+    private static final int MAX_HEADER_BYTES = 32 * 1024;
+    private static final int MAX_STREAMS = 32;
+    /** Bodies up to this size, such as those of sign-ins, are read even while stalled large ones hold all memory. */
+    private static final int SMALL_BODY_BYTES = 8 * 1024;
+
+    private static final int MAX_LARGE_BODY_BYTES = 64 << 20;
+
+    private final ServerOnOneLoop server;
+
+    private WebServer(ServerOnOneLoop server) {
+        this.server = server;
+    }
+
+    /**
+     * A whole request.
+     *
+     * @param host name or address, and port if it is not the usual one, as the client knows the server; may be empty
+     * @param path without the query, decoded
+     * @param parameters of the query; of several with one name the first
+     * @param headers finds one by its name; of several the first
+     * @param address that it came from
+     * @param secure whether it came over TLS
+     */
+    @SuppressWarnings("ArrayRecordComponent") // nobody compares requests
+    public record Request(
+            String method,
+            String host,
+            String path,
+            Map<String, String> parameters,
+            Function<String, Optional<String>> headers,
+            byte[] body,
+            String address,
+            boolean secure) {}
+
+    /**
+     * A whole answer.
+     *
+     * @param status of HTTP
+     */
+    @SuppressWarnings("ArrayRecordComponent") // nobody compares answers
+    public record Answer(int status, Map<String, String> headers, byte[] body) {}
+
+    /**
+     * What visitors can make the server hold on to.
+     *
+     * @param maxRequestBytes of one body
+     * @param maxConnections above it, a connection that waits for a request is closed
+     * @param requestTimeout from a request's head to the last byte of its answer
+     */
+    public record Limits(int maxRequestBytes, int maxConnections, Duration idleTimeout, Duration requestTimeout) {
+
+        /** For some dozens of people who look at a site. */
+        public static final Limits DEFAULT = new Limits(2 << 20, 256, Duration.ofMinutes(1), Duration.ofSeconds(40));
+    }
+
+    /**
+     * Listens when it returns.
+     *
+     * @param thread name of the thread that reads the requests
+     * @param keys certificate and key, asked for at each new connection; empty for plain HTTP
+     * @param site answers requests; called on that thread, so it must not block
+     * @throws IOException when the port cannot be opened
+     */
+    public static WebServer start(
+            String thread,
+            InetSocketAddress address,
+            Optional<X509ExtendedKeyManager> keys,
+            Function<Request, CompletionStage<Answer>> site,
+            Limits limits)
+            throws IOException {
+        EventLoopGroup loop = EventLoopGroups.newEventLoopGroup(1, thread, true);
+        ConnectionLimit connections = new ConnectionLimit(limits.maxConnections());
+        BytesInFlight bodies = new BytesInFlight(MAX_LARGE_BODY_BYTES);
+        ServerBuilder builder = ServerDefaults.on(loop)
+                .serviceUnder(
+                        "/",
+                        (context, request) -> HttpResponse.of(body(context, request, bodies, limits)
+                                .thenCompose(body -> {
+                                    connections.answering(context);
+                                    return site.apply(request(context, request.headers(), body));
+                                })
+                                .thenApply(WebServer::response)
+                                .exceptionally(WebServer::refusal)))
+                .http2MaxStreamsPerConnection(MAX_STREAMS)
+                .maxRequestLength(limits.maxRequestBytes())
+                .http1MaxHeaderSize(MAX_HEADER_BYTES)
+                .http2MaxHeaderListSize(MAX_HEADER_BYTES)
+                .idleTimeout(limits.idleTimeout())
+                .requestTimeout(limits.requestTimeout());
+        connections.install(builder);
+        if (keys.isPresent()) {
+            builder.port(address, SessionProtocol.HTTPS).tls(new GivenKeys(keys.get()));
+        } else {
+            builder.port(address, SessionProtocol.HTTP);
+        }
+        return new WebServer(ServerOnOneLoop.start(builder.build(), loop));
+    }
+
+    /** The port that was opened. */
+    public int port() {
+        return server.port();
+    }
+
+    @Override
+    public void close() {
+        server.close();
+    }
+
+    private static CompletionStage<byte[]> body(
+            ServiceRequestContext context, HttpRequest request, BytesInFlight bodies, Limits limits) {
+        long length = request.headers().contentLength();
+        boolean small = length >= 0 && length <= SMALL_BODY_BYTES;
+        BytesInFlight.Reservation reservation = (small ? new BytesInFlight(SMALL_BODY_BYTES) : bodies).reservation();
+        var unused = context.log().whenComplete().thenRun(reservation::release);
+        return BodyCollector.collect(request, context.eventLoop(), reservation, limits.maxRequestBytes());
+    }
+
+    private static HttpResponse refusal(Throwable failure) {
+        Throwable cause = Exceptions.peel(failure);
+        if (cause instanceof BodyCollector.TooLargeException) {
+            return HttpResponse.of(HttpStatus.REQUEST_ENTITY_TOO_LARGE);
+        }
+        return cause instanceof BodyCollector.OverloadedException
+                ? HttpResponse.of(HttpStatus.SERVICE_UNAVAILABLE)
+                : HttpResponse.ofFailure(cause);
+    }
+
+    private static Request request(ServiceRequestContext context, RequestHeaders headers, byte[] body) {
+        return new Request(
+                headers.method().name(),
+                Optional.ofNullable(headers.authority()).orElse(""),
+                context.decodedPath(),
+                context.queryParams().stream()
+                        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (first, second) -> first)),
+                name -> Optional.ofNullable(headers.get(name)),
+                body,
+                context.remoteAddress().getAddress().getHostAddress(),
+                context.sessionProtocol().isTls());
+    }
+
+    private static HttpResponse response(Answer answer) {
+        ResponseHeadersBuilder headers = ResponseHeaders.builder(answer.status());
+        answer.headers().forEach(headers::set);
+        return HttpResponse.of(headers.contentLength(answer.body().length).build(), HttpData.wrap(answer.body()));
+    }
+}
