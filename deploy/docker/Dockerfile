@@ -1,6 +1,5 @@
 # A Millrace server. Build it with deploy/docker/build-image.sh, which lays out the build context.
-# The base has to have a Java 17 runtime or newer, and glibc. No step runs a command inside it, so that any such base
-# will do, also one without a shell.
+# The base image needs Java 17 or newer and glibc, on x86-64 or arm64. No step runs a command inside it, so it needs no shell.
 ARG BASE_IMAGE=eclipse-temurin:17-jre
 FROM ${BASE_IMAGE}
 

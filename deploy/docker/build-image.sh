@@ -43,6 +43,24 @@ newest_jar() {
         grep -v -e '-sources\.jar$' -e '-tests\.jar$' | head -n 1
 }
 
+# RocksDB's jar has native libraries for 15 platforms. The image runs on two: Linux with glibc on x86-64 and on arm64.
+# The files keep their dates and are sorted, so the result is always the same and Docker can reuse the layer.
+copy_rocksdb() (
+    source=$1 target=$2/${1##*/} tool=${JAVA_HOME:+$JAVA_HOME/bin/}jar
+    command -v "$tool" >/dev/null || die "there is no $tool; install a JDK, for example with \"sudo apt install default-jdk-headless\""
+    unpacked=$(mktemp -d)
+    trap 'rm -rf "$unpacked"' EXIT
+    cd "$unpacked"
+    native=(librocksdbjni-linux64.so librocksdbjni-linux-aarch64.so)
+    "$tool" xf "$source" META-INF org "${native[@]}"
+    for file in "${native[@]}"; do
+        [ -f "$file" ] || die "$source does not contain $file"
+    done
+    files=()
+    while read -r file; do files+=("$file"); done < <(find . -type f | LC_ALL=C sort)
+    "$tool" cfM "$target" "${files[@]}"
+)
+
 jar=$(newest_jar || true)
 [ -n "$jar" ] || die 'nothing is built; run "./mvnw -Dquick -pl cli -am package" first'
 libraries=$(dirname "$jar")/lib
@@ -57,6 +75,7 @@ cp "$jar" "$home/tools/support/src/main/resources/io/millrace/local/jvm.options"
 for library in "$libraries"/*.jar; do
     case ${library##*/} in
         millrace-*) cp "$library" "$context/app/" ;;
+        rocksdbjni-*) copy_rocksdb "$library" "$context/lib" ;;
         *) cp "$library" "$context/lib/" ;;
     esac
 done
