@@ -172,8 +172,8 @@
     <it.order>reversealphabetical</it.order>
     <!-- No class twice on a class path: "validate" in modules whose libraries no later module has. It opens every jar. -->
     <duplicate-classes.phase>none</duplicate-classes.phase>
-    <!-- Tag of integration tests that run in the profile chaos alone. -->
-    <it.left-out>long</it.left-out>
+    <!-- Tags of the integration tests that run only in the profiles chaos and external-tools. -->
+    <it.left-out>long,external-tools</it.left-out>
     <!-- Netty's direct buffers and RocksDB; the second line is filled in on newer JDKs. -->
     <test.jvm.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</test.jvm.opens>
     <test.jvm.extra />
@@ -890,8 +890,37 @@
         <module>testing/kinesis-libs/kcl-2</module>
       </modules>
       <properties>
+        <it.left-out>external-tools</it.left-out>
+      </properties>
+    </profile>
+    <!-- Runs only the tests that need large external tools, such as Terraform. .ci/external-tools installs the tools and selects this
+         profile. A missing tool fails its test here instead of skipping it. -->
+    <profile>
+      <id>external-tools</id>
+      <properties>
         <it.left-out />
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skipTests>true</skipTests>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <groups>external-tools</groups>
+              <systemPropertyVariables>
+                <tools.required>true</tools.required>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- -Pdist package: the archive for plain servers, deploy/target/millrace-VERSION-dist.tar.gz. It is built, not tested. -->
     <profile>

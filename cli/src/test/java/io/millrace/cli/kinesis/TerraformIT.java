@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Terraform's AWS provider with endpoints alone: it creates, changes, imports and destroys everything, and each plan in between is empty. */
-@Tag("long")
+@Tag("external-tools")
 @Needs(Tool.TERRAFORM)
 class TerraformIT {
 

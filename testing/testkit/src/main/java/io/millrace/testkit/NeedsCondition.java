@@ -17,14 +17,28 @@ final class NeedsCondition implements ExecutionCondition {
                 .flatMap(needs -> Stream.of(needs.value()))
                 .filter(tool -> !tool.isThere())
                 .toList();
+        if (Boolean.getBoolean("tools.required")) {
+            require(context.getDisplayName(), missing);
+        }
         return decide(context.getDisplayName(), missing, "true".equals(System.getenv("CI")));
+    }
+
+    /** The profile {@code external-tools} exists to run these tests, so it must not pass by skipping them. */
+    static void require(String test, List<Tool> missing) {
+        if (!missing.isEmpty()) {
+            throw new IllegalStateException(advice(test, missing));
+        }
+    }
+
+    private static String advice(String test, List<Tool> missing) {
+        return test + " needs " + missing.stream().map(Tool::advice).collect(Collectors.joining(" and "));
     }
 
     static ConditionEvaluationResult decide(String test, List<Tool> missing, boolean onBuildMachine) {
         if (missing.isEmpty()) {
             return ConditionEvaluationResult.enabled("all tools are there");
         }
-        String advice = test + " needs " + missing.stream().map(Tool::advice).collect(Collectors.joining(" and "));
+        String advice = advice(test, missing);
         if (onBuildMachine && missing.stream().anyMatch(Tool::isPackaged)) {
             throw new IllegalStateException(advice);
         }

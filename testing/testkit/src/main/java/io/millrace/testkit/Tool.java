@@ -36,7 +36,7 @@ public enum Tool {
             List.of("promtool", "--version")),
     /** Tests look for the provider in {@code plugins} beside its {@code bin}, where conda-forge puts it. */
     TERRAFORM(
-            "Terraform with its AWS provider (conda-forge: terraform terraform-provider-aws)",
+            "Terraform with its AWS provider (.ci/external-tools installs both)",
             "",
             5,
             List.of("terraform", "version"));

@@ -35,4 +35,11 @@ class NeedsTest {
         assertThat(NeedsCondition.decide("ScriptsIT", List.of(), true).isDisabled())
                 .isFalse();
     }
+
+    @Test
+    void aRequiredToolIsNeverSkipped() {
+        assertThatThrownBy(() -> NeedsCondition.require("TerraformIT", List.of(Tool.TERRAFORM)))
+                .hasMessageStartingWith("TerraformIT needs Terraform")
+                .hasMessageContaining(".ci/external-tools");
+    }
 }
