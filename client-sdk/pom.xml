@@ -331,33 +331,15 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
-      <!-- Does this version break programs that were compiled with a released one? -Dapi.baseline=/path/to/a.jar compares with
-           another one. Semantic versions: only a new major version may break. -->
+      <!-- Compares the API with each released version. -Dapi.baseline=/path/to/a.jar replaces the first one. -->
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
         <configuration>
-          <oldVersion>
-            <file>
-              <path>${api.baseline}</path>
-            </file>
-          </oldVersion>
-          <newVersion>
-            <file>
-              <path>${project.build.directory}/${project.build.finalName}.jar</path>
-            </file>
-          </newVersion>
           <parameter>
-            <onlyModified>true</onlyModified>
-            <accessModifier>protected</accessModifier>
             <excludes>
               <exclude>io.millrace.client.internal</exclude>
             </excludes>
-            <ignoreMissingClasses>true</ignoreMissingClasses>
-            <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-            <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-            <skipHtmlReport>true</skipHtmlReport>
-            <skipXmlReport>true</skipXmlReport>
           </parameter>
         </configuration>
         <executions>
@@ -367,6 +349,27 @@
             <goals>
               <goal>cmp</goal>
             </goals>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${api.baseline}</path>
+                </file>
+              </oldVersion>
+            </configuration>
+          </execution>
+          <execution>
+            <id>api-69c4eae</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${project.basedir}/src/released/millrace-client-sdk-69c4eae.jar</path>
+                </file>
+              </oldVersion>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -1,20 +1,26 @@
 package io.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.dev.DevCluster;
 import io.millrace.cli.dev.DevSettings;
+import io.millrace.client.MillraceClient;
+import io.millrace.client.MillraceClientBuilder;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.env.Timers;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestPorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -24,42 +30,162 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A server opens a data directory of a released version, and a program that was compiled with the SDK of that version reads from it all
- * that it read then: streams, shards, records, consumers, groups, access keys. The server's clock shows the time of the data,
- * or they would have expired.
+ * A server opens the data directory of each released version. A program that was compiled with that version's SDK must read the
+ * same contents as it did then, both before and after the upgrade is finalized. The server's clock is set to the time of the data,
+ * because the records would otherwise have expired.
  */
 class ReleasedDataIT {
 
-    private static final Instant SOON_AFTER = Instant.parse("2026-12-21T03:00:00Z");
+    private static final Pattern DELIVERY_LEASE_EPOCH =
+            Pattern.compile("^(lease (?:events|firehose\\.logs) \\S+) \\d+");
+
+    @TempDir
+    Path directory;
 
     @Test
-    void isReadBackWholeByAReleasedProgram(@TempDir Path directory) throws Exception {
+    void readsTheDataOfTheFirstRelease() throws Exception {
         try (SystemEnvironment system = new SystemEnvironment();
-                DevCluster cluster = server(directory, system)) {
+                DevCluster cluster = server(Release.FIRST, directory, system)) {
             cluster.start();
-            assertThat(read(cluster.endpoints().get(0))).isEqualTo(ReleasedNamesTest.released("contents.txt"));
-            String metrics =
-                    metrics("http://127.0.0.1:" + cluster.config(0).listen().adminPort() + "/metrics");
-            assertThat(ReleasedNamesTest.released("server-metrics.txt"))
-                    .allSatisfy(name -> assertThat(metrics).contains("\n# TYPE " + name + " "));
-            MetricsPage.checkAgainst(metrics);
+            assertContents(Release.FIRST, cluster);
+            MetricsPage.checkAgainst(assertMetrics(Release.FIRST, cluster));
         }
     }
 
-    /** A server of this version with the released data, not started. */
-    static DevCluster server(Path directory, Environment system) throws IOException {
+    @Test
+    void readsAndUsesTheDataOfTheSecondRelease() throws Exception {
+        try (SystemEnvironment system = new SystemEnvironment();
+                DevCluster cluster = server(Release.SECOND, directory, system)) {
+            cluster.start();
+            assertContents(Release.SECOND, cluster);
+            assertMetrics(Release.SECOND, cluster);
+            try (MillraceClient client = clientOf(cluster).build()) {
+                assertThat(client.operations().finalizeUpgrade()).isEqualTo(FeatureLevels.KNOWN);
+                assertContents(Release.SECOND, cluster);
+
+                putAsTheStoredUser(cluster);
+                assertDeliveriesResume(cluster, client);
+                assertThat(client.schemas()
+                                .put("shop.events", "id bigint, note string, price double")
+                                .version())
+                        .isEqualTo(3);
+                assertLeaseIsRenewedOnce(cluster);
+            }
+        }
+    }
+
+    /** The user's key is stored sealed, and the user's permissions come from the policy of a group. */
+    private static void putAsTheStoredUser(DevCluster cluster) {
+        List<String> key = Release.SECOND.lines("access-key.txt");
+        byte[] record = "{\"id\":4}".getBytes(StandardCharsets.UTF_8);
+        try (MillraceClient user =
+                clientOf(cluster).accessKey(key.get(0), key.get(1)).build()) {
+            user.put("events", "key", record);
+            assertThatThrownBy(() -> user.put("orders", "key", record))
+                    .isInstanceOfSatisfying(
+                            MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.ACCESS_DENIED));
+        }
+    }
+
+    /** Each delivery resumes at its checkpoint, so only the new record is written. */
+    private void assertDeliveriesResume(DevCluster cluster, MillraceClient client) throws IOException {
+        client.deliveries().resume("archive");
+        String put = call(
+                cluster,
+                "Firehose_20150804.PutRecord",
+                "1.1",
+                "{\"DeliveryStreamName\": \"logs\", \"Record\": {\"Data\": \"bmV3\"}}");
+        assertThat(put).contains("RecordId");
+
+        assertThat(delivered("archive", "kinesis-channel/archive/*/2026/12/25/22/archive-*"))
+                .hasContent("{\"id\":4}");
+        assertThat(delivered("logs", "app/2026/12/25/22/logs-1-*")).hasContent("new");
+        // The name contains the offset of the first record.
+        Path parquet = delivered("lake", "kinesis-channel/lake/*/2026/12/25/22/lake-*-0000000000000003-*.parquet");
+        assertThat(Files.readString(parquet, StandardCharsets.ISO_8859_1))
+                .startsWith("PAR1")
+                .contains("note");
+    }
+
+    private Path delivered(String bucket, String glob) {
+        Path root = directory.resolve("delivered").resolve(bucket);
+        PathMatcher matcher = root.getFileSystem().getPathMatcher("glob:" + glob);
+        List<Path> found = new ArrayList<>();
+        Await.until("the bucket " + bucket + " has a file " + glob, () -> {
+            try (Stream<Path> files = Files.walk(root)) {
+                return found.addAll(files.filter(file -> matcher.matches(root.relativize(file)))
+                        .toList());
+            } catch (IOException | UncheckedIOException missingOrRenamed) {
+                return false;
+            }
+        });
+        assertThat(found).hasSize(1);
+        return found.get(0);
+    }
+
+    private static void assertLeaseIsRenewedOnce(DevCluster cluster) {
+        String renewal = """
+                {"TableName": "invoices", "Key": {"leaseKey": {"S": "shardId-000000000000"}}, "ReturnValues": "ALL_NEW",
+                 "Expected": {"leaseCounter": {"Value": {"N": "7"}}},
+                 "AttributeUpdates": {"leaseCounter": {"Action": "PUT", "Value": {"N": "8"}}}}""";
+        assertThat(call(cluster, "DynamoDB_20120810.UpdateItem", "1.0", renewal))
+                .contains("\"leaseCounter\":{\"N\":\"8\"}", "TRIM_HORIZON");
+        assertThat(call(cluster, "DynamoDB_20120810.UpdateItem", "1.0", renewal))
+                .contains("ConditionalCheckFailedException");
+    }
+
+    private static void assertContents(Release release, DevCluster cluster) throws Exception {
+        assertThat(withoutDeliveryEpochs(read(release, cluster)))
+                .containsExactlyElementsOf(withoutDeliveryEpochs(release.lines("contents.txt")));
+    }
+
+    /** A restarted server takes the leases of its deliveries again, which raises their epochs. */
+    private static List<String> withoutDeliveryEpochs(List<String> lines) {
+        return lines.stream()
+                .map(line -> DELIVERY_LEASE_EPOCH.matcher(line).replaceFirst("$1"))
+                .toList();
+    }
+
+    private static String assertMetrics(Release release, DevCluster cluster) {
+        String metrics =
+                metrics("http://127.0.0.1:" + cluster.config(0).listen().adminPort() + "/metrics");
+        assertThat(release.lines("server-metrics.txt"))
+                .allSatisfy(name -> assertThat(metrics).contains("\n# TYPE " + name + " "));
+        return metrics;
+    }
+
+    private static MillraceClientBuilder clientOf(DevCluster cluster) {
+        return MillraceClient.builder().endpoints(cluster.endpoints());
+    }
+
+    private static String kinesisUrl(DevCluster cluster) {
+        return "http://127.0.0.1:" + cluster.config(0).gateway().port();
+    }
+
+    private static String call(DevCluster cluster, String target, String jsonVersion, String body) {
+        return send(HttpRequest.newBuilder(URI.create(kinesisUrl(cluster)))
+                .version(HttpClient.Version.HTTP_1_1)
+                .header("X-Amz-Target", target)
+                .header("Content-Type", "application/x-amz-json-" + jsonVersion)
+                .POST(HttpRequest.BodyPublishers.ofString(body)));
+    }
+
+    /** Returns a server of this version with the data of a release. The server is not started. */
+    static DevCluster server(Release release, Path directory, Environment system) throws IOException {
         Path data = directory.resolve("data");
-        unpack("data.zip", data);
+        release.unpackData(data);
         int port = TestPorts.row(DevSettings.PORTS);
         Map<String, String> settings = Map.of(
                 "cluster.name", "released",
@@ -71,60 +197,48 @@ class ReleasedDataIT {
                 "raft.flush-interval", "1s",
                 "data.dir", data.toString());
         return new DevCluster(
-                new DevSettings(1, port, directory, settings), new At(SOON_AFTER, system), (message, cause) -> {
+                new DevSettings(1, port, directory, settings),
+                new At(release.soonAfter(), system),
+                (message, cause) -> {
                     throw new AssertionError(message, cause);
                 });
     }
 
-    /** What the program prints. */
-    private static java.util.List<String> read(String endpoint) throws Exception {
-        URL program = Objects.requireNonNull(ReleasedDataIT.class.getResource("/released/program.jar"));
+    /** Returns what the release's program prints. */
+    private static List<String> read(Release release, DevCluster cluster) throws Exception {
+        URL program = release.file("program.jar");
         PrintStream before = System.out;
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         try (URLClassLoader loader = new URLClassLoader(new URL[] {program}, ReleasedDataIT.class.getClassLoader())) {
             System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
-            loader.loadClass("ReleasedProgram")
+            loader.loadClass(release.mainClass())
                     .getMethod("main", String[].class)
-                    .invoke(null, (Object) new String[] {"read", endpoint});
+                    .invoke(null, (Object)
+                            new String[] {"read", cluster.endpoints().get(0), kinesisUrl(cluster)});
         } finally {
             System.setOut(before);
         }
         return printed.toString(StandardCharsets.UTF_8).lines().toList();
     }
 
-    /** All that a server shows: what a leading controller has heard of others comes a moment after it leads. */
+    /** Waits for all metrics. Those about other servers appear shortly after the controller becomes the leader. */
     private static String metrics(String address) {
         AtomicReference<String> metrics = new AtomicReference<>("");
         Await.until("the metrics of a leading controller", () -> {
-            metrics.set(get(address));
+            metrics.set(send(HttpRequest.newBuilder(URI.create(address))));
             return metrics.get().contains("\nmillrace_nodes_alive ");
         });
         return metrics.get();
     }
 
-    private static String get(String address) {
+    private static String send(HttpRequest.Builder request) {
         return HttpClient.newHttpClient()
-                .sendAsync(HttpRequest.newBuilder(URI.create(address)).build(), HttpResponse.BodyHandlers.ofString())
+                .sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
                 .join()
                 .body();
     }
 
-    private static void unpack(String file, Path directory) throws IOException {
-        try (InputStream in = Objects.requireNonNull(ReleasedDataIT.class.getResourceAsStream("/released/" + file));
-                ZipInputStream zip = new ZipInputStream(in)) {
-            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                Path target = directory.resolve(entry.getName());
-                if (entry.isDirectory()) {
-                    Files.createDirectories(target);
-                } else {
-                    Files.createDirectories(target.getParent());
-                    Files.copy(zip, target);
-                }
-            }
-        }
-    }
-
-    /** The real environment, but for the date. */
+    /** The real environment with a different date. */
     private static final class At implements Environment {
 
         private final Environment system;

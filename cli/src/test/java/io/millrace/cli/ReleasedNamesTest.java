@@ -4,38 +4,37 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.metrics.ClientMetric;
 import io.millrace.server.config.ConfigDocs;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 
-/** Names that released versions had, and that scripts, settings files and dashboards of users have in them. */
+/** Every name of a released version still exists, because users' scripts, configuration files and dashboards depend on it. */
 class ReleasedNamesTest {
 
-    @Test
-    void commandsAndTheirOptions() {
+    @ParameterizedTest
+    @EnumSource
+    void commandsAndTheirOptions(Release release) {
         Set<String> names = new TreeSet<>();
         collect(MillraceCommand.commandLine(), "millrace", names);
-        assertThat(names).containsAll(released("commands.txt"));
+        assertThat(names).containsAll(release.lines("commands.txt"));
     }
 
-    @Test
-    void settings() {
+    @ParameterizedTest
+    @EnumSource
+    void settings(Release release) {
         String documented = ConfigDocs.markdown();
-        assertThat(released("settings.txt"))
+        assertThat(release.lines("settings.txt"))
                 .allSatisfy(name -> assertThat(documented).contains("`" + name + "`"));
     }
 
-    @Test
-    void metricsOfClients() {
+    @ParameterizedTest
+    @EnumSource
+    void metricsOfClients(Release release) {
         assertThat(Stream.of(ClientMetric.values()).map(ClientMetric::metricName))
-                .containsAll(released("client-metrics.txt"));
+                .containsAll(release.lines("client-metrics.txt"));
     }
 
     private static void collect(CommandLine command, String path, Set<String> names) {
@@ -47,15 +46,5 @@ class ReleasedNamesTest {
                 .positionalParameters()
                 .forEach(parameter -> names.add(path + " " + parameter.index() + " " + parameter.paramLabel()));
         command.getSubcommands().forEach((name, subcommand) -> collect(subcommand, path + " " + name, names));
-    }
-
-    /** Lines of a file in {@code src/test/resources/released}. */
-    static List<String> released(String file) {
-        try (InputStream in =
-                Objects.requireNonNull(ReleasedNamesTest.class.getResourceAsStream("/released/" + file), file)) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
-        } catch (IOException e) {
-            throw new IllegalStateException("cannot read " + file, e);
-        }
     }
 }

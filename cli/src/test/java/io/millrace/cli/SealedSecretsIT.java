@@ -81,7 +81,7 @@ class SealedSecretsIT {
     /** Until an upgrade is final, servers of the released version may come back, and must read them. */
     @Test
     void leaveTheDiskOfAReleasedVersionWhenItsUpgradeIsFinal() throws IOException {
-        try (DevCluster cluster = ReleasedDataIT.server(directory, environment)) {
+        try (DevCluster cluster = ReleasedDataIT.server(Release.FIRST, directory, environment)) {
             Path data = cluster.config(0).data().dir();
             AccessKeyInfo old = accessKey(data.resolve("metadata/metadata.snapshot"));
             String oldSecret = ((StoredSecret.Clear) old.secret()).secret();

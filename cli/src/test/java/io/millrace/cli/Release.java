@@ -1,0 +1,72 @@
+package io.millrace.cli;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+
+/** A released version, and its files in {@code src/test/resources/released}. */
+enum Release {
+    FIRST("0f9e8b8", "ReleasedProgram", "2026-12-21T03:00:00Z"),
+    SECOND("69c4eae", "ReleasedFeatures", "2026-12-25T22:00:00Z");
+
+    private final String commit;
+    private final String mainClass;
+    private final Instant soonAfter;
+
+    Release(String commit, String mainClass, String soonAfter) {
+        this.commit = commit;
+        this.mainClass = mainClass;
+        this.soonAfter = Instant.parse(soonAfter);
+    }
+
+    /** Returns the main class of {@code program.jar}. */
+    String mainClass() {
+        return mainClass;
+    }
+
+    /** Returns a time shortly after the data was written, at which no record has expired. */
+    Instant soonAfter() {
+        return soonAfter;
+    }
+
+    URL file(String name) {
+        String path = "/released/" + commit + "/" + name;
+        return Objects.requireNonNull(Release.class.getResource(path), path);
+    }
+
+    List<String> lines(String name) {
+        try (InputStream in = file(name).openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + name + " of " + commit, e);
+        }
+    }
+
+    void unpackData(Path directory) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(file("data.zip").openStream())) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                Path target = directory.resolve(entry.getName());
+                if (entry.isDirectory()) {
+                    Files.createDirectories(target);
+                } else {
+                    Files.createDirectories(target.getParent());
+                    Files.copy(zip, target);
+                }
+            }
+        }
+    }
+
+    @Override
+    public String toString() {
+        return commit;
+    }
+}
