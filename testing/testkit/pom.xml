@@ -13,6 +13,8 @@
   <description>Simulated time, network and log, and the checkers; used by tests only.</description>
 
   <properties>
+    <!-- A release builds this module for the SDK, but does not publish it. -->
+    <maven.deploy.skip>true</maven.deploy.skip>
     <test.forks>2</test.forks>
     <s3proxy.version>4.1.0</s3proxy.version>
     <s3proxy.jackson-annotations.version>2.22</s3proxy.jackson-annotations.version>
