@@ -30,8 +30,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Corrupts one file of a server that was killed. With three replicas every acknowledged record is read back. With one,
- * that is so too, or the server refuses with a message and leaves the file as it is. {@code -Dcorruption.seed} picks
+ * Corrupts one file of a server that was killed. Every acknowledged record is read back, or, if it has no other
+ * copy to use, the server refuses with a message and leaves the file as it is. {@code -Dcorruption.seed} picks
  * other places.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -78,11 +78,11 @@ class CorruptFilesIT {
 
     @ParameterizedTest
     @CsvSource({
-        "1, OPEN, LENGTH",
-        "1, CLOSED, LENGTH",
+        "1, OPEN, OVERLONG_LENGTH",
+        "1, CLOSED, OVERLONG_LENGTH",
         "1, OPEN, ZEROED_TAIL",
         "1, RETAINED, PAYLOAD",
-        "3, CLOSED, LENGTH"
+        "3, CLOSED, OVERLONG_LENGTH"
     })
     void someCases(int replicas, Kind kind, Corruption corruption) throws IOException {
         check(replicas, kind, corruption);
@@ -116,7 +116,10 @@ class CorruptFilesIT {
             System.out.println(
                     replicas + " " + kind + " " + corruption + ": " + refusal.orElse("all records were read"));
             if (refusal.isPresent()) {
-                assertThat(replicas).as(refusal.get()).isEqualTo(1);
+                // A controller never gives up its snapshot by itself; its message says how to have it copied again.
+                assertThat(replicas == 1 || refusal.get().contains("move that file away"))
+                        .as(refusal.get())
+                        .isTrue();
                 assertThat(refusal.get())
                         .containsAnyOf("damaged", "corrupt", "There is no other replica", "cannot read");
                 assertThat(Files.exists(file) ? Files.readAllBytes(file) : null).isEqualTo(corrupt);

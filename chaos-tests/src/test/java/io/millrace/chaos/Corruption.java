@@ -15,6 +15,8 @@ enum Corruption {
     HEADER,
     /** The top bit of the last byte of an entry's length; in other files, of any byte. */
     LENGTH,
+    /** Another bit of that byte, with which an entry seems to reach beyond the end of its file. */
+    OVERLONG_LENGTH,
     CHECKSUM,
     PAYLOAD,
     ZEROED_TAIL,
@@ -32,6 +34,7 @@ enum Corruption {
         switch (this) {
             case HEADER -> bytes[random.nextInt(Math.min(LOG_HEADER, bytes.length))] ^= (byte) (1 << random.nextInt(8));
             case LENGTH -> bytes[entry.body - 1] ^= (byte) 0x80;
+            case OVERLONG_LENGTH -> bytes[entry.body - 1] ^= 0x40;
             case CHECKSUM -> bytes[entry.end - 1] ^= 1;
             case PAYLOAD -> bytes[random.nextInt(entry.body - 1, entry.end)] ^= (byte) (1 << random.nextInt(8));
             case ZEROED_TAIL -> Arrays.fill(bytes, tail, bytes.length, (byte) 0);

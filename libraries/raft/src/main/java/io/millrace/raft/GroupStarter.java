@@ -127,6 +127,11 @@ final class GroupStarter {
         } catch (MillraceException e) {
             if (e.code() == ErrorCode.CORRUPT) {
                 requireOthers(group, String.valueOf(e.getMessage()));
+                throw new IOException(
+                        group.group() + ": " + e.getMessage()
+                                + ". If the other members are healthy, move that file away (the metadata"
+                                + " snapshot is in the directory metadata) and start this server again; it then copies theirs",
+                        e);
             }
             throw e;
         }

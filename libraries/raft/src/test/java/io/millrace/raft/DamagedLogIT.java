@@ -71,7 +71,7 @@ class DamagedLogIT {
         Arrays.fill(bytes, bytes.length - 100, bytes.length, (byte) 0);
         Files.write(open, bytes);
         // As after an upgrade, where only the state tells that entries are missing.
-        Files.delete(cluster.log(victim, DAMAGED, "log-synced"));
+        Files.deleteIfExists(cluster.log(victim, DAMAGED, "log-synced"));
         restartAndCheck();
         assertThat(quarantined()).hasSize(1);
     }

@@ -63,8 +63,8 @@ class OnlyReplicaIT {
                 .findFirst()
                 .orElseThrow()
                 .in(cluster.log(only, GROUP, ""));
-        Path leftover =
-                Files.write(open.resolveSibling("log_inprogress_0.new"), Arrays.copyOf(Files.readAllBytes(open), 100));
+        Path leftover = Files.write(
+                open.resolveSibling(open.getFileName() + ".new"), Arrays.copyOf(Files.readAllBytes(open), 100));
         cluster.restart(only);
         cluster.write(GROUP, "after");
         assertThat(cluster.machine(only, GROUP).commands()).hasSize(21);
