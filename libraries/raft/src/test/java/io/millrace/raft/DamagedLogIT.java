@@ -83,13 +83,12 @@ class DamagedLogIT {
                 .findFirst()
                 .orElseThrow();
         cluster.crash(victim);
-        cluster.wipe(victim);
-        // Enough for the first file to leave the leader's cache.
+        // Enough for the older files to leave the leader's cache.
         for (int i = 0; i < 60; i++) {
             write(DAMAGED, "more " + i + " " + "x".repeat(8 << 10));
         }
         Path log = cluster.log(leader, DAMAGED, "");
-        flipByteInTheMiddle(LogFiles.list(log).segments().get(0).in(log));
+        flipByteInTheMiddle(LogFiles.list(log).segments().get(6).in(log));
         cluster.restart(victim);
         awaitAll(victim);
         assertThat(cluster.fatal).isEmpty();

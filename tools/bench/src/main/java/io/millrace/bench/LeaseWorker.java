@@ -54,14 +54,9 @@ final class LeaseWorker implements AutoCloseable {
         leases = shards.mapToObj(Lease::new).toList();
     }
 
-    /** Makes the leases. {@code owner} has them until it takes them. */
-    void create(String owner) throws InterruptedException {
-        each(lease -> create(lease, owner));
-    }
-
-    /** Becomes the owner of its leases. */
-    void take() throws InterruptedException {
-        each(this::take);
+    /** Creates its leases. */
+    void create() throws InterruptedException {
+        each(this::create);
     }
 
     /** Renews and looks without a pause until {@link #rest}. */
@@ -137,19 +132,12 @@ final class LeaseWorker implements AutoCloseable {
         assert done.size() == leases.size();
     }
 
-    private void create(Lease lease, String owner) throws IOException, InterruptedException {
+    private void create(Lease lease) throws IOException, InterruptedException {
         calls.call(url, SignedCalls.Api.LEASE_TABLES, "PutItem", """
                 {"TableName": "%s", "Expected": {"leaseKey": {"Exists": false}}, "Item": {
                  "leaseKey": {"S": "%s"}, "leaseOwner": {"S": "%s"}, "leaseCounter": {"N": "0"}, "checkpoint": {"S": "TRIM_HORIZON"},
                  "checkpointSubSequenceNumber": {"N": "0"}, "ownerSwitchesSinceCheckpoint": {"N": "0"},
                  "startingHashKey": {"S": "0"}, "endingHashKey": {"S": "340282366920938463463374607431768211455"}}}
-                """.formatted(TABLE, lease.key, owner));
-    }
-
-    private void take(Lease lease) throws IOException, InterruptedException {
-        calls.call(url, SignedCalls.Api.LEASE_TABLES, "UpdateItem", """
-                {"TableName": "%s", "Key": {"leaseKey": {"S": "%s"}},
-                 "AttributeUpdates": {"leaseOwner": {"Action": "PUT", "Value": {"S": "%s"}}}}
                 """.formatted(TABLE, lease.key, name));
     }
 

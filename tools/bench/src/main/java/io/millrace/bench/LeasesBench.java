@@ -36,11 +36,8 @@ final class LeasesBench implements Callable<Integer> {
 
     private static final String STREAM = "bench";
 
-    /** Between warm-up and measurement, for code that only the usual pace runs. */
-    private static final int SETTLE_SECONDS = 60;
-
     /** Before each measurement, for what was under way. */
-    private static final int CHANGE_SECONDS = 3;
+    private static final int CHANGE_SECONDS = 1;
 
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
@@ -67,14 +64,13 @@ final class LeasesBench implements Callable<Integer> {
 
     @Option(
             names = "--turns",
-            defaultValue = "9",
+            defaultValue = "2",
             description = "Measurements with renewals, and as many without; ${DEFAULT-VALUE}.")
     private int turns;
 
-    /** On two busy cores the compilers of three servers work for minutes. */
     @Option(
             names = "--warmup",
-            defaultValue = "480",
+            defaultValue = "25",
             description = "Seconds of renewals without a pause before; ${DEFAULT-VALUE}.")
     private int warmup;
 
@@ -103,10 +99,7 @@ final class LeasesBench implements Callable<Integer> {
             try {
                 read(servers, calls, readers);
                 warmUp(all, progress);
-                progress.say("reading, and renewing for " + SETTLE_SECONDS + " s");
-                renew(all);
-                TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
-                all.forEach(LeaseWorker::rest);
+
                 Measured measured = measure(servers, all, times, progress);
                 requireHealth(all.stream().map(LeaseWorker::failure));
                 requireHealth(readers.stream().map(ShardReads::failure));
@@ -119,22 +112,16 @@ final class LeasesBench implements Callable<Integer> {
         }
     }
 
-    /**
-     * Afterwards the servers' code is compiled as it is in servers that have run for a day. As long as one worker has all leases, renewals wait
-     * for each other a tenth of the time: so code that runs once for a log entry runs ten times as often.
-     */
+    /** Creates the leases and has the servers compile the code that renews them. */
     private void warmUp(List<LeaseWorker> all, ProgressLines progress) throws InterruptedException {
         for (LeaseWorker worker : all) {
-            worker.create("first-worker");
+            worker.create();
         }
         if (warmup > 0) {
             progress.say("reading, and renewing without a pause for " + warmup + " s");
             all.forEach(LeaseWorker::hurry);
             TimeUnit.SECONDS.sleep(warmup);
             all.forEach(LeaseWorker::rest);
-        }
-        for (LeaseWorker worker : all) {
-            worker.take();
         }
     }
 
@@ -150,8 +137,7 @@ final class LeasesBench implements Callable<Integer> {
         Histogram renewals = new Histogram(3);
         List<ServerWork> with = new ArrayList<>();
         List<ServerWork> without = new ArrayList<>();
-        // The first one does not count: asking for metrics gives the compilers new work.
-        for (int turn = 0; turn <= turns; turn++) {
+        for (int turn = 1; turn <= turns; turn++) {
             progress.say("measuring, turn " + turn + " of " + turns);
             renew(all);
             TimeUnit.SECONDS.sleep(CHANGE_SECONDS);
@@ -161,11 +147,9 @@ final class LeasesBench implements Callable<Integer> {
             all.forEach(LeaseWorker::rest);
             TimeUnit.SECONDS.sleep(CHANGE_SECONDS);
             ServerWork reading = ServerWork.during(seconds, servers);
-            if (turn > 0) {
-                with.add(renewing);
-                without.add(reading);
-                renewals.add(renewed);
-            }
+            with.add(renewing);
+            without.add(reading);
+            renewals.add(renewed);
         }
         return new Measured(with, without, renewals);
     }
