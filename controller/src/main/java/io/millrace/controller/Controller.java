@@ -1,5 +1,6 @@
 package io.millrace.controller;
 
+import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.millrace.common.clock.ClusterTime;
@@ -39,6 +40,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -193,30 +195,25 @@ public final class Controller implements AutoCloseable {
     private Services services(ControllerFace face, Coordination coordination) {
         ClusterReport report = new ClusterReport(
                 config.self(), config.members().keySet(), config.settings().placement());
-        AdminApi admin = new AdminApi(face, new Forwarding(channels), env.time(), config.limits(), report);
-        AccountApi account = new AccountApi(face, new Forwarding(channels), env, config.sealing());
-        OperationsApi operations = new OperationsApi(
-                face,
-                new Forwarding(channels),
-                env.time(),
-                config.settings().placement(),
-                new ControllerQuorum(config.members(), channels));
-        DeliveryApi deliveries =
-                new DeliveryApi(face, new Forwarding(channels), stateMachine::coordination, env, config.sealing());
-        GroupApi groups = new GroupApi(coordination, new AdminCalls(face, new Forwarding(channels)));
-        TableApi tables = new TableApi(coordination, new AdminCalls(face, new Forwarding(channels)), env.timers());
+        Forwarding forwarding = new Forwarding(channels);
+        AdminCalls calls = new AdminCalls(face, forwarding);
+        Stream<BindableService> handlers = Stream.of(
+                new AdminApi(face, forwarding, env.time(), config.limits(), report),
+                new AccessApi(face, forwarding),
+                new AccountApi(face, forwarding, env, config.sealing()),
+                new DeliveryApi(face, forwarding, stateMachine::coordination, env, config.sealing()),
+                new SchemaApi(face, forwarding),
+                new OperationsApi(
+                        face,
+                        forwarding,
+                        env.time(),
+                        config.settings().placement(),
+                        new ControllerQuorum(config.members(), channels)),
+                new GroupApi(coordination, calls),
+                new TableApi(coordination, calls, env.timers()));
         return new Services(
-                List.of(
-                        ServerInterceptors.intercept(admin, Forwarding.interceptor()),
-                        ServerInterceptors.intercept(
-                                new AccessApi(face, new Forwarding(channels)), Forwarding.interceptor()),
-                        ServerInterceptors.intercept(account, Forwarding.interceptor()),
-                        ServerInterceptors.intercept(deliveries, Forwarding.interceptor()),
-                        ServerInterceptors.intercept(
-                                new SchemaApi(face, new Forwarding(channels)), Forwarding.interceptor()),
-                        ServerInterceptors.intercept(operations, Forwarding.interceptor()),
-                        ServerInterceptors.intercept(groups, Forwarding.interceptor()),
-                        ServerInterceptors.intercept(tables, Forwarding.interceptor())),
+                handlers.map(handler -> ServerInterceptors.intercept(handler, Forwarding.interceptor()))
+                        .toList(),
                 List.of(new ControllerApi(face, env.time()).bindService()));
     }
 

@@ -1,6 +1,8 @@
 package io.millrace.server;
 
 import io.grpc.ServerServiceDefinition;
+import io.millrace.access.service.PublicService.Handler;
+import io.millrace.access.service.PublicServices;
 import io.millrace.common.tls.TlsFiles;
 import io.millrace.node.cluster.ControllerCalls;
 import io.millrace.node.cluster.NodeCluster;
@@ -150,6 +152,7 @@ public final class Server implements AutoCloseable {
         }
         DeliveryErrorsApi deliveryErrors = new DeliveryErrorsApi();
         open.add(deliveryErrors.bindService());
+        PublicServices.verify(open, this::serves);
         CallerGuard guard = new CallerGuard(config, context, live, roles.image(cluster));
         closing.push(guard::close);
         GrpcEndpoint frontEnd =
@@ -175,6 +178,15 @@ public final class Server implements AutoCloseable {
             deliveryErrors.begin(deliveries);
         }
         closing.push(() -> leave(raft, roles));
+    }
+
+    /** Every server serves the controllers' services, if only as a proxy. */
+    private boolean serves(Handler handler) {
+        return switch (handler) {
+            case CONTROLLER, EVERY_SERVER -> true;
+            case NODE -> config.has(Role.NODE);
+            case GATEWAY -> config.has(Role.GATEWAY);
+        };
     }
 
     private static void leave(RaftHost raft, Roles roles) {

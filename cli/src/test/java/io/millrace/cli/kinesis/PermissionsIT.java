@@ -356,6 +356,15 @@ class PermissionsIT {
     }
 
     @Test
+    void theConsoleCallsSchemaServiceWithTheViewersPermissions() throws Exception {
+        String call = "call/SchemaService/ListSchemas";
+        NewAccessKey key = user("streams-only", "{'Effect':'Allow','Action':'kinesis:*','Resource':'*'}");
+
+        assertThat(console(call, "{}", signIn(adminKey)).statusCode()).isEqualTo(200);
+        assertThat(console(call, "{}", signIn(key)).body()).contains("ACCESS_DENIED", "millrace:ListSchemas");
+    }
+
+    @Test
     void aConsoleBehindAProxyAsksForSignIn() throws Exception {
         HttpResponse<String> answer = console("call/AccountService/CreateAccessKey", "{}", "");
 

@@ -5,24 +5,19 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.millrace.access.service.PublicService;
+import io.millrace.access.service.PublicService.Handler;
+import io.millrace.access.service.PublicServices;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
-import io.millrace.proto.api.v1.AccessServiceGrpc;
-import io.millrace.proto.api.v1.AccountServiceGrpc;
-import io.millrace.proto.api.v1.AdminServiceGrpc;
-import io.millrace.proto.api.v1.DeliveryServiceGrpc;
-import io.millrace.proto.api.v1.GroupServiceGrpc;
-import io.millrace.proto.api.v1.OperationsServiceGrpc;
-import io.millrace.proto.api.v1.SchemaServiceGrpc;
-import io.millrace.proto.api.v1.TableServiceGrpc;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * AdminService, AccessService, AccountService, DeliveryService, SchemaService, OperationsService, GroupService and TableService on a server
- * without a controller: passes every call with one request and one answer on to a controller; the others are told where to go. Any thread.
+ * Serves the controllers' public services on a server that is not a controller. It forwards unary calls to a controller and
+ * redirects streaming calls. Thread-safe.
  */
 public final class AdminProxy {
 
@@ -41,15 +36,10 @@ public final class AdminProxy {
 
     /** The services, for everybody. */
     public List<ServerServiceDefinition> services() {
-        return List.of(
-                service(AdminServiceGrpc.getServiceDescriptor()),
-                service(AccessServiceGrpc.getServiceDescriptor()),
-                service(AccountServiceGrpc.getServiceDescriptor()),
-                service(DeliveryServiceGrpc.getServiceDescriptor()),
-                service(SchemaServiceGrpc.getServiceDescriptor()),
-                service(OperationsServiceGrpc.getServiceDescriptor()),
-                service(GroupServiceGrpc.getServiceDescriptor()),
-                service(TableServiceGrpc.getServiceDescriptor()));
+        return PublicServices.handledBy(Handler.CONTROLLER).stream()
+                .map(PublicService::descriptor)
+                .map(this::service)
+                .toList();
     }
 
     private ServerServiceDefinition service(ServiceDescriptor descriptor) {

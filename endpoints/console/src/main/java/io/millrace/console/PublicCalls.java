@@ -7,34 +7,17 @@ import com.google.protobuf.util.JsonFormat;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
-import io.grpc.ServiceDescriptor;
+import io.millrace.access.service.PublicServices;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.proto.api.v1.AccessServiceGrpc;
-import io.millrace.proto.api.v1.AccountServiceGrpc;
-import io.millrace.proto.api.v1.AdminServiceGrpc;
-import io.millrace.proto.api.v1.DeliveryServiceGrpc;
-import io.millrace.proto.api.v1.GroupServiceGrpc;
-import io.millrace.proto.api.v1.OperationsServiceGrpc;
-import io.millrace.proto.api.v1.StreamServiceGrpc;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Calls of the public API by name, with requests and answers as JSON (the mapping of Protocol Buffers). Any thread. */
 final class PublicCalls {
 
-    private static final Map<String, MethodDescriptor<?, ?>> METHODS = Stream.of(
-                    AccessServiceGrpc.getServiceDescriptor(),
-                    AccountServiceGrpc.getServiceDescriptor(),
-                    AdminServiceGrpc.getServiceDescriptor(),
-                    DeliveryServiceGrpc.getServiceDescriptor(),
-                    GroupServiceGrpc.getServiceDescriptor(),
-                    OperationsServiceGrpc.getServiceDescriptor(),
-                    StreamServiceGrpc.getServiceDescriptor())
-            .map(ServiceDescriptor::getMethods)
-            .flatMap(methods -> methods.stream())
+    private static final Map<String, MethodDescriptor<?, ?>> METHODS = PublicServices.methods().stream()
             .filter(method -> method.getType() == MethodType.UNARY)
             .collect(Collectors.toUnmodifiableMap(PublicCalls::name, Function.identity()));
 

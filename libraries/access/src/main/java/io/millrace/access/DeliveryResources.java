@@ -25,7 +25,7 @@ public final class DeliveryResources {
     }
 
     /** Name of the delivery that would own a stream of this name. */
-    static Optional<String> deliveryNamedBy(String stream) {
+    public static Optional<String> deliveryNamedBy(String stream) {
         return after(STREAM_PREFIX, stream);
     }
 

@@ -65,41 +65,41 @@ public record ResourceNames(String region, String account, String clusterId, Loo
     }
 
     /** Name of a delivery in the API that it was made over. */
-    String delivery(String name) {
+    public String delivery(String name) {
         return isDeliveryStream(name) ? deliveryStream(name) : channel(name);
     }
 
-    boolean isDeliveryStream(String delivery) {
+    public boolean isDeliveryStream(String delivery) {
         return lookup.isDeliveryStream(delivery);
     }
 
-    String streamOf(String shardIterator) {
+    public String streamOf(String shardIterator) {
         return stream(lookup.streamOf(shardIterator));
     }
 
     /** Name of a lease table. */
-    String table(String name) {
+    public String table(String name) {
         return "arn:aws:dynamodb:" + region + ":" + account + ":table/" + name;
     }
 
     /** Name of a consumer group; with {@code *} all of them, as in the next ones. */
-    String group(String name) {
+    public String group(String name) {
         return own("group", name);
     }
 
-    String schema(String name) {
+    public String schema(String name) {
         return own("schema", name);
     }
 
-    String node(String name) {
+    public String node(String name) {
         return own("node", name);
     }
 
-    String user(String name) {
+    public String user(String name) {
         return own("user", name);
     }
 
-    String cluster() {
+    public String cluster() {
         return own("cluster", clusterId);
     }
 

@@ -1,6 +1,6 @@
 /**
- * What policies are about here: {@link io.millrace.access.Actions} knows which permissions a call of the public API needs, and
- * {@link io.millrace.access.BuiltInPolicy} has those that most users need. Whether a principal has them is decided in
+ * The resources and permissions that policies refer to. {@link io.millrace.access.service} declares the permissions that each
+ * call requires, and {@link io.millrace.access.BuiltInPolicy} grants those that most users need. Policies are evaluated in
  * {@link io.millrace.access.policy}.
  */
 @NullMarked

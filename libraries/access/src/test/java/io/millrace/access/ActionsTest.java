@@ -11,6 +11,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServiceDescriptor;
 import io.millrace.access.ResourceNames.Lookup;
+import io.millrace.access.service.PublicServices;
 import io.millrace.proto.api.v1.AppendBlocksRequest;
 import io.millrace.proto.api.v1.Attributes;
 import io.millrace.proto.api.v1.CheckpointRequest;
@@ -100,15 +101,16 @@ class ActionsTest {
     void haveALineForEachMethodOfThePublicApi() {
         List<MethodDescriptor<?, ?>> methods = publicMethods();
         assertThat(methods).hasSizeGreaterThan(40);
-        assertThat(Actions.methods())
+        assertThat(PublicServices.methods().stream().map(MethodDescriptor::getFullMethodName))
                 .containsExactlyInAnyOrderElementsOf(methods.stream()
                         .map(MethodDescriptor::getFullMethodName)
                         .toList());
         for (MethodDescriptor<?, ?> method : methods) {
             Object request = ((PrototypeMarshaller<?>) method.getRequestMarshaller()).getMessagePrototype();
-            assertThat(Actions.neededBy(method.getFullMethodName(), (Message) request, NAMES))
+            assertThat(PublicServices.neededBy(method.getFullMethodName(), (Message) request, NAMES))
                     .as(method.getFullMethodName())
-                    .allSatisfy(permission -> assertThat(Actions.all()).contains(permission.action()));
+                    .allSatisfy(
+                            permission -> assertThat(PublicServices.actions()).contains(permission.action()));
         }
     }
 
@@ -312,14 +314,14 @@ class ActionsTest {
     @ParameterizedTest(name = "{0} {2}")
     @MethodSource("calls")
     void nameActionAndResource(String method, Message request, List<String> expected) {
-        assertThat(Actions.neededBy("millrace.api.v1." + method, request, NAMES))
+        assertThat(PublicServices.neededBy("millrace.api.v1." + method, request, NAMES))
                 .extracting(permission -> permission.action() + " " + permission.resource())
                 .isEqualTo(expected);
     }
 
     @Test
     void refuseAMethodOfNobody() {
-        assertThatThrownBy(() -> Actions.neededBy("a.B/C", ListStreamsRequest.getDefaultInstance(), NAMES))
+        assertThatThrownBy(() -> PublicServices.neededBy("a.B/C", ListStreamsRequest.getDefaultInstance(), NAMES))
                 .hasMessage("a.B/C is no method of the public API");
     }
 }

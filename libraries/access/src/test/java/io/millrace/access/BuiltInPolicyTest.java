@@ -6,6 +6,7 @@ import io.millrace.access.policy.AccessRequest;
 import io.millrace.access.policy.PolicyEvaluator;
 import io.millrace.access.policy.Principal;
 import io.millrace.access.policy.RequestContext;
+import io.millrace.access.service.PublicServices;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -119,10 +120,10 @@ class BuiltInPolicyTest {
 
     @Test
     void allowWhatTheirNamesSay() {
-        assertThat(allowed(BuiltInPolicy.ADMINISTRATOR)).containsExactlyElementsOf(Actions.all());
+        assertThat(allowed(BuiltInPolicy.ADMINISTRATOR)).containsExactlyElementsOf(PublicServices.actions());
         assertThat(allowed(BuiltInPolicy.PRODUCER)).containsExactlyInAnyOrderElementsOf(PRODUCER);
         assertThat(allowed(BuiltInPolicy.CONSUMER)).containsExactlyInAnyOrderElementsOf(CONSUMER);
-        Set<String> reads = new TreeSet<>(Actions.all());
+        Set<String> reads = new TreeSet<>(PublicServices.actions());
         reads.removeAll(NOT_READ_ONLY);
         assertThat(allowed(BuiltInPolicy.READ_ONLY)).containsExactlyElementsOf(reads);
     }
@@ -135,7 +136,7 @@ class BuiltInPolicyTest {
     }
 
     private static Set<String> allowed(BuiltInPolicy builtIn) {
-        return Actions.all().stream()
+        return PublicServices.actions().stream()
                 .filter(action -> PolicyEvaluator.decide(
                                 new AccessRequest(
                                         Principal.of("123456789012", "user/alice"),

@@ -10,6 +10,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.millrace.access.service.PublicServices;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
@@ -25,22 +26,6 @@ import org.jspecify.annotations.Nullable;
  * asked for. Goes behind the question who calls. A call that a server passes on was logged where it came in. Any thread.
  */
 public final class AccessLogging implements ServerInterceptor {
-
-    /** Services and methods that carry records, and clients' questions that come with them. */
-    private static final Set<String> DATA = Set.of(
-            "millrace.api.v1.StreamService/PutRecord",
-            "millrace.api.v1.StreamService/PutRecords",
-            "millrace.api.v1.StreamService/PutToDelivery",
-            "millrace.api.v1.StreamService/AppendBlocks",
-            "millrace.api.v1.StreamService/GetShardIterator",
-            "millrace.api.v1.StreamService/GetRecords",
-            "millrace.api.v1.StreamService/Subscribe",
-            "millrace.api.v1.StreamService/WatchStreamMap",
-            "millrace.api.v1.GroupService/Work",
-            "millrace.api.v1.GroupService/Checkpoint",
-            "millrace.api.v1.TableService/ReadItems",
-            "millrace.api.v1.TableService/WriteItems",
-            "millrace.api.v1.MetricService/PutMetrics");
 
     private static final Set<String> REFUSALS =
             Set.of(ErrorCode.ACCESS_DENIED.name(), ErrorCode.UNAUTHENTICATED.name());
@@ -108,7 +93,7 @@ public final class AccessLogging implements ServerInterceptor {
                 return;
             }
             ended = true;
-            boolean data = DATA.contains(method);
+            boolean data = PublicServices.isDataMethod(method);
             Message sent = request;
             if (!data || REFUSALS.contains(code)) {
                 ObjectNode line = line(method.substring(method.lastIndexOf('.') + 1), caller, code);

@@ -6,13 +6,13 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.millrace.access.Actions;
 import io.millrace.access.DeliveryResources;
 import io.millrace.access.Permission;
 import io.millrace.access.ResourceNames;
 import io.millrace.access.TagContext;
 import io.millrace.access.policy.AccessRequest;
 import io.millrace.access.policy.Decision;
+import io.millrace.access.service.PublicServices;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.TimeSource;
@@ -152,7 +152,7 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
         if (!Callers.isKnown(caller)) {
             return true;
         }
-        return Actions.neededBy(method, message, names.get()).stream().allMatch(permission -> {
+        return PublicServices.neededBy(method, message, names.get()).stream().allMatch(permission -> {
             AccessRequest request = request(caller, permission, message);
             return policies.all().decide(request).isAllowed()
                     || (ofResources.get() == ResourcePolicyRule.REPORT
@@ -167,7 +167,7 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
      */
     public boolean allowsSome(Caller caller, String method, Function<String, Message> naming) {
         return allows(caller, method, naming.apply(ANY_NAME))
-                || Actions.neededBy(method, naming.apply(ANY_NAME), names.get()).stream()
+                || PublicServices.neededBy(method, naming.apply(ANY_NAME), names.get()).stream()
                         .flatMap(permission ->
                                 policies
                                         .ofIdentities()
@@ -196,7 +196,7 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
         if (!Callers.isKnown(caller)) {
             return;
         }
-        for (Permission permission : Actions.neededBy(method, message, names.get())) {
+        for (Permission permission : PublicServices.neededBy(method, message, names.get())) {
             AccessRequest request = request(caller, permission, message);
             Decision withResources = policies.all().decide(request);
             if (withResources.isAllowed()) {

@@ -16,21 +16,12 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
+import io.millrace.access.service.PublicService;
+import io.millrace.access.service.PublicServices;
 import io.millrace.common.auth.CallSignature;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.grpc.GrpcErrors;
-import io.millrace.proto.api.v1.AccessServiceGrpc;
-import io.millrace.proto.api.v1.AccountServiceGrpc;
-import io.millrace.proto.api.v1.AdminServiceGrpc;
-import io.millrace.proto.api.v1.DeliveryErrorServiceGrpc;
-import io.millrace.proto.api.v1.DeliveryServiceGrpc;
-import io.millrace.proto.api.v1.GroupServiceGrpc;
 import io.millrace.proto.api.v1.JoinGroup;
-import io.millrace.proto.api.v1.MetricServiceGrpc;
-import io.millrace.proto.api.v1.OperationsServiceGrpc;
-import io.millrace.proto.api.v1.SchemaServiceGrpc;
-import io.millrace.proto.api.v1.StreamServiceGrpc;
-import io.millrace.proto.api.v1.TableServiceGrpc;
 import io.millrace.proto.api.v1.WorkerMessage;
 import io.millrace.proto.internal.v1.AuditServiceGrpc;
 import io.millrace.proto.internal.v1.CheckpointServiceGrpc;
@@ -57,18 +48,8 @@ import org.junit.jupiter.api.Test;
 /** Every method of every service over a real port: who gets in with which proof, by the lines of permissions.txt. */
 class PermissionTableTest {
 
-    private static final List<ServiceDescriptor> OPEN = List.of(
-            AccessServiceGrpc.getServiceDescriptor(),
-            AccountServiceGrpc.getServiceDescriptor(),
-            AdminServiceGrpc.getServiceDescriptor(),
-            DeliveryErrorServiceGrpc.getServiceDescriptor(),
-            DeliveryServiceGrpc.getServiceDescriptor(),
-            GroupServiceGrpc.getServiceDescriptor(),
-            MetricServiceGrpc.getServiceDescriptor(),
-            OperationsServiceGrpc.getServiceDescriptor(),
-            SchemaServiceGrpc.getServiceDescriptor(),
-            StreamServiceGrpc.getServiceDescriptor(),
-            TableServiceGrpc.getServiceDescriptor());
+    private static final List<ServiceDescriptor> OPEN =
+            PublicServices.all().stream().map(PublicService::descriptor).toList();
 
     private static final List<ServiceDescriptor> INTERNAL = List.of(
             AuditServiceGrpc.getServiceDescriptor(),

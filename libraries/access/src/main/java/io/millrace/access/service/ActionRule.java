@@ -1,6 +1,8 @@
-package io.millrace.access;
+package io.millrace.access.service;
 
 import com.google.protobuf.Message;
+import io.millrace.access.Permission;
+import io.millrace.access.ResourceNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;

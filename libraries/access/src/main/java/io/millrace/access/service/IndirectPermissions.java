@@ -1,5 +1,8 @@
-package io.millrace.access;
+package io.millrace.access.service;
 
+import io.millrace.access.DeliveryResources;
+import io.millrace.access.Permission;
+import io.millrace.access.ResourceNames;
 import io.millrace.common.auth.Callers;
 import io.millrace.proto.api.v1.CreateAccessKeyRequest;
 import io.millrace.proto.api.v1.DeliverySpec;

@@ -1,0 +1,47 @@
+package io.millrace.access.service;
+
+import static io.millrace.access.service.ActionRules.rule;
+
+import com.google.protobuf.Message;
+import io.millrace.access.service.PublicService.Handler;
+import io.millrace.proto.api.v1.CheckpointRequest;
+import io.millrace.proto.api.v1.DeleteGroupRequest;
+import io.millrace.proto.api.v1.DescribeGroupRequest;
+import io.millrace.proto.api.v1.ExplainGroupRequest;
+import io.millrace.proto.api.v1.GroupLagRequest;
+import io.millrace.proto.api.v1.GroupServiceGrpc;
+import io.millrace.proto.api.v1.ResetGroupRequest;
+import io.millrace.proto.api.v1.WorkerMessage;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Declares GroupService: consumer groups. */
+final class GroupActions {
+
+    private static final List<String> JOIN = List.of("millrace:JoinGroup");
+
+    private static final List<ActionRule<?>> RULES = List.of(
+            group("Work", "millrace:JoinGroup", GroupActions::joinedGroup)
+                    .choosing(JOIN, message -> message.hasJoin() ? JOIN : List.of()),
+            group("Checkpoint", "millrace:Checkpoint", CheckpointRequest::getGroupName),
+            rule("ListGroups", "millrace:ListGroups", (request, names) -> names.group("*")),
+            group("DescribeGroup", "millrace:DescribeGroup", DescribeGroupRequest::getGroupName),
+            group("GroupLag", "millrace:GroupLag", GroupLagRequest::getGroupName),
+            group("ExplainGroup", "millrace:ExplainGroup", ExplainGroupRequest::getGroupName),
+            group("ResetGroup", "millrace:ResetGroup", ResetGroupRequest::getGroupName),
+            group("DeleteGroup", "millrace:DeleteGroup", DeleteGroupRequest::getGroupName));
+
+    static final PublicService SERVICE = new PublicService(
+            GroupServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, RULES, Set.of("Work", "Checkpoint"));
+
+    private GroupActions() {}
+
+    private static <M extends Message> ActionRule<M> group(String method, String action, Function<M, String> name) {
+        return rule(method, action, (request, names) -> names.group(name.apply(request)));
+    }
+
+    private static String joinedGroup(WorkerMessage message) {
+        return message.getJoin().getGroupName();
+    }
+}

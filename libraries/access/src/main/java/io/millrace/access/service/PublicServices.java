@@ -1,0 +1,114 @@
+package io.millrace.access.service;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import io.millrace.access.Permission;
+import io.millrace.access.ResourceNames;
+import io.millrace.access.service.PublicService.Handler;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** The registry of all public gRPC services. A server does not start if it would offer clients a service that is missing here. */
+public final class PublicServices {
+
+    private static final List<PublicService> ALL = List.of(
+            AccessActions.SERVICE,
+            AccountActions.SERVICE,
+            AdminActions.SERVICE,
+            DeliveryActions.SERVICE,
+            DeliveryErrorActions.SERVICE,
+            GroupActions.SERVICE,
+            MetricActions.SERVICE,
+            OperationsActions.SERVICE,
+            SchemaActions.SERVICE,
+            StreamActions.SERVICE,
+            TableActions.SERVICE);
+
+    private static final Map<String, ActionRule<?>> RULES = ALL.stream()
+            .flatMap(service -> service.rules().entrySet().stream())
+            .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+
+    private static final Set<String> DATA_METHODS =
+            ALL.stream().flatMap(service -> service.dataMethods().stream()).collect(Collectors.toUnmodifiableSet());
+
+    private PublicServices() {}
+
+    /** Returns all declarations. */
+    public static List<PublicService> all() {
+        return ALL;
+    }
+
+    /** Returns the declarations of the services that one part of a server implements. */
+    public static List<PublicService> handledBy(Handler handler) {
+        return ALL.stream().filter(service -> service.handler() == handler).toList();
+    }
+
+    /** Returns the methods of all services. */
+    public static List<MethodDescriptor<?, ?>> methods() {
+        return ALL.stream()
+                .flatMap(service -> service.descriptor().getMethods().stream())
+                .toList();
+    }
+
+    /** Returns whether the method with this full name carries records or accompanies them, as checkpoints do. */
+    public static boolean isDataMethod(String method) {
+        return DATA_METHODS.contains(method);
+    }
+
+    /**
+     * Returns the permissions that a call requires; the caller must have all of them. The list is empty for calls that any caller may
+     * make, and for the messages of a session after the one that opened it.
+     *
+     * @param method the full name, such as {@code millrace.api.v1.StreamService/PutRecord}
+     * @param request the first message of the call
+     * @throws IllegalArgumentException if the method is not part of the public API
+     */
+    public static List<Permission> neededBy(String method, Message request, ResourceNames names) {
+        ActionRule<?> rule = RULES.get(method);
+        if (rule == null) {
+            throw new IllegalArgumentException(method + " is no method of the public API");
+        }
+        return rule.permissions(request, names);
+    }
+
+    /** Returns all actions that calls may require, in alphabetical order. */
+    public static List<String> actions() {
+        return RULES.values().stream()
+                .flatMap(rule -> rule.actions().stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /**
+     * Checks that a server offers clients exactly the methods that are declared for it.
+     *
+     * @param offered the services that the server is about to offer
+     * @param present selects the handlers whose services this server must offer
+     * @throws IllegalStateException if an offered method is not declared, or a declared method is not offered
+     */
+    public static void verify(List<ServerServiceDefinition> offered, Predicate<Handler> present) {
+        Set<String> declared = ALL.stream()
+                .filter(service -> present.test(service.handler()))
+                .flatMap(service -> service.rules().keySet().stream())
+                .collect(Collectors.toSet());
+        Set<String> implemented = offered.stream()
+                .flatMap(service -> service.getMethods().stream())
+                .map(method -> method.getMethodDescriptor().getFullMethodName())
+                .collect(Collectors.toSet());
+        requireAll(implemented, declared, "are not declared for this server's roles; declare them in PublicServices");
+        requireAll(declared, implemented, "are declared for this server's roles but have no implementation");
+    }
+
+    private static void requireAll(Set<String> methods, Set<String> within, String problem) {
+        List<String> missing =
+                methods.stream().filter(name -> !within.contains(name)).sorted().toList();
+        if (!missing.isEmpty()) {
+            throw new IllegalStateException("the methods " + missing + " " + problem);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.millrace.access.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import io.millrace.access.service.PublicService.Handler;
+import io.millrace.proto.api.v1.MetricServiceGrpc;
+import io.millrace.proto.api.v1.StreamServiceGrpc;
+import io.millrace.proto.internal.v1.NodeServiceGrpc;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class PublicServicesTest {
+
+    private static final ServerServiceDefinition STREAMS =
+            new StreamServiceGrpc.StreamServiceImplBase() {}.bindService();
+    private static final ActionRule<?> PUT_METRICS = ActionRules.rule("PutMetrics", "a:B", (request, names) -> "*");
+
+    @Test
+    void acceptsTheDeclaredServicesOfARole() {
+        assertThatCode(() -> PublicServices.verify(List.of(STREAMS), Handler.NODE::equals))
+                .doesNotThrowAnyException();
+    }
+
+    @Test
+    void rejectsAServiceWithoutADeclaration() {
+        ServerServiceDefinition internal = new NodeServiceGrpc.NodeServiceImplBase() {}.bindService();
+
+        assertThatThrownBy(() -> PublicServices.verify(List.of(STREAMS, internal), Handler.NODE::equals))
+                .hasMessageContainingAll("NodeService/Propose", "not declared");
+    }
+
+    @Test
+    void rejectsADeclarationWithoutAnImplementation() {
+        assertThatThrownBy(() -> PublicServices.verify(List.of(), Handler.GATEWAY::equals))
+                .hasMessageContainingAll("MetricService/PutMetrics", "no implementation");
+    }
+
+    @Test
+    void eachMethodNeedsExactlyOneRule() {
+        assertThatThrownBy(() -> metrics(List.of(), Set.of())).hasMessageContaining("one rule for each method");
+        assertThatThrownBy(() -> metrics(List.of(PUT_METRICS, PUT_METRICS), Set.of()))
+                .hasMessageContaining("one rule for each method");
+        assertThatThrownBy(() -> metrics(List.of(PUT_METRICS), Set.of("PutMetric")))
+                .hasMessageContaining("[PutMetric]");
+    }
+
+    /** The access log omits the successful calls of these methods, so an addition has to be deliberate. */
+    @Test
+    void onlyCallsAboutRecordsAreDataMethods() {
+        assertThat(PublicServices.methods())
+                .filteredOn(method -> PublicServices.isDataMethod(method.getFullMethodName()))
+                .extracting(MethodDescriptor::getBareMethodName)
+                .containsExactlyInAnyOrder(
+                        "PutRecord",
+                        "PutRecords",
+                        "PutToDelivery",
+                        "AppendBlocks",
+                        "GetShardIterator",
+                        "GetRecords",
+                        "Subscribe",
+                        "WatchStreamMap",
+                        "Work",
+                        "Checkpoint",
+                        "ReadItems",
+                        "WriteItems",
+                        "PutMetrics");
+    }
+
+    private static PublicService metrics(List<ActionRule<?>> rules, Set<String> dataMethods) {
+        return new PublicService(MetricServiceGrpc.getServiceDescriptor(), Handler.GATEWAY, rules, dataMethods);
+    }
+}
