@@ -2,6 +2,7 @@ package io.millrace.node;
 
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
+import io.millrace.common.concurrent.Coalesced;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.Timers.Timer;
 import io.millrace.common.grpc.Channels;
@@ -45,7 +46,7 @@ import java.util.function.Supplier;
 public final class DataPlane implements AutoCloseable {
 
     private final ServingContext context;
-    private final ServingThreads threads = new ServingThreads();
+    private final ServingThreads threads;
     private final WritePath writes;
     private final StreamApi streams;
     private final NodeApi nodes;
@@ -74,23 +75,25 @@ public final class DataPlane implements AutoCloseable {
             MetadataFreshness freshness,
             ShardReporter reporter,
             CollectorRegistry registry) {
+        threads = new ServingThreads(settings.queues(), registry);
         Peers peers = new Peers(channels, settings.peerTimeout());
         context = new ServingContext(
                 env,
                 view,
                 new StreamCatalog(view),
                 peers,
-                new Tips(view, peers, env.timers(), threads.push()),
+                new Tips(view, peers, env.timers(), threads.notifications()),
                 new IteratorTokens(() -> view.image().cluster().tokenKey(), env.time()),
                 new Throttles(limits, env),
                 new TrafficMetrics(registry),
                 new LoadMeters(() -> ShardCapacity.of(limits.get()), env));
 
         DiskGuard disks = new DiskGuard(settings.watermarks(), view::diskFill, env.random("disk-guard"));
-        writes = new WritePath(context, disks, settings.batcher(), settings.linger(), threads.replies());
-        RepairingReader blocks = new RepairingReader(view, peers, threads.background());
+        writes = new WritePath(
+                context, disks, settings.batcher(), settings.linger(), threads.responses(), threads.retries());
+        RepairingReader blocks = new RepairingReader(view, peers, threads.repairs());
         ShardEnd ends = new ShardEnd(context.catalog(), env.time());
-        RecordPoller poller = new RecordPoller(context, blocks, ends, threads.push(), settings.waitingPolls());
+        RecordPoller poller = new RecordPoller(context, blocks, ends, threads.readersAtTip(), settings.waitingPolls());
         subscriptions = new SubscriptionEngine(
                 context,
                 blocks,
@@ -98,16 +101,18 @@ public final class DataPlane implements AutoCloseable {
                 new SubscriptionSettings(
                         settings.eventBytes(), limits.get().getRecordsCount(), SubscriptionSettings.HEARTBEAT),
                 new SubscriptionMetrics(registry),
-                threads.push(),
-                threads.catchUp());
-        streams = new StreamApi(context, limits, writes.router(), poller, subscriptions, freshness, threads.push());
-        nodes = new NodeApi(view, env, threads.catchUp());
-        auditor = new Auditor(env, view, peers, settings.audits(), threads.audit(), registry);
+                threads.notifications(),
+                threads.readersAtTip(),
+                threads.readersBehind());
+        streams = new StreamApi(
+                context, limits, writes.router(), poller, subscriptions, freshness, threads.readersAtTip());
+        nodes = new NodeApi(view, env, threads.measurements());
+        auditor = new Auditor(env, view, peers, settings.audits(), threads.audit(), threads.auditRequests(), registry);
         scrubber = new Scrubber(env.timers(), view, peers, threads.audit());
         RetentionTask retention = new RetentionTask(context, freshness, reporter);
-        Coalesced retentionRuns = new Coalesced(threads.background(), retention::run);
+        Coalesced retentionRuns = new Coalesced(threads.retention(), retention::run);
         retentionTimer = env.timers().every(settings.retentionInterval(), retentionRuns::request);
-        watching = view.onChange(new Coalesced(threads.push(), this::clusterChanged)::request);
+        watching = view.onChange(new Coalesced(threads.notifications(), this::clusterChanged)::request);
     }
 
     /** StreamService, for everybody. */

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
  * @param linger least time between two log entries of small appends to a group; asked at each
  * @param peerTimeout how long a call to another node may take, besides what the client asked to wait
  * @param waitingPolls polls that may wait for records at once
+ * @param queues how many tasks may wait for a thread
  * @param eventBytes most bytes of one pushed event; one block is always pushed
  * @param retentionInterval pause between two looks for expired records
  * @param audits how much audits may cost; asked at each range
@@ -23,6 +24,7 @@ public record DataPlaneSettings(
         Supplier<Duration> linger,
         Duration peerTimeout,
         int waitingPolls,
+        QueueLimits queues,
         int eventBytes,
         Duration retentionInterval,
         Supplier<AuditSettings> audits,
@@ -33,6 +35,7 @@ public record DataPlaneSettings(
             () -> Duration.ofMillis(10),
             Duration.ofSeconds(10),
             20_000,
+            QueueLimits.DEFAULTS,
             256 << 10,
             Duration.ofSeconds(5),
             () -> AuditSettings.DEFAULTS,

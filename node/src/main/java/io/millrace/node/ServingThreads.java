@@ -1,6 +1,8 @@
 package io.millrace.node;
 
 import io.millrace.common.env.DaemonThreads;
+import io.prometheus.client.CollectorRegistry;
+import io.prometheus.client.Counter;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -9,8 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Threads of the data plane. Their queues are bounded by what feeds them: one task per log entry in flight, per waiting poll,
- * per subscriber.
+ * The threads of the data plane, and the queues in front of them.
+ *
+ * <p>Tasks that callers cause pass through a {@link BoundedExecutor}, which throws OVERLOADED when its queue is full; {@link
+ * QueueLimits} describes the result for each kind. The node's own tasks are never rejected. Their number is fixed instead: each source
+ * (a timer, a replica group, a subscribed shard) queues a constant number at a time, and a new source must do the same.
  */
 final class ServingThreads implements AutoCloseable {
 
@@ -23,37 +28,85 @@ final class ServingThreads implements AutoCloseable {
     private final ExecutorService catchUp;
     private final ExecutorService background;
     private final ExecutorService audit;
+    private final Counter overflows;
+    private final BoundedExecutor responses;
+    private final BoundedExecutor retries;
+    private final BoundedExecutor readersAtTip;
+    private final BoundedExecutor readersBehind;
+    private final BoundedExecutor measurements;
+    private final BoundedExecutor repairs;
+    private final BoundedExecutor auditRequests;
 
-    ServingThreads() {
+    ServingThreads(QueueLimits limits, CollectorRegistry registry) {
         int size = Math.max(MIN, Runtime.getRuntime().availableProcessors() / 2);
         replies = Executors.newFixedThreadPool(size, DaemonThreads.numbered("millrace-reply-"));
         push = Executors.newFixedThreadPool(size, DaemonThreads.numbered("millrace-push-"));
         catchUp = Executors.newFixedThreadPool(size, DaemonThreads.numbered("millrace-catchup-"));
         background = Executors.newSingleThreadExecutor(DaemonThreads.numbered("millrace-background-"));
         audit = Executors.newSingleThreadExecutor(DaemonThreads.named("millrace-audit"));
+        overflows = Counter.build(
+                        "millrace_queue_overflows_total", "Tasks that found a queue of this node's threads full.")
+                .labelNames("queue")
+                .register(registry);
+        responses = bounded("responses", limits.responses(), replies);
+        retries = bounded("retries", limits.retries(), replies);
+        readersAtTip = bounded("readers-at-tip", limits.readers(), push);
+        readersBehind = bounded("readers-behind", limits.readers(), catchUp);
+        measurements = bounded("measurements", limits.peerRequests(), catchUp);
+        repairs = bounded("repairs", limits.repairs(), background);
+        auditRequests = bounded("audit-requests", limits.peerRequests(), audit);
     }
 
-    /** Completes writes. */
-    Executor replies() {
-        return tolerant(replies);
+    private BoundedExecutor bounded(String name, int limit, ExecutorService pool) {
+        return new BoundedExecutor(name, limit, tolerant(pool), overflows.labels(name));
     }
 
-    /** Serves readers at the tip. */
-    Executor push() {
+    /** Responds to writes. A committed write cannot be rejected, so the calling thread responds if the queue is full. */
+    Executor responses() {
+        return task -> responses.executeOrRun(() -> run(task));
+    }
+
+    /** Retries puts whose shard closed or whose leader moved. Bounded. */
+    Executor retries() {
+        return retries;
+    }
+
+    /** Serves readers at the tip. Bounded. */
+    Executor readersAtTip() {
+        return readersAtTip;
+    }
+
+    /** Serves readers from disk, on separate threads so that they do not delay readers at the tip. Bounded. */
+    Executor readersBehind() {
+        return readersBehind;
+    }
+
+    /** Digests and measures shards for other servers. Bounded. */
+    Executor measurements() {
+        return measurements;
+    }
+
+    /** Replaces corrupt blocks that readers found. Bounded. */
+    Executor repairs() {
+        return repairs;
+    }
+
+    /** Serves audit requests on the audit thread. Bounded. */
+    Executor auditRequests() {
+        return auditRequests;
+    }
+
+    /** Runs the node's own tasks that wake readers. */
+    Executor notifications() {
         return tolerant(push);
     }
 
-    /** Serves readers from disk, apart so that they do not hold up those at the tip. */
-    Executor catchUp() {
-        return tolerant(catchUp);
-    }
-
-    /** Repairs, retention, tidying. */
-    Executor background() {
+    /** Runs the node's own retention task. */
+    Executor retention() {
         return tolerant(background);
     }
 
-    /** Reads and compares replicas. */
+    /** Runs the node's own tasks that compare and verify replicas. */
     Executor audit() {
         return tolerant(audit);
     }
@@ -76,7 +129,7 @@ final class ServingThreads implements AutoCloseable {
         audit.shutdownNow();
     }
 
-    /** Answers that come after the end of the process' service have nobody to go to; a failed task must be seen. */
+    /** Drops tasks after shutdown, when their calls have already been closed, and logs tasks that fail. */
     private static Executor tolerant(ExecutorService executor) {
         return task -> {
             if (!executor.isShutdown()) {

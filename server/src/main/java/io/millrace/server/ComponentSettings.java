@@ -64,6 +64,7 @@ final class ComponentSettings {
                 live::writeLinger,
                 DataPlaneSettings.DEFAULTS.peerTimeout(),
                 DataPlaneSettings.DEFAULTS.waitingPolls(),
+                DataPlaneSettings.DEFAULTS.queues(),
                 DataPlaneSettings.DEFAULTS.eventBytes(),
                 config.retention().interval(),
                 live::audits,

@@ -43,7 +43,11 @@ final class Digests {
             CompletableFuture<DigestShardsResponse> answer) {
         long applied = replica.log().status().appliedIndex();
         if (applied >= minIndex) {
-            slow.execute(() -> complete(answer, replica, shardUids, applied));
+            try {
+                slow.execute(() -> complete(answer, replica, shardUids, applied));
+            } catch (MillraceException overloaded) {
+                answer.completeExceptionally(overloaded);
+            }
         } else if (env.time().monotonicNanos() - deadlineNanos > 0) {
             answer.completeExceptionally(new MillraceException(
                     ErrorCode.TIMEOUT, replica.group() + " has applied " + applied + ", not yet " + minIndex));

@@ -2,6 +2,7 @@ package io.millrace.node.api;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.millrace.common.concurrent.Signals;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.proto.api.v1.StreamMap;
 import java.util.List;
@@ -50,12 +51,24 @@ final class MapWatch {
 
     /** Sends the map; call it once, when the watch is known to the maps, so that they can forget it again. */
     void start() {
-        executor.execute(this::work);
+        schedule();
     }
 
     void signal() {
         if (signals.signal()) {
+            schedule();
+        }
+    }
+
+    /** The caller holds the right to work, so it may end the call itself if the queue is full. */
+    private void schedule() {
+        try {
             executor.execute(this::work);
+        } catch (MillraceException overloaded) {
+            if (!ended) {
+                end();
+                observer.onError(GrpcErrors.toStatus(overloaded));
+            }
         }
     }
 
@@ -65,7 +78,7 @@ final class MapWatch {
             send();
         }
         if (!signals.answer(seen)) {
-            executor.execute(this::work);
+            schedule();
         }
     }
 

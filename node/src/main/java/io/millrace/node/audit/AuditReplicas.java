@@ -37,14 +37,14 @@ final class AuditReplicas {
     }
 
     /** This node's. */
-    AuditedReplica local(GroupReplica replica) {
-        return new LocalReplica(replica, fetcher, thread);
+    AuditedReplica local(GroupReplica replica, Executor executor) {
+        return new LocalReplica(replica, fetcher, executor);
     }
 
     /** The replica on a node; empty when nothing is known of the node. */
     Optional<AuditedReplica> of(GroupReplica own, NodeId node) {
         return node.equals(view.self())
-                ? Optional.of(local(own))
+                ? Optional.of(local(own, thread))
                 : view.endpoint(node).map(endpoint -> new PeerReplica(own.group(), endpoint, peers));
     }
 

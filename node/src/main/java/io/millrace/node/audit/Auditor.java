@@ -1,5 +1,6 @@
 package io.millrace.node.audit;
 
+import io.millrace.common.concurrent.Coalesced;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.Timers.Timer;
@@ -47,6 +48,7 @@ public final class Auditor implements AutoCloseable {
     private final Environment env;
     private final ClusterView view;
     private final Executor thread;
+    private final Executor requests;
     private final Supplier<AuditSettings> settings;
     private final AuditReplicas replicas;
     private final AuditStates states = new AuditStates();
@@ -69,17 +71,19 @@ public final class Auditor implements AutoCloseable {
             Peers peers,
             Supplier<AuditSettings> settings,
             Executor thread,
+            Executor requests,
             CollectorRegistry registry) {
         this.env = env;
         this.view = view;
         this.thread = thread;
+        this.requests = requests;
         this.settings = settings;
         replicas = new AuditReplicas(view, peers, env.time(), thread);
         metrics = new AuditMetrics(registry);
         registry.register(new AuditGauges(this::status, settings));
         numbers = env.random("audit");
         pace = new AuditPace(env.time());
-        looking = env.timers().every(LOOK, () -> thread.execute(this::look));
+        looking = env.timers().every(LOOK, new Coalesced(thread, this::look)::request);
     }
 
     /** A range that is looked at. */
@@ -106,7 +110,7 @@ public final class Auditor implements AutoCloseable {
 
     /** Begins passes that somebody asked for; completes with the groups of those that are led here. */
     CompletableFuture<List<GroupId>> request(Set<GroupId> groups, long streamUid, long id) {
-        return CompletableFuture.supplyAsync(() -> requested(groups, streamUid, id), thread);
+        return CompletableFuture.supplyAsync(() -> requested(groups, streamUid, id), requests);
     }
 
     private List<GroupId> requested(Set<GroupId> groups, long streamUid, long id) {
@@ -130,12 +134,12 @@ public final class Auditor implements AutoCloseable {
 
     /** This node's replica of a group, for the leader. */
     AuditedReplica local(GroupReplica replica) {
-        return replicas.local(replica);
+        return replicas.local(replica, requests);
     }
 
     /** Remembers what a leader says, for the day on which this node leads. */
     void heard(GroupReplica replica, AuditState state) {
-        thread.execute(() -> {
+        requests.execute(() -> {
             if (!replica.log().leadership().ready()) {
                 states.put(replica.group(), state);
             }

@@ -2,6 +2,7 @@ package io.millrace.node.read;
 
 import io.millrace.common.concurrent.Signals;
 import io.millrace.common.env.Timers;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import java.time.Duration;
 import java.util.Optional;
@@ -33,13 +34,21 @@ final class LongPoll<T> {
 
     /** Listens, looks once more (the change may have come just before), and waits. */
     CompletableFuture<T> start(LocalPoll poll, Timers timers, Duration timeout) {
-        Timers.Timer timer = timers.after(timeout, () -> wakeUps.execute(this::end));
+        Timers.Timer timer = timers.after(timeout, () -> schedule(this::end));
         AutoCloseable listening = poll.replica().listen(poll.shard().uid(), view -> signal());
         signal();
         return answer.whenComplete((batch, failure) -> {
             timer.cancel();
             Listening.stop(listening);
         });
+    }
+
+    private void schedule(Runnable task) {
+        try {
+            wakeUps.execute(task);
+        } catch (MillraceException overloaded) {
+            answer.completeExceptionally(overloaded);
+        }
     }
 
     private void end() {
@@ -57,7 +66,7 @@ final class LongPoll<T> {
 
     private void signal() {
         if (signals.signal()) {
-            wakeUps.execute(this::look);
+            schedule(this::look);
         }
     }
 
@@ -75,7 +84,7 @@ final class LongPoll<T> {
         } else if (found != null && found.isPresent()) {
             answer.complete(found.get());
         } else if (!signals.answer(seen)) {
-            wakeUps.execute(this::look);
+            schedule(this::look);
         }
     }
 }

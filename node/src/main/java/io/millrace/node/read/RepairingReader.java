@@ -95,7 +95,15 @@ public final class RepairingReader {
                 request.getFromOffset(),
                 reason.getMessage());
         return fetch(endpoints(replica), request, reason).thenApply(blocks -> {
-            repairs.execute(() -> repair(replica, request.getShardUid(), blocks));
+            try {
+                repairs.execute(() -> repair(replica, request.getShardUid(), blocks));
+            } catch (MillraceException overloaded) {
+                LOG.warn(
+                        "{}: the repair of shard {} is left to a later read or audit: {}",
+                        replica.group(),
+                        request.getShardUid(),
+                        overloaded.getMessage());
+            }
             return blocks;
         });
     }

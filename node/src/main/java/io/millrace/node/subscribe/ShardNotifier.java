@@ -1,5 +1,6 @@
 package io.millrace.node.subscribe;
 
+import io.millrace.common.concurrent.Coalesced;
 import io.millrace.node.read.Listening;
 import io.millrace.node.replica.GroupReplica;
 import java.util.List;
@@ -13,13 +14,13 @@ import java.util.concurrent.Executor;
 final class ShardNotifier {
 
     private final GroupReplica replica;
-    private final Executor push;
+    private final Coalesced wakeAll;
     private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
     private final AutoCloseable listening;
 
     ShardNotifier(GroupReplica replica, long shardUid, Executor push) {
         this.replica = replica;
-        this.push = push;
+        this.wakeAll = new Coalesced(push, this::wake);
         this.listening = replica.listen(shardUid, view -> changed());
     }
 
@@ -48,7 +49,7 @@ final class ShardNotifier {
         if (subscriptions.size() == 1) {
             wake();
         } else {
-            push.execute(this::wake);
+            wakeAll.request();
         }
     }
 

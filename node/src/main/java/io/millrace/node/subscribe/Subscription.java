@@ -172,8 +172,14 @@ final class Subscription {
         }
     }
 
+    /** The caller holds the right to run a step, so it may end the subscription itself if the queue is full. */
     private void execute() {
-        (farBehind ? engine.catchUp() : engine.push()).execute(this::work);
+        try {
+            (farBehind ? engine.catchUp() : engine.push()).execute(this::work);
+        } catch (MillraceException overloaded) {
+            toFail.compareAndSet(null, overloaded);
+            finishIfRequested();
+        }
     }
 
     private void work() {
@@ -212,7 +218,8 @@ final class Subscription {
 
     /** True when there may be more to send at once. */
     private CompletableFuture<Boolean> step() {
-        if (hasEnded() || !sink.isReady()) {
+        finishIfRequested();
+        if (ended || !sink.isReady()) {
             return idle();
         }
         ShardView view = view().orElseThrow(this::left);
@@ -235,14 +242,13 @@ final class Subscription {
                 .thenApply(blocks -> sendRecords(blocks, from));
     }
 
-    private boolean hasEnded() {
+    private void finishIfRequested() {
         MillraceException reason = toFail.get();
         if (cancelled) {
             finish(() -> {});
         } else if (reason != null) {
             finish(() -> sink.fail(reason));
         }
-        return ended;
     }
 
     private static CompletableFuture<Boolean> idle() {

@@ -1,5 +1,6 @@
 package io.millrace.node.subscribe;
 
+import io.millrace.common.concurrent.Coalesced;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -50,6 +51,7 @@ public final class SubscriptionEngine implements AutoCloseable {
             ShardEnd ends,
             SubscriptionSettings settings,
             SubscriptionMetrics metrics,
+            Executor notifications,
             Executor push,
             Executor catchUp) {
         this.context = context;
@@ -60,8 +62,8 @@ public final class SubscriptionEngine implements AutoCloseable {
         this.metrics = metrics;
         this.push = push;
         this.catchUp = catchUp;
-        this.notifiers = new ShardNotifiers(push);
-        this.ticker = context.env().timers().every(TICK, () -> push.execute(this::tick));
+        this.notifiers = new ShardNotifiers(notifications);
+        this.ticker = context.env().timers().every(TICK, new Coalesced(notifications, this::tick)::request);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.millrace.node.write;
 import io.millrace.common.env.Environment;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.ExponentialBackoff;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HashKey;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
@@ -134,7 +135,16 @@ final class PutCall {
             pause = BACKOFF.next(pause);
         }
         if (!indexes.isEmpty()) {
-            env.timers().after(wait, () -> executor.execute(() -> attempt(indexes)));
+            env.timers().after(wait, () -> retry(indexes));
+        }
+    }
+
+    /** None of these records was stored, so they can be rejected if the node is overloaded. */
+    private void retry(List<Integer> indexes) {
+        try {
+            executor.execute(() -> attempt(indexes));
+        } catch (MillraceException overloaded) {
+            indexes.forEach(index -> outcomes.set(index, AppendOutcome.Refused.of(overloaded)));
         }
     }
 

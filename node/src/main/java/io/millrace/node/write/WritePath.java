@@ -19,18 +19,20 @@ public final class WritePath implements AutoCloseable {
      * @param disks refuses writes when a disk is nearly full
      * @param linger least time between two log entries of small appends to a group; asked again and again
      * @param replies completes what callers wait for; each task is short
+     * @param retries runs further attempts of puts; may throw OVERLOADED
      */
     public WritePath(
             ServingContext context,
             DiskGuard disks,
             BatcherSettings settings,
             Supplier<Duration> linger,
-            Executor replies) {
+            Executor replies,
+            Executor retries) {
         TrafficMetrics metrics = context.metrics();
         led = new LedGroups(context.view(), settings, context.env(), linger, replies, metrics);
         LeaderWriter leader =
                 new LeaderWriter(context.view(), led, disks, context.throttles(), metrics, context.loads());
-        router = new ShardRouter(context.view(), context.catalog(), leader, context.peers(), context.env(), replies);
+        router = new ShardRouter(context.view(), context.catalog(), leader, context.peers(), context.env(), retries);
     }
 
     public ShardRouter router() {

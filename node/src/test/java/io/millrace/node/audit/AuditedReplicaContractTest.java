@@ -57,7 +57,7 @@ class AuditedReplicaContractTest {
         @Override
         AuditedReplica subject() {
             return new AuditReplicas(trio.nodes.get(0).cluster, peers(0), trio.env.time(), thread)
-                    .local(trio.rigs.get(0).replica);
+                    .local(trio.rigs.get(0).replica, thread);
         }
     }
 

@@ -41,14 +41,14 @@ public final class ServingNode implements AutoCloseable {
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final String run;
 
-    private ServingNode(String name, String run, ManualEnvironment env, Limits limits) {
+    private ServingNode(String name, String run, ManualEnvironment env, Limits limits, DataPlaneSettings settings) {
         this.id = new NodeId(name);
         this.run = run;
         cluster = new FakeCluster(id);
         Channels toOthers = this::channel;
         news = new LateNews(cluster);
         plane = new DataPlane(
-                DataPlaneSettings.DEFAULTS,
+                settings,
                 () -> limits,
                 env,
                 cluster,
@@ -70,10 +70,16 @@ public final class ServingNode implements AutoCloseable {
 
     /** Nodes that reach each other; none knows any stream. */
     public static List<ServingNode> start(ManualEnvironment env, Limits limits, String... names) {
+        return start(env, limits, DataPlaneSettings.DEFAULTS, names);
+    }
+
+    /** Starts nodes with other settings than the default ones. */
+    public static List<ServingNode> start(
+            ManualEnvironment env, Limits limits, DataPlaneSettings settings, String... names) {
         String run = RUNS.incrementAndGet() + "/";
         List<ServingNode> nodes = new ArrayList<>();
         for (String name : names) {
-            nodes.add(new ServingNode(name, run, env, limits));
+            nodes.add(new ServingNode(name, run, env, limits, settings));
         }
         for (ServingNode node : nodes) {
             node.cluster.learn(Samples.cluster());

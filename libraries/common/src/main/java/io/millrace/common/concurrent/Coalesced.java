@@ -1,21 +1,23 @@
-package io.millrace.node;
+package io.millrace.common.concurrent;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A task that is asked for often: requests that come while one is queued are one. Any thread. */
-final class Coalesced {
+/** A task that is queued at most once: requests that arrive while it is queued are served by the same run. Thread-safe. */
+public final class Coalesced {
 
     private final Executor executor;
     private final Runnable task;
     private final AtomicBoolean queued = new AtomicBoolean();
 
-    Coalesced(Executor executor, Runnable task) {
+    /** @param executor runs the task; it must not reject it */
+    public Coalesced(Executor executor, Runnable task) {
         this.executor = executor;
         this.task = task;
     }
 
-    void request() {
+    /** Ensures that the task starts at least once after this call. */
+    public void request() {
         if (queued.compareAndSet(false, true)) {
             executor.execute(() -> {
                 queued.set(false);
