@@ -45,13 +45,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts one controller together. Every controller is a member of the metadata group; the leading one also decides and
- * acts.
+ * Assembles one controller. Every controller is a member of the metadata group; only the leader makes decisions and
+ * acts on them.
  *
- * <p>To start one, make it, give {@link #stateMachine} to the Raft host, call {@link #start} with the log that the host
- * returns, and serve {@link #services}. It does not matter whether the host starts before or after {@code start}.
- * Thread {@code millrace-controller} runs processes and duties, {@code millrace-image} sends metadata to followers,
- * {@code millrace-groups} coordinates consumer groups, and the log's thread applies entries.
+ * <p>To start a controller, create it, pass {@link #stateMachine} to the Raft host, call {@link #start} with the log
+ * that the host returns, and serve {@link #services}. The host may start before or after {@code start}. The thread
+ * {@code millrace-controller} runs processes and the leader's duties, {@code millrace-image} sends metadata to
+ * followers, {@code millrace-groups} coordinates consumer groups, and the log's thread applies entries.
  */
 public final class Controller implements AutoCloseable {
 
@@ -69,7 +69,7 @@ public final class Controller implements AutoCloseable {
     private final AtomicBoolean tickQueued = new AtomicBoolean();
     private volatile Optional<Running> running = Optional.empty();
 
-    /** What exists once there is a log. */
+    /** The components that exist once the log is available. */
     private record Running(
             ControllerBackend face,
             MetadataProposer proposer,
@@ -81,7 +81,7 @@ public final class Controller implements AutoCloseable {
             Services services,
             List<Timers.Timer> ticks) {}
 
-    /** A controller that does nothing yet. */
+    /** Creates a controller that is idle until {@link #start} is called. */
     public Controller(ControllerConfig config, ClusterEnvironment env, Channels channels, CollectorRegistry registry) {
         this(config, env, channels, registry, ControllerThreads.real(config.self()));
     }
@@ -103,15 +103,15 @@ public final class Controller implements AutoCloseable {
         metrics = new ControllerMetrics(this);
     }
 
-    /** The state machine of the metadata group, for the Raft host. */
+    /** Returns the state machine of the metadata group, for the Raft host. */
     public MetadataStateMachine stateMachine() {
         return stateMachine;
     }
 
     /**
-     * Begins to listen to the log.
+     * Starts the controller and subscribes to leadership changes.
      *
-     * @param log this replica's door to the metadata group
+     * @param log this replica's log of the metadata group
      */
     public void start(CommandLog<MetadataResult> log) {
         start(log, new GrpcGroupCommander(channels, this::image, this::groupLeader));
@@ -179,7 +179,7 @@ public final class Controller implements AutoCloseable {
                 new TreeSet<>(config.members().keySet()));
     }
 
-    /** Between a start of all servers and their first heartbeats the time that was written down last must do. */
+    /** Falls back to the last persisted time between a restart of all servers and their first heartbeats. */
     private long nowMillis() {
         ClusterTime kept = image().cluster().time();
         return env.time().clusterTime().isKnown() || !kept.isKnown()
@@ -218,38 +218,38 @@ public final class Controller implements AutoCloseable {
     }
 
     /**
-     * gRPC services of a controller.
+     * The gRPC services of a controller.
      *
-     * @param open AdminService and its siblings, for clients
+     * @param open the public services that controllers implement
      * @param internal ControllerService, for servers of the cluster
      */
     public record Services(List<ServerServiceDefinition> open, List<ServerServiceDefinition> internal) {}
 
     /**
-     * What to serve.
+     * Returns the services that the server must offer.
      *
-     * @throws IllegalStateException before {@link #start}
+     * @throws IllegalStateException if called before {@link #start}
      */
     public Services services() {
         return running().services();
     }
 
-    /** Latest metadata applied here. Any thread. */
+    /** Returns the latest metadata that this controller has applied. Thread-safe. */
     public MetadataImage image() {
         return stateMachine.image();
     }
 
-    /** True while this controller leads and may decide. Any thread. */
+    /** Returns whether this controller is the leader and may make decisions. Thread-safe. */
     public boolean leads() {
         return running.map(parts -> parts.proposer().leads()).orElse(false);
     }
 
-    /** The leading controller as far as known. Any thread. */
+    /** Returns the leading controller, if known. Thread-safe. */
     public Optional<NodeId> leader() {
         return running.flatMap(parts -> parts.proposer().leader());
     }
 
-    /** The controller as its services see it. */
+    /** Returns the view of the controller that its services use. */
     ControllerBackend backend() {
         return running().face();
     }
@@ -289,7 +289,7 @@ public final class Controller implements AutoCloseable {
         });
     }
 
-    /** Looks at what there is to do, once for all that came before. */
+    /** Schedules the leader's periodic duties. Requests that arrive while a run is queued share that run. */
     private void tickSoon() {
         if (tickQueued.compareAndSet(false, true)) {
             threads.processes().execute(() -> {
@@ -307,7 +307,7 @@ public final class Controller implements AutoCloseable {
         return running.orElseThrow(() -> new IllegalStateException("the controller was not started"));
     }
 
-    /** Stops acting; the log is stopped by its owner. */
+    /** Stops the controller. The log is stopped by its owner. */
     @Override
     public void close() {
         running.ifPresent(parts -> {

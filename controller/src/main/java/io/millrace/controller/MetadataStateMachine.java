@@ -27,13 +27,13 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The replicated metadata, and beside it the consumer groups, which nodes need not know. The log's one thread decides
- * and applies commands. Everybody else reads the latest state through a volatile field. The state lives in memory.
- * {@link #flush} writes all of it to one file, and then the log can be cut up to there.
+ * Holds the replicated metadata and, separately, the consumer groups, which nodes do not need. The log's apply thread
+ * decides and applies commands; other threads read the latest state through a volatile field. The state is kept in
+ * memory. {@link #flush} writes all of it to one file, after which the log can be truncated up to that point.
  */
 public final class MetadataStateMachine implements ReplicatedStateMachine<MetadataResult> {
 
-    /** Name of the snapshot's file, among a server's files as in a checkpoint. */
+    /** The name of the snapshot file, both in a server's data directory and in a checkpoint. */
     public static final String FILE = "metadata.snapshot";
 
     private final SnapshotStore store;
@@ -43,42 +43,42 @@ public final class MetadataStateMachine implements ReplicatedStateMachine<Metada
     private volatile MetadataSnapshot applied = MetadataSnapshot.EMPTY;
 
     /**
-     * The rules that commands are decided by.
+     * The rules by which commands are decided.
      *
-     * @param metadata for commands about metadata
-     * @param coordination for commands about consumer groups
+     * @param metadata decides commands about metadata
+     * @param coordination decides commands about consumer groups
      */
     public record Rules(CommandDecider metadata, CoordinationDecider coordination) {
 
-        /** Those of the product; others are for tests. */
+        /** The production rules. Tests may substitute others. */
         public static final Rules REAL = new Rules(CommandHandlers::decide, CoordinationHandlers::decide);
     }
 
-    /** Hears each change, on the thread that applies; must not block. */
+    /** Is notified of each change on the apply thread, and must not block. */
     public interface ImageListener {
 
         /**
-         * The image has changed.
+         * Called when the image has changed.
          *
-         * @param records what changed since the version before; empty when the image was replaced as a whole
+         * @param records the changes since the previous version; empty if the whole image was replaced
          * @param image the new image
          */
         void imageChanged(List<MetadataRecord> records, MetadataImage image);
     }
 
     /**
-     * Not opened yet.
+     * Creates a state machine that is not yet open.
      *
-     * @param directory where the snapshot file is; made when missing
+     * @param directory contains the snapshot file; created if missing
      */
     public MetadataStateMachine(Path directory, ImageListener listener) {
         this(new SnapshotFile(directory), Rules.REAL, listener);
     }
 
     /**
-     * Not opened yet.
+     * Creates a state machine that is not yet open.
      *
-     * @param rules decide commands
+     * @param rules the rules by which commands are decided
      */
     public MetadataStateMachine(SnapshotStore store, Rules rules, ImageListener listener) {
         this.store = store;
@@ -86,12 +86,12 @@ public final class MetadataStateMachine implements ReplicatedStateMachine<Metada
         this.listener = listener;
     }
 
-    /** The latest metadata. Any thread. */
+    /** Returns the latest metadata. Thread-safe. */
     public MetadataImage image() {
         return applied.image();
     }
 
-    /** The latest state of consumer groups. Any thread. */
+    /** Returns the latest state of the consumer groups. Thread-safe. */
     public CoordinationState coordination() {
         return applied.coordination();
     }
@@ -105,7 +105,7 @@ public final class MetadataStateMachine implements ReplicatedStateMachine<Metada
         return applied.position();
     }
 
-    /** Never begins anew by itself: what is left of a snapshot may be all that there is. */
+    /** Never discards the state automatically, because the remains of a snapshot may be the only copy. */
     @Override
     public LogPosition open(OnDamage onDamage) {
         try {
@@ -135,7 +135,7 @@ public final class MetadataStateMachine implements ReplicatedStateMachine<Metada
         return MetadataResult.of(outcome, after);
     }
 
-    /** The image stays, so nobody hears of it. */
+    /** The image does not change, so the listener is not notified. */
     private MetadataResult coordinate(LogPosition position, Stamp stamp, MetadataEntry entry) {
         MetadataImage image = applied.image();
         CoordinationState before = applied.coordination();
@@ -188,11 +188,11 @@ public final class MetadataStateMachine implements ReplicatedStateMachine<Metada
 
     @Override
     public void leadershipChanged(Leadership leadership) {
-        // The controller listens to its CommandLog.
+        // The controller receives leadership changes from its CommandLog.
     }
 
     @Override
     public void close() {
-        // Nothing is held open; flush() made durable what the log may have purged.
+        // No resources are held, and flush() has persisted whatever the log may have purged.
     }
 }

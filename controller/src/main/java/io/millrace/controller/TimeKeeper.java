@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the cluster's time while this controller leads. It looks at the clocks that nodes report, lets {@link
- * ClockRule} decide, and logs once which clock is wrong. Any thread.
+ * Maintains the cluster time while this controller is the leader. It passes the clocks that nodes report to
+ * {@link ClockRule}, and logs once which clock is wrong. Thread-safe.
  */
 final class TimeKeeper {
 
@@ -33,7 +33,7 @@ final class TimeKeeper {
     private final Supplier<MetadataImage> image;
     private final PlacementSettings placement;
 
-    /** Leadership, by its beginning, in which the nodes' time was taken over. Guarded by this, as the other. */
+    /** The start of the leadership in which the nodes' time was adopted. Guarded by this, like the next field. */
     private Optional<Long> tookOver = Optional.empty();
 
     private NavigableMap<NodeId, Long> wrong = new TreeMap<>();
@@ -45,14 +45,17 @@ final class TimeKeeper {
         this.placement = placement;
     }
 
-    /** The cluster's time after a look at the clocks; unknown while a majority has not reported since all servers started. */
+    /**
+     * Compares the clocks and returns the cluster time. After a restart of all servers, it is unknown until a majority
+     * has reported.
+     */
     synchronized ClusterTime look() {
         Liveness heard = liveness.view();
         long nanos = clock.monotonicNanos();
         HeardClocks clocks = HeardClocks.of(heard, nanos);
         int needed = needed(heard);
         if (!tookOver.equals(Optional.of(heard.sinceNanos()))) {
-            // This controller may run on a server without a node, which nobody tells the time.
+            // This controller may run on a server without a node, which is never sent the time.
             ClockRule.takeOver(clocks.known(), needed).ifPresent(time -> {
                 ClusterTime own = clock.clusterTime();
                 if (!own.isKnown() || !ClockRule.isSmall(time.millis() - own.millis())) {
@@ -72,7 +75,9 @@ final class TimeKeeper {
         return now;
     }
 
-    /** The time to be written down, if it is due: now and then, and when the clocks were followed. */
+    /**
+     * Returns the time to persist, if that is due: periodically, and after the cluster time has followed the clocks.
+     */
     Optional<ClusterTime> due() {
         ClusterTime now = clock.clusterTime();
         ClusterTime kept = image.get().cluster().time();
@@ -84,7 +89,10 @@ final class TimeKeeper {
                 : Optional.empty();
     }
 
-    /** A majority of the nodes, and of those that a cluster has at least. Earlier versions do not report their clocks. */
+    /**
+     * Returns a majority of the nodes, and at least a majority of the minimum cluster size. Earlier versions do not
+     * report their clocks.
+     */
     private int needed(Liveness heard) {
         MetadataImage now = image.get();
         long silent = now.nodes().keySet().stream()

@@ -40,8 +40,8 @@ import io.prometheus.client.CollectorRegistry;
 import java.util.function.Supplier;
 
 /**
- * Puts together what a node serves: writes, polls, subscriptions, retention, and their gRPC services. It needs a view
- * of the cluster and channels to other servers.
+ * Assembles the data plane of a node: writes, polls, subscriptions, retention, and their gRPC services. It requires a
+ * view of the cluster and channels to other servers.
  */
 public final class DataPlane implements AutoCloseable {
 
@@ -57,14 +57,14 @@ public final class DataPlane implements AutoCloseable {
     private final AutoCloseable watching;
 
     /**
-     * Builds and starts everything.
+     * Creates and starts all components.
      *
-     * @param limits those in force; asked again and again
-     * @param view this node's view of the cluster; groups may come and go later
-     * @param channels to other servers, with the cluster's secret
-     * @param freshness brings the view up to date when something is not found, and before something is trimmed
-     * @param reporter tells the controller of shards that have expired
-     * @param registry of this server
+     * @param limits supplies the current limits; called repeatedly
+     * @param view this node's view of the cluster; groups may be added and removed later
+     * @param channels the channels to other servers, authenticated with the cluster secret
+     * @param freshness refreshes the view when a lookup fails and before records are trimmed
+     * @param reporter reports expired shards to the controller
+     * @param registry this server's metrics registry
      */
     public DataPlane(
             DataPlaneSettings settings,
@@ -115,32 +115,34 @@ public final class DataPlane implements AutoCloseable {
         watching = view.onChange(new Coalesced(threads.notifications(), this::clusterChanged)::request);
     }
 
-    /** StreamService, for everybody. */
+    /** Returns the public StreamService. */
     public BindableService streamService() {
         return () -> ServerInterceptors.intercept(streams, new OriginInterceptor());
     }
 
-    /** The subscription engine, for the Kinesis wire. */
+    /** Returns the subscription engine, for the Kinesis protocol. */
     public SubscriptionEngine subscriptions() {
         return subscriptions;
     }
 
-    /** Load of the shards that this node leads, as of the last interval. */
+    /** Returns the load of the shards that this node leads, as of the last interval. */
     public LoadSnapshot load() {
         return context.loads().latest();
     }
 
-    /** NodeService, for servers of the cluster only. */
+    /** Returns NodeService, which only servers of the cluster may call. */
     public BindableService nodeService() {
         return nodes;
     }
 
-    /** AuditService, for servers of the cluster only. */
+    /** Returns AuditService, which only servers of the cluster may call. */
     public BindableService auditService() {
         return new AuditApi(context.view(), context.catalog(), auditor);
     }
 
-    /** Refuses new work and ends the threads; what is in the logs gets its answer if it comes soon. */
+    /**
+     * Rejects new work and stops the threads. Writes that are already in a log get a response if they complete soon.
+     */
     @Override
     public void close() {
         Listening.stop(watching);

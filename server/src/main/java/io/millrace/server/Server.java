@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One server. It makes the parts, starts them in order and stops them in reverse. It decides nothing itself. One JVM
- * may run several servers.
+ * One server. It creates its components, starts them in order and stops them in reverse order, but makes no decisions
+ * itself. A JVM may run several servers.
  */
 public final class Server implements AutoCloseable {
 
@@ -40,7 +40,7 @@ public final class Server implements AutoCloseable {
     private final ServerConfig config;
     private final ServerContext context;
     private final LiveSettings live;
-    /** What to do at the stop, last made first. */
+    /** The shutdown actions, in reverse order of creation. */
     private final Deque<Runnable> closing = new ArrayDeque<>();
 
     private volatile Roles running = new Roles(Optional.empty(), Optional.empty());
@@ -52,15 +52,15 @@ public final class Server implements AutoCloseable {
         STOPPING
     }
 
-    /** A server whose settings stay as they are. Nothing is opened before {@link #start}. */
+    /** Creates a server with fixed settings. Nothing is opened until {@link #start} is called. */
     public Server(ServerConfig config, ServerContext context) {
         this(config, context, () -> config);
     }
 
     /**
-     * Nothing is opened before {@link #start}.
+     * Creates a server. Nothing is opened until {@link #start} is called.
      *
-     * @param source reads the settings again
+     * @param source reloads the settings
      */
     public Server(ServerConfig config, ServerContext context, Supplier<ServerConfig> source) {
         this.config = config;
@@ -69,9 +69,9 @@ public final class Server implements AutoCloseable {
     }
 
     /**
-     * Opens everything and joins the cluster; returns before the server is ready.
+     * Opens all resources and joins the cluster. This method returns before the server is ready.
      *
-     * @throws StartException when a port or the data directory cannot be opened; everything is closed again
+     * @throws StartException if a port or the data directory cannot be opened, after closing everything that was opened
      */
     public synchronized void start() {
         try {
@@ -86,12 +86,12 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    /** Settings it runs with. */
+    /** Returns the server's settings. */
     public ServerConfig config() {
         return config;
     }
 
-    /** Whether it can do its part now. Any thread. */
+    /** Returns whether the server can currently perform its roles. Thread-safe. */
     public Readiness readiness() {
         if (state != State.STARTED) {
             return Readiness.not(state == State.STARTING ? "the server is starting" : "the server is stopping");
@@ -99,7 +99,10 @@ public final class Server implements AutoCloseable {
         return running.readiness();
     }
 
-    /** Says so, hands leaders over while everything still serves, then closes everything. Does nothing when it is closed. */
+    /**
+     * Announces the shutdown, transfers leaderships while still serving, and then closes all resources. Further calls
+     * have no effect.
+     */
     @Override
     public synchronized void close() {
         state = State.STOPPING;
@@ -192,7 +195,7 @@ public final class Server implements AutoCloseable {
     private static void leave(RaftHost raft, Roles roles) {
         roles.node().ifPresent(NodeRole::announceStop);
         raft.handOver();
-        // The controller that leads now may be another one than the one that was told.
+        // The leading controller may have changed since the first announcement.
         roles.node().ifPresent(NodeRole::announceStop);
     }
 

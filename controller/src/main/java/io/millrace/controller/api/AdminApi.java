@@ -61,8 +61,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Serves AdminService on a controller. The leading controller answers; the others pass the call on to it. This class
- * only translates: the rules are in the command handlers. Handlers run on gRPC's executor, never on an event loop.
+ * Implements AdminService on a controller. The leading controller responds, and the others forward calls to it. This
+ * class only translates requests; the rules are in the command handlers. Handlers run on gRPC's executor, never on an
+ * event loop.
  */
 public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
 

@@ -19,21 +19,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans splits and merges of an on-demand stream. It splits a shard whose average use is too high where that halves its
- * load, and merges neighbours that were hardly used for long. One plan splits all shards that need it, so a stream can
- * double in one cool-down. A plan that splits does not merge.
+ * Plans the splits and merges of an on-demand stream. A shard whose average utilization is too high is split at the key
+ * that halves its load, and adjacent shards that have long been almost idle are merged. One plan splits all shards that
+ * need it, so a stream can double within one cooldown period. A plan that contains splits contains no merges.
  *
- * <p>Splits and merges do not undo each other. Neighbours are merged only when together they stayed below {@code
- * mergeBelow}, which is less than half of {@code splitAbove}. So the load must more than double before the merged shard
- * is split again. After a split, the load must more than halve, for long, before the shards are merged again. A shard
- * that is hot because of a single key is left alone: a split would not help.
+ * <p>Splits and merges do not oscillate. Adjacent shards are merged only if their combined load stayed below
+ * {@code mergeBelow}, which is less than half of {@code splitAbove}. The load must therefore more than double before a
+ * merged shard is split again, and must fall by more than half, for a long time, before split shards are merged again.
+ * A shard that is hot because of a single key is not split, because a split would not help.
  */
 public final class AutoscalePlanner {
 
-    /** A split that leaves less than this part of the load on one side does not help. */
+    /** A split is useless if it leaves less than this fraction of the load on one side. */
     private static final double MIN_SIDE = 0.1;
 
-    /** A shard that was not seen for so long is watched from the beginning. */
+    /** The history of a shard restarts if the shard was not observed for this long. */
     private static final Duration LONGEST_GAP = Duration.ofSeconds(30);
 
     private final AutoscaleSettings settings;
@@ -43,10 +43,10 @@ public final class AutoscalePlanner {
     }
 
     /**
-     * The history with one more look.
+     * Returns the history with one more observation.
      *
-     * @param open open shards of the stream
-     * @param loads loads by the shards' unique numbers; a shard that is missing is unknown, not idle
+     * @param open the open shards of the stream
+     * @param loads the loads by shard UID; the load of a missing shard is unknown, not zero
      */
     public StreamHistory observe(
             StreamHistory before, List<ShardInfo> open, Map<Long, ShardLoad> loads, long nowNanos) {
@@ -70,12 +70,12 @@ public final class AutoscalePlanner {
     }
 
     /**
-     * What to do now.
+     * Returns the splits or merges to perform now.
      *
-     * @param history what was observed, up to now
-     * @param open open shards that tile the space, in order of their ranges
-     * @param loads as observed last
-     * @param room how many more shards the limits allow
+     * @param history the observations so far
+     * @param open the open shards, which cover the hash key space, ordered by range
+     * @param loads the most recently observed loads
+     * @param room the number of additional shards that the limits allow
      */
     public ScalePlan plan(
             StreamHistory history, List<ShardInfo> open, Map<Long, ShardLoad> loads, long room, long nowNanos) {
@@ -105,7 +105,7 @@ public final class AutoscalePlanner {
         return known == null ? 0 : known.use();
     }
 
-    /** At the weighted median of the observed keys; in the middle while too few were observed. */
+    /** Splits at the weighted median of the observed keys, or in the middle if too few keys were observed. */
     private static Optional<Split> split(ShardInfo shard, @Nullable ShardLoad load) {
         if (load == null) {
             return Optional.empty();
@@ -117,7 +117,7 @@ public final class AutoscalePlanner {
         return helps && isInside(key, shard.range()) ? Optional.of(new Split(shard.id(), key)) : Optional.empty();
     }
 
-    /** As a split needs it: above start + 1 and below the end. */
+    /** Returns whether the key is a valid split point: greater than start + 1 and less than the end. */
     private static boolean isInside(HashKey key, HashKeyRange range) {
         return range.start().compareTo(range.end()) < 0
                 && key.compareTo(range.start().next()) > 0
@@ -133,7 +133,7 @@ public final class AutoscalePlanner {
                 cold.add(lower);
             }
         }
-        // The smallest ranges first, so that an idle stream goes back to even ones.
+        // Merge the smallest ranges first, so that an idle stream returns to even ranges.
         cold.sort(Comparator.comparing(lower -> width(open.get(lower)).add(width(open.get(lower + 1)))));
         List<Merge> merges = new ArrayList<>();
         Set<Integer> taken = new HashSet<>();

@@ -4,9 +4,9 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.proto.storage.v1.MetadataEntry;
 
 /**
- * Decides commands of the metadata log. Each decision is a pure function of image, stamp and command, so every
- * controller decides alike. There is one handler for each command. A repeated command of a process changes nothing. A
- * rule may change only behind a feature level ({@link io.millrace.common.feature.FeatureLevels}).
+ * Decides the commands of the metadata log, with one handler for each command. A decision is a pure function of the
+ * image, the stamp and the command, so all controllers reach the same one. The commands of a process are idempotent. A
+ * rule may change only with a new feature level ({@link io.millrace.common.feature.FeatureLevels}).
  */
 public final class CommandHandlers {
 
@@ -15,7 +15,7 @@ public final class CommandHandlers {
     /**
      * Decides the entry's command.
      *
-     * @throws IllegalArgumentException when it is of a newer version: this replica must not go on
+     * @throws IllegalArgumentException if a newer version wrote the command, in which case this replica must stop
      */
     public static Outcome decide(MetadataImage image, Stamp stamp, MetadataEntry entry) {
         return switch (entry.getCommandCase()) {

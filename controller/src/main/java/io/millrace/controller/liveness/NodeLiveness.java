@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** The current {@link Liveness} of a controller. Any thread. */
+/** Holds the current {@link Liveness} of a controller. Thread-safe. */
 public final class NodeLiveness {
 
     private final TimeSource time;
@@ -15,9 +15,9 @@ public final class NodeLiveness {
     private final AtomicReference<Liveness> current;
 
     /**
-     * Nothing heard yet.
+     * Creates an instance that has received no heartbeats.
      *
-     * @param timeout a node is alive while it was heard within this time
+     * @param timeout a node is alive if it sent a heartbeat within this time
      */
     public NodeLiveness(TimeSource time, Duration timeout) {
         this.time = time;
@@ -38,7 +38,7 @@ public final class NodeLiveness {
         current.updateAndGet(liveness -> liveness.loaded(node, load));
     }
 
-    /** Forgets everything: what was heard before this controller led may be old. */
+    /** Discards all state, because heartbeats from before this controller became the leader may be stale. */
     public void restart() {
         current.set(Liveness.startingAt(time.monotonicNanos(), timeoutNanos));
     }

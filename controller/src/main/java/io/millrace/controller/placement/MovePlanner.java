@@ -16,12 +16,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Plans which replica moves where when nodes are drained and when nodes have joined (ADR 0026). Pure. It plans the next
- * move when the last one has ended, so copying never takes more than one disk and one network link.
+ * Plans replica moves when nodes are drained or added (ADR 0026). The planner has no side effects. It plans a move only
+ * after the previous one has ended, so copying never occupies more than one disk and one network link.
  */
 public final class MovePlanner {
 
-    /** Below this difference a move would only swap the emptier with the fuller node. */
+    /** Below this difference, a move would only swap the roles of the emptier and the fuller node. */
     private static final int UNEVEN = 2;
 
     private final MetadataImage image;
@@ -29,7 +29,7 @@ public final class MovePlanner {
     private final PlacementSettings settings;
     private final Map<NodeId, Integer> counts = new HashMap<>();
 
-    /** For one moment. */
+    /** Creates a planner for one snapshot of the cluster. */
     public MovePlanner(MetadataImage image, ReplicaHealth health, PlacementSettings settings) {
         this.image = image;
         this.health = health;
@@ -38,9 +38,9 @@ public final class MovePlanner {
     }
 
     /**
-     * The move to begin now: away from a draining node, else to an emptier one when all groups are well.
+     * Returns the move to start now: off a draining node, or otherwise to an emptier node if all groups are healthy.
      *
-     * @return empty when a move is under way, nothing is uneven, or what is unwell should not be made worse
+     * @return empty if a move is in progress, the nodes are balanced, or a move could harm an unhealthy group
      */
     public Optional<ReplicaMove> next() {
         if (image.moves().findAny().isPresent()) {
@@ -53,9 +53,9 @@ public final class MovePlanner {
     }
 
     /**
-     * What speaks against draining a node, in sentences.
+     * Returns the reasons not to drain a node, as sentences.
      *
-     * @return empty when each of its replicas has a place to go to and its group can spare a member meanwhile
+     * @return empty if each of its replicas has a destination and its group can temporarily do without a member
      */
     public List<String> objections(NodeId node) {
         List<String> objections = new ArrayList<>();
@@ -78,7 +78,7 @@ public final class MovePlanner {
                 .findFirst();
     }
 
-    /** From the fullest node to the emptiest one that may take a replica of it. */
+    /** Returns a move from the fullest node to the emptiest node that can take one of its replicas. */
     private Optional<ReplicaMove> levelled() {
         boolean well = image.groups().values().stream()
                 .allMatch(group -> group.replicas().stream().allMatch(node -> health.isWell(group.id(), node)));
@@ -101,8 +101,9 @@ public final class MovePlanner {
     }
 
     /**
-     * Emptiest node that may take a replica now. One that gave a replica of this group away a moment ago must have deleted it
-     * first: the old one would be taken for the new one, and counted as having what it is about to lose.
+     * Returns the emptiest node that can take a replica now. A node that recently gave up a replica of this group must
+     * delete it first. Otherwise the old replica would be mistaken for the new one and credited with data that it is
+     * about to lose.
      */
     private Optional<NodeId> target(GroupInfo group, NodeId from) {
         Set<String> taken = zones(group, from);
@@ -113,7 +114,10 @@ public final class MovePlanner {
                 .map(NodeInfo::id);
     }
 
-    /** Nodes that may take a replica: alive, serving, no member yet, and in a zone that the others leave free. */
+    /**
+     * Returns the nodes that can take a replica: alive, serving, not yet members, and in a zone that no other member
+     * occupies.
+     */
     private Stream<NodeInfo> places(GroupInfo group, NodeId from) {
         Set<String> taken = zones(group, from);
         return image.nodes().values().stream()
@@ -134,7 +138,7 @@ public final class MovePlanner {
         return counts.getOrDefault(node, 0);
     }
 
-    /** A member is spared only while all others are well: then no moment of the move hangs on a single one. */
+    /** A member is moved only while all others are healthy, so that the move never depends on a single replica. */
     private Optional<String> unwell(GroupInfo group, NodeId node) {
         Map<NodeId, String> ill = StopCheck.unwell(group, health, node);
         if (ill.isEmpty()) {

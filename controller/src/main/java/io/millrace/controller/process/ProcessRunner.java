@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the phases of all processes while this controller leads. Only the serial executor touches its state. It
- * repeats each call to a group until that succeeds, with growing pauses, and then the command that ends the phase. A
- * new leader simply repeats what the former one did: all group commands are idempotent.
+ * Executes the phases of all processes while this controller is the leader. Only the serial executor accesses its
+ * state. Each call to a group is retried with exponential backoff until it succeeds, and so is the command that ends
+ * the phase. A new leader simply repeats the previous leader's calls, because all group commands are idempotent.
  */
 public final class ProcessRunner {
 
@@ -37,13 +37,13 @@ public final class ProcessRunner {
     private boolean leading;
 
     /**
-     * Idle until {@link #lead}.
+     * Creates a runner that is idle until {@link #lead} is called.
      *
      * @param serial runs one task at a time
-     * @param timers for pauses between attempts
-     * @param image latest metadata of this controller
-     * @param groups door to the data groups
-     * @param metadata puts a command in the metadata log; fails when it was not applied or is not known to be
+     * @param timers schedules retries
+     * @param image supplies this controller's latest metadata
+     * @param groups sends commands to the data groups
+     * @param metadata writes a command to the metadata log; fails if it was not applied or its outcome is unknown
      */
     public ProcessRunner(
             Executor serial,
@@ -58,7 +58,7 @@ public final class ProcessRunner {
         this.metadata = metadata;
     }
 
-    /** This controller leads from now on: takes up what there is. Any thread. */
+    /** Resumes all existing processes, because this controller has become the leader. Thread-safe. */
     public void lead() {
         serial.execute(() -> {
             leading = true;
@@ -66,7 +66,10 @@ public final class ProcessRunner {
         });
     }
 
-    /** This controller leads no more: answers to what is under way are ignored. Any thread. */
+    /**
+     * Stops all work, because this controller is no longer the leader. Responses to pending calls are ignored.
+     * Thread-safe.
+     */
     public void stopLeading() {
         serial.execute(() -> {
             leading = false;
@@ -74,7 +77,7 @@ public final class ProcessRunner {
         });
     }
 
-    /** The image may hold new processes or phases. Any thread. */
+    /** Checks the image for new processes and phases. Thread-safe. */
     public void imageChanged() {
         if (lookQueued.compareAndSet(false, true)) {
             serial.execute(() -> {
@@ -100,7 +103,7 @@ public final class ProcessRunner {
         }
     }
 
-    /** One phase of one process: first all calls, then the command that ends it. */
+    /** One phase of one process: its calls, followed by the command that ends it. */
     private final class Phase {
 
         private final ProcessInfo process;
@@ -178,7 +181,7 @@ public final class ProcessRunner {
                     }));
         }
 
-        /** False after a change of leadership or phase: then an answer says nothing any more. */
+        /** Returns false after a change of leadership or phase, which makes pending responses obsolete. */
         private boolean isCurrent() {
             return phases.get(process.id()) == this;
         }

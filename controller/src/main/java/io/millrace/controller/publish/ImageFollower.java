@@ -1,16 +1,19 @@
 package io.millrace.controller.publish;
 
-/** The way to one follower. Called by the publisher's thread alone. */
+/** The connection to one follower. Only the publisher's thread calls it. */
 public interface ImageFollower {
 
-    /** True while the transport takes more without buffering much. */
+    /** Returns whether the transport accepts more messages without excessive buffering. */
     boolean isReady();
 
-    /** False for a delta that this follower, of an earlier version, cannot read: it gets a snapshot in its place. */
+    /**
+     * Returns false if the follower runs an earlier version that cannot read the delta. It is then sent a snapshot
+     * instead.
+     */
     default boolean reads(ImageChange delta) {
         return true;
     }
 
-    /** Sends; called only while ready. */
+    /** Sends a change. Called only while the follower is ready. */
     void send(ImageChange change);
 }

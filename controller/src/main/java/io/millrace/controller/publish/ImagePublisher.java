@@ -15,15 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends changes of the metadata to followers. It keeps the last changes, up to a number of changes and of records. A
- * follower that is further behind gets a snapshot in parts. However slow a follower is, it costs one position and at
- * most one snapshot. The serial executor sends.
+ * Sends metadata changes to followers on the serial executor. It retains recent changes, limited by the number of
+ * changes and of records. A follower that is further behind receives a snapshot in parts. However slow a follower is,
+ * it costs only one position and at most one snapshot.
  */
 public final class ImagePublisher {
 
     static final int RECORDS_PER_PART = 1000;
 
-    /** Also bounds the search for a follower's next delta. */
+    /** This limit also bounds the search for a follower's next delta. */
     private static final int HISTORY_DELTAS = 1000;
 
     private static final Logger LOG = LoggerFactory.getLogger(ImagePublisher.class);
@@ -39,17 +39,17 @@ public final class ImagePublisher {
     private MetadataImage image = MetadataImage.EMPTY;
 
     /**
-     * No followers yet.
+     * Creates a publisher without followers.
      *
      * @param serial runs one task at a time
-     * @param historyRecords most records kept in deltas
+     * @param historyRecords the maximum number of records retained in deltas
      */
     public ImagePublisher(Executor serial, int historyRecords) {
         this.serial = serial;
         this.historyRecords = historyRecords;
     }
 
-    /** Takes a change in; on the thread that applies. Empty records mean that the image was replaced as a whole. */
+    /** Accepts a change on the apply thread. An empty list of records means that the whole image was replaced. */
     public void imageChanged(List<MetadataRecord> records, MetadataImage newImage) {
         synchronized (lock) {
             if (records.isEmpty()) {
@@ -68,9 +68,9 @@ public final class ImagePublisher {
     }
 
     /**
-     * Adds a follower. Any thread.
+     * Adds a follower. Thread-safe.
      *
-     * @param fromVersion version it has; 0 = none
+     * @param fromVersion the version that the follower has, or 0 if it has none
      */
     public Subscription follow(ImageFollower follower, long fromVersion) {
         Subscription subscription = new Subscription(follower, fromVersion);
@@ -79,7 +79,7 @@ public final class ImagePublisher {
         return subscription;
     }
 
-    /** Number of followers. Any thread. */
+    /** Returns the number of followers. Thread-safe. */
     public int followers() {
         return subscriptions.size();
     }
@@ -102,7 +102,7 @@ public final class ImagePublisher {
         }
     }
 
-    /** One follower and how far it is. */
+    /** One follower and its position. */
     public final class Subscription implements AutoCloseable {
 
         private final ImageFollower follower;
@@ -115,7 +115,7 @@ public final class ImagePublisher {
             this.version = version;
         }
 
-        /** The transport takes more again. Any thread. */
+        /** Signals that the transport accepts messages again. Thread-safe. */
         public void ready() {
             schedulePump();
         }
@@ -150,7 +150,7 @@ public final class ImagePublisher {
         private Optional<ImageChange> nextChange() {
             MetadataImage whole;
             synchronized (lock) {
-                // A follower ahead of us follows a log that we have not applied yet: it waits.
+                // A follower that is ahead has seen entries that this controller has not applied yet, so it must wait.
                 if (image.version() <= version) {
                     return Optional.empty();
                 }

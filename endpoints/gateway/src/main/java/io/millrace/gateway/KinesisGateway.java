@@ -8,7 +8,7 @@ import io.prometheus.client.CollectorRegistry;
 import java.util.Collection;
 import java.util.OptionalInt;
 
-/** Serves the operations that it was given over HTTP/1.1 and HTTP/2, with or without TLS. Thread-safe. */
+/** Serves the given operations over HTTP/1.1 and HTTP/2, with or without TLS. Thread-safe. */
 public final class KinesisGateway implements AutoCloseable {
 
     private final GatewayServer server;
@@ -18,11 +18,12 @@ public final class KinesisGateway implements AutoCloseable {
     }
 
     /**
-     * Listens when it returns.
+     * Starts a gateway, which is listening when this method returns.
      *
-     * @param operations each by its name once; operations of the API that are missing are unknown to callers
-     * @throws IllegalArgumentException for an operation that the API does not have
-     * @throws java.io.UncheckedIOException when a port cannot be had or the certificate cannot be read
+     * @param operations the operations, with unique names; any other operation of the API is reported to callers as
+     *     unknown
+     * @throws IllegalArgumentException if an operation is not part of the API
+     * @throws java.io.UncheckedIOException if a port cannot be bound or the certificate cannot be read
      */
     public static KinesisGateway start(
             GatewaySettings settings,
@@ -33,17 +34,19 @@ public final class KinesisGateway implements AutoCloseable {
         return new KinesisGateway(GatewayServer.start(settings, operations, streaming, environment, metrics));
     }
 
-    /** The plain listener's actual port. */
+    /** Returns the port to which the plaintext listener is bound. */
     public OptionalInt port() {
         return server.port();
     }
 
-    /** The TLS listener's actual port. */
+    /** Returns the port to which the TLS listener is bound. */
     public OptionalInt tlsPort() {
         return server.tlsPort();
     }
 
-    /** Stops listening, ends event streams, lets requests finish for the configured time, and closes. Blocks. */
+    /**
+     * Stops listening, ends event streams, and blocks until requests have finished or the configured time has elapsed.
+     */
     @Override
     public void close() {
         server.close();

@@ -13,16 +13,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tells writers to a closed shard which shards take its records now, before they get a new map. It prepares the answers
- * when it hears of the plan of a reshard, before the first shard is closed, since thousands of shards take a while. Any
- * thread.
+ * Tells writers to a closed shard which shards succeed it, before they receive a new shard map. Because this takes time
+ * for thousands of shards, the responses are prepared as soon as the resharding plan is known, before the first shard
+ * is closed. Thread-safe.
  */
 final class ClosedShards {
 
     private final ClusterView view;
     private final StreamCatalog catalog;
     private final StreamMaps maps;
-    /** By the unique number of the first of them. */
+    /** The prepared shards, keyed by the UID of the first shard in each list. */
     private final Map<Long, List<StreamMapShard>> prepared = new ConcurrentHashMap<>();
 
     ClosedShards(ClusterView view, StreamCatalog catalog, StreamMaps maps) {
@@ -31,7 +31,7 @@ final class ClosedShards {
         this.maps = maps;
     }
 
-    /** Makes ready what {@link #openedWith} tells of the groups that are led here, and forgets what is past. */
+    /** Prepares the results of {@link #openedWith} for the groups that this node leads, and discards obsolete ones. */
     void prepare() {
         Set<Long> led = new HashSet<>();
         for (List<ShardInfo> shards : catalog.opening()) {
@@ -44,14 +44,20 @@ final class ClosedShards {
         prepared.keySet().retainAll(led);
     }
 
-    /** The shards that take the records of a closed one, as a map would show them; empty while they are not known here. */
+    /**
+     * Returns the successors of a closed shard as a shard map would show them, or an empty list if this node does not
+     * know them yet.
+     */
     List<StreamMapShard> successors(StreamInfo stream, long shardUid) {
         return catalog.successors(catalog.find(stream.uid()).orElse(stream), shardUid).stream()
                 .map(maps::message)
                 .toList();
     }
 
-    /** All that were opened in the same moment as those, without endpoints, for they are the same; empty when not prepared. */
+    /**
+     * Returns all shards that were opened together with the successors, omitting their identical endpoints; empty if
+     * not prepared.
+     */
     List<StreamMapShard> openedWith(StreamInfo stream, long shardUid) {
         List<ShardInfo> shards = catalog.openedWith(stream, shardUid);
         return shards.isEmpty()

@@ -49,8 +49,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Serves StreamService: it checks requests, calls the data plane and translates the answers. Calls come on the gRPC
- * server's executor, answers leave on reply threads.
+ * Implements StreamService: it validates requests, calls the data plane and translates the results. Calls arrive on the
+ * gRPC server's executor, and responses are sent on the reply threads.
  */
 public final class StreamApi extends StreamServiceGrpc.StreamServiceImplBase {
 
@@ -67,10 +67,10 @@ public final class StreamApi extends StreamServiceGrpc.StreamServiceImplBase {
     private final FreshAnswers fresh;
 
     /**
-     * Makes the service.
+     * Creates the service.
      *
-     * @param freshness asked before something is not found, or a put is refused by the settings of its stream
-     * @param notices tells watchers of shard maps
+     * @param freshness refreshes the metadata before a lookup fails or a stream's settings cause a put to be rejected
+     * @param notices notifies watchers of shard maps; may throw OVERLOADED
      */
     public StreamApi(
             ServingContext context,
@@ -93,7 +93,7 @@ public final class StreamApi extends StreamServiceGrpc.StreamServiceImplBase {
         this.closed = new ClosedShards(context.view(), context.catalog(), maps);
     }
 
-    /** Call it when image or leaders changed. */
+    /** Must be called when the image or a leader has changed. */
     public void clusterChanged() {
         closed.prepare();
         maps.changed();
@@ -202,7 +202,7 @@ public final class StreamApi extends StreamServiceGrpc.StreamServiceImplBase {
         });
     }
 
-    /** What a subscriber asks for, checked. */
+    /** A validated subscription request. */
     private record Wanted(SubscriptionTarget target, StartPosition start) {}
 
     private Wanted wanted(SubscribeRequest request) {
@@ -222,7 +222,10 @@ public final class StreamApi extends StreamServiceGrpc.StreamServiceImplBase {
         return new Wanted(new SubscriptionTarget(stream, shard, consumer, tenure), start);
     }
 
-    /** Another node that should serve a subscription: the only one that knows the others, or one that has a replica. */
+    /**
+     * Returns another node that should serve the subscription: the leader if it is exclusive, or else a node that has a
+     * replica.
+     */
     private Optional<String> better(SubscriptionTarget target) {
         if (target.tenure() == Tenure.EXCLUSIVE) {
             return Routes.toLeader(context.view(), target.shard());
@@ -247,7 +250,7 @@ public final class StreamApi extends StreamServiceGrpc.StreamServiceImplBase {
                 stream -> maps.watch(stream, request, call, handlers));
     }
 
-    /** Goes on with what was looked up, or ends the call with the reason why it cannot. */
+    /** Continues with the result of a lookup, or ends the call with the lookup's error. */
     private <W> void whenFound(Supplier<W> lookup, ServerCallStreamObserver<?> call, Consumer<W> then) {
         var unused = fresh.of(() -> CompletableFuture.completedFuture(lookup.get()))
                 .get()
@@ -258,7 +261,7 @@ public final class StreamApi extends StreamServiceGrpc.StreamServiceImplBase {
                 });
     }
 
-    /** Measures a put that passed its checks. */
+    /** Records the latency of a put that passed validation. */
     private <T> Supplier<CompletableFuture<T>> timed(String stream, Supplier<CompletableFuture<T>> put) {
         return fresh.ofPut(() -> {
             long began = context.env().time().monotonicNanos();

@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends shard maps to those who watch them. It makes one message for each change, however many watchers there are.
- * Changes that come while a watcher has no credit are one change for that watcher. The executor sends.
+ * Sends shard maps to their watchers on the executor. One message is built for each change, regardless of the number of
+ * watchers. Changes that occur while flow control blocks a watcher are combined into one.
  */
 final class StreamMaps {
 
@@ -40,7 +40,10 @@ final class StreamMaps {
         this.executor = executor;
     }
 
-    /** Sends the map now and after each change what has changed, or the map again to those who want nothing else. */
+    /**
+     * Sends the current map and then, after each change, either the difference or the whole map, as the request
+     * specifies.
+     */
     void watch(
             StreamInfo stream,
             WatchStreamMapRequest request,
@@ -58,18 +61,18 @@ final class StreamMaps {
         watch.start();
     }
 
-    /** How a watcher wants to hear of changes. */
+    /** The form in which a watcher receives changes. */
     enum Form {
         WHOLE,
         CHANGES
     }
 
-    /** Tells watchers whose map has changed; call it when image or leaders changed. */
+    /** Notifies the watchers whose map has changed. Must be called when the image or a leader has changed. */
     void changed() {
         watches.forEach(MapWatch::signal);
     }
 
-    /** A shard as a map would show it now. */
+    /** Returns a shard as the current map would show it. */
     StreamMapShard message(ShardInfo shard) {
         return MapState.message(shard, MapState.inGroup(shard.group(), route(view.image(), shard.group())));
     }
@@ -82,9 +85,9 @@ final class StreamMaps {
     }
 
     /**
-     * The map as of now; the same instance as long as nothing changed.
+     * Returns the current map, which is the same instance until something changes.
      *
-     * @throws io.millrace.common.error.MillraceException RESOURCE_NOT_FOUND when the stream is gone or another one by now
+     * @throws io.millrace.common.error.MillraceException RESOURCE_NOT_FOUND if the stream has been deleted or recreated
      */
     MapState current(String name, long streamUid) {
         MetadataImage image = view.image();
@@ -93,7 +96,7 @@ final class StreamMaps {
         return made.compute(name, (n, old) -> renewed(old, stream, image));
     }
 
-    @SuppressWarnings("ReferenceEquality") // same version of the stream, not merely an equal one
+    @SuppressWarnings("ReferenceEquality") // the same version of the stream, not merely an equal one
     private MapState renewed(@Nullable MapState old, StreamInfo stream, MetadataImage image) {
         Map<GroupId, Route> routes = new HashMap<>();
         if (old == null || old.stream().uid() != stream.uid()) {

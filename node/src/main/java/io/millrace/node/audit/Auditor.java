@@ -32,15 +32,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the replicas of the groups that this node leads. It takes the groups in turn, one range at a time, and reads
- * no faster than the settings allow. Only the audit thread changes its state; any thread may call {@link #status}.
+ * Compares the replicas of the groups that this node leads. It processes the groups in turn, one range at a time, and
+ * reads no faster than the settings allow. Only the audit thread modifies its state; any thread may call
+ * {@link #status}.
  */
 public final class Auditor implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Auditor.class);
     private static final Duration LOOK = Duration.ofSeconds(1);
 
-    /** A follower that is behind by an entry has it a moment later. */
+    /** The time allowed for a follower that is one entry behind to catch up. */
     private static final Duration CATCH_UP = Duration.ofMillis(500);
 
     private static final int TRIES = 3;
@@ -60,10 +61,11 @@ public final class Auditor implements AutoCloseable {
     private GroupId last = GroupId.METADATA;
 
     /**
-     * Starts looking.
+     * Starts the auditor.
      *
-     * @param settings in force; asked again and again
-     * @param thread one thread, which may read the disk
+     * @param settings supplies the current settings; called repeatedly
+     * @param thread a single thread, which may read from disk
+     * @param requests runs the requests of other servers and operators on the same thread; may throw OVERLOADED
      */
     public Auditor(
             Environment env,
@@ -86,7 +88,7 @@ public final class Auditor implements AutoCloseable {
         looking = env.timers().every(LOOK, new Coalesced(thread, this::look)::request);
     }
 
-    /** A range that is looked at. */
+    /** A range to compare. */
     private record Work(GroupReplica replica, Set<NodeId> members, long passId, AuditRange range) {}
 
     @Override
@@ -94,7 +96,7 @@ public final class Auditor implements AutoCloseable {
         looking.cancel();
     }
 
-    /** The groups that this node leads. Any thread. */
+    /** Returns the status of the groups that this node leads. Thread-safe. */
     List<GroupAudit> status() {
         long now = env.time().wallMillis();
         return led().stream()
@@ -108,14 +110,14 @@ public final class Auditor implements AutoCloseable {
                 .toList();
     }
 
-    /** Begins passes that somebody asked for; completes with the groups of those that are led here. */
+    /** Starts the requested audit passes. The future completes with those of the groups that this node leads. */
     CompletableFuture<List<GroupId>> request(Set<GroupId> groups, long streamUid, long id) {
         return CompletableFuture.supplyAsync(() -> requested(groups, streamUid, id), requests);
     }
 
     private List<GroupId> requested(Set<GroupId> groups, long streamUid, long id) {
         long now = env.time().wallMillis();
-        // The node that was just restarted may be the reason for the question.
+        // The audit may have been requested because a node has just restarted.
         replicas.forgetSilence();
         List<GroupId> begun = new ArrayList<>();
         for (GroupReplica replica : led()) {
@@ -132,12 +134,12 @@ public final class Auditor implements AutoCloseable {
         return begun;
     }
 
-    /** This node's replica of a group, for the leader. */
+    /** Returns this node's replica of a group, to serve the leader's requests. */
     AuditedReplica local(GroupReplica replica) {
         return replicas.local(replica, requests);
     }
 
-    /** Remembers what a leader says, for the day on which this node leads. */
+    /** Stores the leader's audit state, in case this node becomes the leader. */
     void heard(GroupReplica replica, AuditState state) {
         requests.execute(() -> {
             if (!replica.log().leadership().ready()) {
@@ -146,7 +148,7 @@ public final class Auditor implements AutoCloseable {
         });
     }
 
-    // ---- the audit thread ----
+    // The following methods run on the audit thread.
 
     private void look() {
         if (!busy) {
@@ -160,7 +162,7 @@ public final class Auditor implements AutoCloseable {
         work.ifPresent(range -> compare(range, 1));
     }
 
-    /** The next range of the next group whose audit is under way or due. */
+    /** Returns the next range of the next group whose audit is in progress or due. */
     private Optional<Work> work() {
         List<GroupReplica> led = new ArrayList<>(led());
         Collections.rotate(led, -(int) led.stream()
@@ -240,7 +242,7 @@ public final class Auditor implements AutoCloseable {
                         group,
                         range));
         if (!outcome.undecided().isEmpty()) {
-            // Finds out whether records are lost, so that the cluster's status can name them.
+            // Determine whether records are lost, so that the cluster status can report them.
             work.replica()
                     .integrity()
                     .filter(integrity -> !integrity.isVerifying())

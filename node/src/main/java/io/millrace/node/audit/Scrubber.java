@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repairs the corrupt blocks of this node's replicas from other replicas, and drives their verification. Unlike an audit
- * it runs on every replica and needs no leader. Only the audit thread runs it.
+ * Repairs the corrupt blocks of this node's replicas from other replicas, and drives their verification. Unlike an
+ * audit, it runs on every replica and needs no leader. It runs only on the audit thread.
  */
 public final class Scrubber implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
@@ -47,10 +47,13 @@ public final class Scrubber implements AutoCloseable {
     private final Set<GroupId> busy = new HashSet<>();
     private long round;
 
-    /** What another replica answered about a block. With neither a copy nor corruption, it could not tell. */
+    /**
+     * Another replica's response about a block. A response with neither a copy nor a report of corruption is
+     * inconclusive.
+     */
     private record Answer(Optional<StoredBlock> copy, boolean corrupt) {}
 
-    /** @param thread one thread, which may read the disk */
+    /** @param thread a single thread, which may read from disk */
     public Scrubber(Timers timers, ClusterView view, Peers peers, Executor thread) {
         this.view = view;
         this.peers = peers;
@@ -102,7 +105,7 @@ public final class Scrubber implements AutoCloseable {
                         thread);
     }
 
-    /** A block counts as repaired only once the repair is on disk. */
+    /** A block counts as repaired only once the repair is durable. */
     private CompletableFuture<Boolean> repair(
             GroupReplica replica, ReplicaIntegrity integrity, List<CorruptBlocks.Id> due) {
         List<CorruptBlocks.Id> intact = new ArrayList<>();
@@ -133,7 +136,7 @@ public final class Scrubber implements AutoCloseable {
             return CompletableFuture.completedFuture(true);
         }
         CorruptBlocks.Extent extent = corrupt.get();
-        // All are asked, which also tells each of them whether its own copy is corrupt.
+        // Ask all replicas, which also makes each of them check its own copy.
         List<CompletableFuture<Answer>> asked = new ArrayList<>(List.of(fromCache(replica, block)));
         for (NodeId member :
                 view.image().group(replica.group()).map(GroupInfo::replicas).orElse(List.of())) {
@@ -152,7 +155,7 @@ public final class Scrubber implements AutoCloseable {
                         thread);
     }
 
-    /** @param answers this replica's own first */
+    /** @param answers the responses, beginning with this replica's own */
     private boolean decide(
             GroupReplica replica,
             CorruptBlocks corrupt,
@@ -170,7 +173,8 @@ public final class Scrubber implements AutoCloseable {
                 .flatMap(answer -> answer.copy().stream())
                 .toList();
         if (!extent.exact() && !others.isEmpty() && others.size() == answers.size() - 1) {
-            // The index is corrupt and all other replicas are intact here, so this may have the whole replica rebuilt.
+            // The index is corrupt and all other replicas are intact at this position, so this may trigger a rebuild of
+            // the whole replica.
             if (replica.ranges().replace(block.shardUid(), others.subList(0, 1), StoredRanges.ReplaceReason.DAMAGED)) {
                 return true;
             }
@@ -188,7 +192,7 @@ public final class Scrubber implements AutoCloseable {
         return false;
     }
 
-    /** The tail cache may still have what the disk has lost. */
+    /** The tail cache may still hold a block that is corrupt on disk. */
     private static CompletableFuture<Answer> fromCache(GroupReplica replica, CorruptBlocks.Id block) {
         return answer(
                 CompletableFuture.completedFuture(block).thenApply(id -> replica.peek(id.shardUid(), id.offset())),

@@ -24,10 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a node's copy of the metadata. It follows one controller's stream of changes. When the stream breaks, it
- * continues at another controller from the version that it has. When it hears which controller leads, it follows that
- * one: the others learn of a change only with the next message of their log, up to half an election timeout later. It
- * never goes back to an older image. It calls the listener on a gRPC thread, one image after the other.
+ * Maintains a node's copy of the metadata by following one controller's stream of changes. If the stream fails, it
+ * resumes from its current version at another controller. It switches to the leading controller once that is known,
+ * because the others learn of a change only with the next Raft message, up to half an election timeout later. It never
+ * reverts to an older image. The listener is called on a gRPC thread, for one image at a time.
  */
 public final class ImageFollower implements AutoCloseable {
 
@@ -49,10 +49,10 @@ public final class ImageFollower implements AutoCloseable {
     private boolean closed;
 
     /**
-     * Follows nothing before {@link #start}.
+     * Creates a follower that is idle until {@link #start} is called.
      *
-     * @param controllers {@code host:port} of each controller's gRPC API; the first is asked first
-     * @param listener hears each new image
+     * @param controllers the {@code host:port} of each controller's gRPC API, tried from the first
+     * @param listener receives each new image
      */
     public ImageFollower(
             NodeId self,
@@ -68,7 +68,7 @@ public final class ImageFollower implements AutoCloseable {
         this.listener = listener;
     }
 
-    /** This controller leads: its changes are the first to come. */
+    /** Switches to the leading controller, which publishes changes first. */
     public synchronized void prefer(String endpoint) {
         int index = controllers.indexOf(endpoint);
         if (index < 0) {
@@ -81,12 +81,12 @@ public final class ImageFollower implements AutoCloseable {
         }
     }
 
-    /** The latest image; EMPTY before the first. */
+    /** Returns the latest image, or the empty image if none has been received. */
     public MetadataImage image() {
         return image;
     }
 
-    /** Begins to follow. */
+    /** Starts following a controller. */
     public synchronized void start() {
         connect();
     }
@@ -135,13 +135,13 @@ public final class ImageFollower implements AutoCloseable {
         }
         pause = BACKOFF.initial();
         if (next.version() < image.version()) {
-            return false; // this controller has not caught up: what was known stays known
+            return false; // this controller has not caught up, so keep the newer image
         }
         image = next;
         return true;
     }
 
-    /** One stream. Its callbacks come one after the other. */
+    /** One stream of changes. Its callbacks are serialized. */
     private final class Following implements ClientResponseObserver<FollowImageRequest, ImageUpdate> {
 
         private final String endpoint;
@@ -169,7 +169,7 @@ public final class ImageFollower implements AutoCloseable {
                     publish(MetadataDelta.next(latest, update.getVersion(), records));
                 }
             } catch (RuntimeException e) {
-                // Without this change every later one would be wrong: begin again, from a snapshot if need be.
+                // All later changes depend on this one, so reconnect, which fetches a snapshot if necessary.
                 LOG.error("Cannot take in metadata version {} from {}", update.getVersion(), endpoint, e);
                 cancel();
                 ended(this, "unusable update");

@@ -17,14 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this node knows of the cluster: the latest image, the replicas that it holds, and who leads. The image follower,
- * the heartbeats and the replica host write it; everybody reads it. Any thread.
+ * This node's view of the cluster: the latest image, the local replicas, and the leaders. The image follower, the
+ * heartbeats and the replica host update it, and all other components read it. Thread-safe.
  */
 public final class NodeCluster implements ClusterView {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeCluster.class);
 
-    /** A leader as the controller heard of it. */
+    /** A leader as reported to the controller. */
     private record Heard(NodeId leader, long term) {}
 
     private final NodeId self;
@@ -48,7 +48,7 @@ public final class NodeCluster implements ClusterView {
         return image;
     }
 
-    /** The local replica's word counts unless the controller has heard of a later term. */
+    /** The local replica's view takes precedence unless the controller knows of a later term. */
     @Override
     public Optional<NodeId> leader(GroupId group) {
         GroupReplica replica = replicas.get(group);
@@ -65,7 +65,7 @@ public final class NodeCluster implements ClusterView {
         return Optional.ofNullable(replicas.get(group));
     }
 
-    /** All replicas on this node, by group. */
+    /** Returns all replicas on this node, ordered by group. */
     public Collection<GroupReplica> replicas() {
         return List.copyOf(replicas.values());
     }
@@ -83,7 +83,7 @@ public final class NodeCluster implements ClusterView {
                 .orElse(0);
     }
 
-    /** Takes the disks that the controller has heard of. */
+    /** Updates the disk usage that nodes have reported to the controller. */
     void disksHeard(Map<NodeId, Double> fills) {
         disks = Map.copyOf(fills);
     }
@@ -94,27 +94,27 @@ public final class NodeCluster implements ClusterView {
         return () -> listeners.remove(listener);
     }
 
-    /** Takes the latest image. */
+    /** Updates the image. */
     public void imageChanged(MetadataImage next) {
         image = next;
         changed();
     }
 
-    /** A replica runs here from now on. */
+    /** Registers a replica that now runs on this node. */
     public void replicaAdded(GroupReplica replica) {
         replicas.put(replica.group(), replica);
         replica.log().onLeadershipChange(leadership -> changed());
         changed();
     }
 
-    /** A replica is about to go. */
+    /** Unregisters a replica that is about to be removed. */
     public void replicaRemoved(GroupId group) {
         if (replicas.remove(group) != null) {
             changed();
         }
     }
 
-    /** Leaders as the controller has heard from all nodes, with the term of each claim. */
+    /** Updates the leaders that nodes have reported to the controller, each with its term. */
     void leadersHeard(Map<GroupId, Map.Entry<NodeId, Long>> leaders) {
         Map<GroupId, Heard> next = new TreeMap<>();
         leaders.forEach((group, claim) -> next.put(group, new Heard(claim.getKey(), claim.getValue())));

@@ -19,23 +19,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
- * Knows where shards end. Whoever wants to tell a reader that it has caught up asks here first. A follower does not
- * know: it hears of a commit only with the leader's next message. And a leader's word counts only while it certainly
- * leads.
+ * Determines where shards end. It must be consulted before a reader is told that it has caught up. A follower cannot
+ * tell by itself, because it learns of a commit only with the leader's next message, and a leader can tell only while
+ * its leadership is confirmed.
  *
- * <p>Readers at the end of their shards ask all the time. A leader that holds a lease answers at once. Otherwise one
- * question for each group is under way, about all shards that somebody asks for, and later callers wait for the next
- * one. So nobody waits longer than two questions take, and no thread waits. Any thread.
+ * <p>Readers at the end of their shards ask constantly. A leader that holds a lease responds immediately. Otherwise,
+ * one query per group is in flight, covering all requested shards, and later callers wait for the next query. No caller
+ * waits longer than two queries take, and no thread blocks. Thread-safe.
  */
 public final class Tips {
 
-    /** How long a question may take: a poll without a wait is held up by it when nobody leads. */
+    /** The timeout of a query. While there is no leader, it delays polls that did not ask to wait. */
     private static final Duration TIMEOUT = Duration.ofMillis(200);
 
-    /** A leader that was asked gets longer: without its answer a poll may miss records that it has acknowledged. */
+    /** A call to the leader has a longer timeout, because a poll may miss acknowledged records without its response. */
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(1);
 
-    /** Between attempts within a question: the leader may just be changing. */
+    /** The delay between the attempts of a query, since the leader may be changing. */
     private static final Duration PAUSE = Duration.ofMillis(20);
 
     private final ClusterView view;
@@ -44,7 +44,7 @@ public final class Tips {
     private final Executor executor;
     private final Map<GroupId, Group> groups = new ConcurrentHashMap<>();
 
-    /** @param executor gives the answers that do not come at once */
+    /** @param executor completes the results that are not available immediately */
     public Tips(ClusterView view, Peers peers, Timers timers, Executor executor) {
         this.view = view;
         this.peers = peers;
@@ -53,9 +53,10 @@ public final class Tips {
     }
 
     /**
-     * Where a shard ends: everything that was acknowledged before the call lies before. Never fails.
+     * Returns the end of a shard, which follows every record that was acknowledged before the call. The future never
+     * fails.
      *
-     * @return empty when nobody can tell now
+     * @return empty if the end cannot be determined now
      */
     public CompletableFuture<Optional<Tip>> of(GroupReplica replica, long shardUid) {
         Optional<Tip> known = atOnce(replica, shardUid);
@@ -64,7 +65,9 @@ public final class Tips {
                 : group(replica).ask(shardUid);
     }
 
-    /** As {@link #of}, without waiting: empty unless this node leads and need not ask anybody. */
+    /**
+     * Like {@link #of}, but never waits: the result is empty unless this node is the leader and needs no confirmation.
+     */
     public Optional<Tip> atOnce(GroupReplica replica, long shardUid) {
         return group(replica).isCertainlyLed(replica) ? replica.shard(shardUid).map(Tip::of) : Optional.empty();
     }
@@ -73,13 +76,13 @@ public final class Tips {
         return groups.computeIfAbsent(replica.group(), Group::new);
     }
 
-    /** What is asked about one group. */
+    /** The queries about one group. */
     private final class Group {
 
         private final GroupId id;
-        /** The last one that did not let us pass at once. */
+        /** The last barrier that did not complete immediately. */
         private volatile CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
-        /** The call to another node's leader that the current question made last. */
+        /** The current query's most recent call to a leader on another node. */
         private volatile CompletableFuture<Map<Long, Tip>> leaderCall = CompletableFuture.completedFuture(Map.of());
 
         // Guarded by this.
@@ -176,7 +179,10 @@ public final class Tips {
         return tips;
     }
 
-    /** Asks from where the replica ends, so that a server of an older version, which reads a record for its answer, rarely has to. */
+    /**
+     * Queries from the replica's end, so that an older server, which reads a record to respond, rarely finds one to
+     * read.
+     */
     private static MeasureShardsRequest question(GroupReplica replica, Collection<Long> shards) {
         MeasureShardsRequest.Builder question = MeasureShardsRequest.newBuilder()
                 .setGroup(replica.group().value())

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A poll that waits for records without holding a thread. Each change of its shard starts an attempt on the wake-up
- * executor, one at a time. When the time is over, the timer starts the last one.
+ * executor, one at a time, and the timer starts a final attempt at the timeout. The poll fails with OVERLOADED if the
+ * executor's queue is full.
  */
 final class LongPoll<T> {
 
@@ -32,7 +33,7 @@ final class LongPoll<T> {
         this.wakeUps = wakeUps;
     }
 
-    /** Listens, looks once more (the change may have come just before), and waits. */
+    /** Registers a listener and then checks once more, because the shard may have changed just before. */
     CompletableFuture<T> start(LocalPoll poll, Timers timers, Duration timeout) {
         Timers.Timer timer = timers.after(timeout, () -> schedule(this::end));
         AutoCloseable listening = poll.replica().listen(poll.shard().uid(), view -> signal());

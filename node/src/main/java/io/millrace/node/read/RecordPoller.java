@@ -20,10 +20,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * Serves GetRecords. It reads from the local replica, whatever that replica's role is, because applied records are
- * committed. A node without a replica forwards the call to one that has it. At the end of the replica, {@link
- * io.millrace.node.peer.Tips} says whether the shard ends there too; what is missing comes from the leader. A poll that
- * waits holds a listener and a timer, and no thread. Any thread; it reads from disk on the caller's.
+ * Serves GetRecords. It reads from the local replica, whether leader or follower, because applied records are
+ * committed. A node without a replica forwards the call to a node that has one. At the end of the replica,
+ * {@link io.millrace.node.peer.Tips} determines whether the shard ends there too, and any missing records are fetched
+ * from the leader. A waiting poll holds a listener and a timer, but no thread. This class is thread-safe and reads from
+ * disk on the calling thread.
  */
 public final class RecordPoller {
 
@@ -36,10 +37,10 @@ public final class RecordPoller {
     private final AtomicInteger waiting = new AtomicInteger();
 
     /**
-     * Makes a poller.
+     * Creates a poller.
      *
-     * @param wakeUps runs polls whose shard has changed; may read from disk
-     * @param maxWaiting polls that may wait at once; more are refused with OVERLOADED
+     * @param wakeUps runs polls whose shard has changed; may read from disk and may throw OVERLOADED
+     * @param maxWaiting the maximum number of waiting polls; further ones are rejected with OVERLOADED
      */
     public RecordPoller(
             ServingContext context, RepairingReader blocks, ShardEnd ends, Executor wakeUps, int maxWaiting) {
@@ -54,8 +55,9 @@ public final class RecordPoller {
     /**
      * Reads from an iterator's position.
      *
-     * @return fails with INVALID_ARGUMENT or EXPIRED_ITERATOR for the iterator, RESOURCE_NOT_FOUND when its shard is gone,
-     *     THROUGHPUT_EXCEEDED, OVERLOADED, CORRUPT when no replica has the block whole
+     * @return a future that fails with INVALID_ARGUMENT or EXPIRED_ITERATOR for a bad iterator, RESOURCE_NOT_FOUND if
+     *     the shard no longer exists, THROUGHPUT_EXCEEDED, OVERLOADED, or CORRUPT if no replica has an intact copy of
+     *     the block
      */
     public CompletableFuture<ReadBatch> poll(PollRequest request, Origin origin) {
         try {
@@ -75,7 +77,7 @@ public final class RecordPoller {
         }
     }
 
-    /** Polls that wait now. */
+    /** Returns the number of waiting polls. */
     public int waiting() {
         return waiting.get();
     }
@@ -106,7 +108,7 @@ public final class RecordPoller {
                 .whenComplete((batch, failure) -> waiting.decrementAndGet());
     }
 
-    /** A poll that waits does not count as a call: it is what makes fast polling unnecessary. */
+    /** A long poll does not count against the call rate, because it is the alternative to frequent polling. */
     private void charge(StreamInfo stream, ShardInfo shard, PollRequest request) {
         Duration wait = request.waitMillis() == 0
                 ? context.throttles().takeCall(shard.uid())
@@ -117,7 +119,7 @@ public final class RecordPoller {
         }
     }
 
-    /** What is here or, at this replica's end, at the leader. */
+    /** Reads from the local replica or, at its end, from the leader. */
     private CompletableFuture<ReadBatch> attemptOrAsk(LocalPoll poll) {
         return attempt(poll, Goal.ALL_ACKNOWLEDGED)
                 .thenCompose(here -> here.isPresent()
@@ -125,7 +127,7 @@ public final class RecordPoller {
                         : context.tips().of(poll.replica(), poll.shard().uid()).thenCompose(tip -> beyond(poll, tip)));
     }
 
-    /** The replica may have applied more while the leader was asked. */
+    /** The replica may have applied more entries during the query to the leader. */
     private CompletableFuture<ReadBatch> beyond(LocalPoll poll, Optional<Tip> tip) {
         return attempt(poll, Goal.ALL_ACKNOWLEDGED).thenCompose(here -> {
             if (here.isPresent()) {
@@ -141,7 +143,7 @@ public final class RecordPoller {
         });
     }
 
-    /** Whatever the reason why the leader does not give the records, this replica will have them in a moment. */
+    /** A failure to fetch the records from the leader is ignored, because this replica will have them shortly. */
     private CompletableFuture<ReadBatch> ahead(LocalPoll poll, long from, Tip tip) {
         PollRequest request = poll.request();
         ReadBatch later = nothing(poll, Lag.millisBehind(from, Optional.of(tip)));
@@ -151,15 +153,17 @@ public final class RecordPoller {
                 .exceptionally(failure -> later);
     }
 
-    /** How much an attempt has to return. */
+    /** How much an attempt must return. */
     private enum Goal {
-        /** Everything that was acknowledged before the poll began, up to its limits. */
+        /** All records that were acknowledged before the poll began, up to its limits. */
         ALL_ACKNOWLEDGED,
-        /** Whatever this replica has: a poll that waits has seen already that there was nothing when it began. */
+        /**
+         * Whatever this replica has. A waiting poll has already established that there were no records when it began.
+         */
         ANY_RECORDS
     }
 
-    /** Records or the end of the shard; empty when there is neither now. */
+    /** Returns records or the end of the shard, or empty if neither is available yet. */
     private CompletableFuture<Optional<ReadBatch>> attempt(LocalPoll poll, Goal goal) {
         var view = poll.replica().shard(poll.shard().uid());
         if (view.isEmpty()) {
@@ -175,11 +179,11 @@ public final class RecordPoller {
                         measured(poll, BlockSlice.of(read, from, request.maxRecords()), Tip.of(view.get()), goal));
     }
 
-    /** Only a read that reaches this replica's end has to ask where the shard ends. */
+    /** Only a read that reaches the end of this replica needs to query the end of the shard. */
     private CompletableFuture<Optional<ReadBatch>> measured(
             LocalPoll poll, List<BlockSlice> slices, Tip local, Goal goal) {
         if (slices.isEmpty()) {
-            return CompletableFuture.completedFuture(Optional.empty()); // trimmed between the two looks at the shard
+            return CompletableFuture.completedFuture(Optional.empty()); // trimmed between the two reads of the shard
         }
         if (slices.get(slices.size() - 1).endOffset() < local.nextOffset()) {
             return CompletableFuture.completedFuture(Optional.of(batch(poll, slices, Optional.of(local))));
@@ -192,7 +196,10 @@ public final class RecordPoller {
                         .thenApply(all -> Optional.of(batch(poll, all, tip))));
     }
 
-    /** Adds the records up to the tip that fit the poll's limits, from the leader if this replica does not have them yet. */
+    /**
+     * Adds the records up to the tip that fit the poll's limits, fetching them from the leader if this replica does not
+     * have them yet.
+     */
     private CompletableFuture<List<BlockSlice>> upTo(Tip tip, LocalPoll poll, List<BlockSlice> slices) {
         long uid = poll.shard().uid();
         long from = slices.get(slices.size() - 1).endOffset();
@@ -246,7 +253,10 @@ public final class RecordPoller {
         return context.tokens().issue(poll.stream().uid(), poll.shard().uid(), offset);
     }
 
-    /** The shard has left this replica: dropped for good, or the replica is being replaced. */
+    /**
+     * Returns the error for a shard that this replica no longer has: either the shard was dropped or the replica is
+     * being replaced.
+     */
     private MillraceException left(LocalPoll poll) {
         boolean exists = context.catalog()
                 .find(poll.stream().uid())

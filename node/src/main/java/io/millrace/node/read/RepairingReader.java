@@ -26,15 +26,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads blocks of the local replica. If a block is damaged, it returns the block of another replica and replaces the
- * damaged one in the background. It never returns a damaged block (INV-10). Any thread; it reads from disk on the
- * caller's.
+ * Reads blocks from the local replica. If a block is corrupt, it returns another replica's copy and repairs the local
+ * one in the background. It never returns a corrupt block (INV-10). This class is thread-safe and reads from disk on
+ * the calling thread.
  */
 public final class RepairingReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(RepairingReader.class);
 
-    /** Long enough for a busy leader; after that the poll returns what this replica has. */
+    /** Long enough for a busy leader. After this timeout, the poll returns what this replica has. */
     private static final Duration AHEAD_TIMEOUT = Duration.ofSeconds(1);
 
     private final ClusterView view;
@@ -42,9 +42,9 @@ public final class RepairingReader {
     private final Executor repairs;
 
     /**
-     * Makes a reader.
+     * Creates a reader.
      *
-     * @param repairs runs repairs, which read and write the disk
+     * @param repairs runs repairs, which read from and write to disk; may throw OVERLOADED
      */
     public RepairingReader(ClusterView view, Peers peers, Executor repairs) {
         this.view = view;
@@ -53,9 +53,10 @@ public final class RepairingReader {
     }
 
     /**
-     * As {@link GroupReplica#read}; the future is complete already unless a block is damaged.
+     * Reads like {@link GroupReplica#read}. The future is already complete unless a block is corrupt.
      *
-     * @return fails with CORRUPT when no replica could serve the block, UNAVAILABLE when this disk fails and nobody else can
+     * @return a future that fails with CORRUPT if no replica can serve the block, or with UNAVAILABLE if the local disk
+     *     fails and no other replica can serve it
      */
     public CompletableFuture<List<StoredBlock>> read(
             GroupReplica replica, long shardUid, long fromOffset, int maxRecords, int maxBytes) {
@@ -73,9 +74,10 @@ public final class RepairingReader {
     }
 
     /**
-     * The same of what this replica has not applied yet, from the leader.
+     * Reads records that this replica has not applied yet from the leader.
      *
-     * @return fails with NO_LEADER or NOT_LEADER when none is known, and when it does not answer soon
+     * @return a future that fails with NO_LEADER or NOT_LEADER if no leader is known; it also fails if the leader does
+     *     not respond in time
      */
     CompletableFuture<List<StoredBlock>> readAhead(
             GroupReplica replica, long shardUid, long fromOffset, int maxRecords, int maxBytes) {
@@ -119,7 +121,7 @@ public final class RepairingReader {
                 .build();
     }
 
-    /** Other nodes with a replica. */
+    /** Returns the endpoints of the other nodes that have a replica. */
     private List<String> endpoints(GroupReplica replica) {
         List<NodeId> nodes =
                 view.image().group(replica.group()).map(GroupInfo::replicas).orElse(List.of());
@@ -130,7 +132,7 @@ public final class RepairingReader {
                 .toList();
     }
 
-    /** Asks one peer after the other. */
+    /** Tries the peers one after another. */
     private CompletableFuture<List<StoredBlock>> fetch(
             List<String> endpoints, FetchBlocksRequest request, MillraceException lastFailure) {
         if (endpoints.isEmpty()) {
@@ -144,7 +146,7 @@ public final class RepairingReader {
                 });
     }
 
-    /** Returns the blocks that a peer sent; throws CORRUPT if one fails its checksums. */
+    /** Returns the blocks that a peer sent, or throws CORRUPT if a checksum does not match. */
     public static List<StoredBlock> checked(FetchBlocksResponse response) {
         List<StoredBlock> blocks = new ArrayList<>(response.getBlocksCount());
         for (FetchedBlock fetched : response.getBlocksList()) {

@@ -24,16 +24,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes records that are older than their stream's retention allows. Each run writes one TrimShards entry for each
- * group led here, so all replicas trim at the same place of the log. Whole blocks go. The task also reports closed
- * shards that are empty and were closed long enough ago, and shards that nobody names any more. It runs on one thread
- * at a time.
+ * Deletes records that are older than their stream's retention period. Each run writes one TrimShards entry for each
+ * group that this node leads, so all replicas trim at the same log position. Only whole blocks are deleted. The task
+ * also reports closed shards that are empty and were closed long enough ago, and shards that the metadata no longer
+ * references. It runs on one thread at a time.
  *
- * <p>Records expire by the cluster's time, and none while that is unknown or in doubt. If the last records of a shard
- * have a time in the future, the task corrects that first. Otherwise neither they nor later records would ever expire.
+ * <p>Records expire by the cluster time, and none expire while that time is unknown or in doubt. If the last records of
+ * a shard have timestamps in the future, the task corrects them first; otherwise neither they nor later records would
+ * ever expire.
  *
- * <p>The task trims only after the leading controller has confirmed this node's metadata, because somebody may have
- * prolonged the retention. Without a leading controller it trims nothing, and the disk watermarks protect the disk.
+ * <p>The task trims only after the leading controller has confirmed that this node's metadata is current, because the
+ * retention period may have been extended. Without a leading controller it trims nothing, and the watermarks protect
+ * the disk.
  */
 public final class RetentionTask {
 
@@ -50,11 +52,14 @@ public final class RetentionTask {
         this.reporter = reporter;
     }
 
-    /** Looks once at all groups that this node leads, and ends the metrics of what is gone; reads from disk, waits for a controller. */
+    /**
+     * Processes all groups that this node leads and removes the metrics of deleted resources. Blocks on the disk and on
+     * a controller.
+     */
     public void run() {
         ClusterTime now = time().clusterTime();
         if (now.expiryMillis() == 0) {
-            return; // The controllers say why.
+            return; // The controllers report the reason.
         }
         if (!freshness.confirm().join()) {
             LOG.info("Nothing is trimmed now: no controller has confirmed the retention of the streams");
@@ -127,7 +132,7 @@ public final class RetentionTask {
         }
     }
 
-    /** A damaged block stops the trimming of its shard, and of no other, until a reader has had it repaired. */
+    /** A corrupt block stops the trimming of its own shard only, until a read triggers its repair. */
     private Optional<ShardTrim> trimIfReadable(GroupReplica replica, ShardView shard, StreamInfo stream) {
         try {
             return trim(replica, shard, stream);
@@ -155,8 +160,8 @@ public final class RetentionTask {
     }
 
     /**
-     * A closed shard stays until its retention is over even when it never held a record: readers that follow lineage need it
-     * as long as its parents have records.
+     * A closed shard is kept until its retention period ends even if it never held a record, because readers that
+     * follow the lineage need it for as long as its parents have records.
      */
     private boolean isDrained(ShardView shard, StreamInfo stream) {
         return shard.sealed()

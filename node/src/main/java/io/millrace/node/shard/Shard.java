@@ -10,12 +10,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state of one shard, and the rules by which it changes. The one thread that applies the group's log
- * owns it; readers see immutable views. An idle shard is small: it has a memory of producers only after one with an id
- * has written to it.
+ * The replicated state of one shard and the rules by which it changes. The group's apply thread owns it, and readers
+ * see immutable views. An idle shard is small, because producer state is allocated only when a producer with an ID
+ * first writes to it.
  *
- * <p>It ensures that an offset is given once (INV-2), that arrival times fall only at a {@link Correction} (INV-3), and
- * that a closed shard stores nothing (INV-5).
+ * <p>This class ensures that each offset is assigned once (INV-2), that arrival times decrease only at a
+ * {@link Correction} (INV-3), and that a closed shard stores nothing (INV-5).
  */
 public final class Shard {
 
@@ -31,12 +31,12 @@ public final class Shard {
         this.spec = spec;
     }
 
-    /** A new, empty, open shard. */
+    /** Creates an empty, open shard. */
     public static Shard open(ShardSpec spec) {
         return new Shard(spec);
     }
 
-    /** A shard as it was stored. */
+    /** Restores a shard from its stored state. */
     public static Shard restore(ShardSpec spec, Progress progress) {
         Shard shard = new Shard(spec);
         shard.firstOffset = progress.firstOffset();
@@ -47,17 +47,17 @@ public final class Shard {
         return shard;
     }
 
-    /** Gives back what was remembered of a producer when the shard was stored. */
+    /** Restores the stored state of a producer. */
     public void restoreProducer(ProducerId producer, ProducerMemory memory) {
         producers().restore(producer, memory);
     }
 
     /**
-     * Decides about a block, and if it is to be stored takes it into account.
+     * Decides whether to store a block and, if so, updates the shard's state.
      *
-     * @param leaderMillis the cluster's time at the leader when it made the log entry
-     * @param logIndex index of the log entry
-     * @param changed hears of each producer of which something else is remembered now, or nothing any more
+     * @param leaderMillis the cluster time at which the leader created the log entry
+     * @param logIndex the index of the log entry
+     * @param changed is notified of each producer whose state has changed or been evicted
      */
     public AppendOutcome append(BlockOffer offer, long leaderMillis, long logIndex, Consumer<ProducerId> changed) {
         if (offer.producer().isNone()) {
@@ -72,7 +72,8 @@ public final class Shard {
             return recalled.get();
         }
         if (sealed) {
-            // "Closed" tells the producer that the block is not here: only what was never forgotten lets one say so.
+            // "Closed" tells the producer that the block was not stored, which is certain only if its state was never
+            // evicted.
             return producers == null
                     ? closed()
                     : producers.forgotten(offer, leaderMillis).orElseGet(this::closed);
@@ -83,8 +84,8 @@ public final class Shard {
     }
 
     /**
-     * What a block would be answered: as a repeat, or as refused. Only of a sealed shard, which never changes its answers; so any
-     * thread that has seen it sealed may ask, and the log need not.
+     * Returns the outcome for a block, which is either a duplicate or rejected. The shard must be sealed. Its outcomes
+     * then never change, so any thread that has seen it sealed may call this method, and no log entry is needed.
      */
     public AppendOutcome answerSealed(BlockOffer offer) {
         if (!sealed) {
@@ -93,14 +94,17 @@ public final class Shard {
         return append(offer, lastArrivalMillis, 0, changed -> {});
     }
 
-    /** Takes no more records from now on; false when it was so already. */
+    /** Stops accepting records. Returns false if the shard was already sealed. */
     public boolean seal() {
         boolean changed = !sealed;
         sealed = true;
         return changed;
     }
 
-    /** Forgets records below an offset, at most all there are; false when they were gone already. */
+    /**
+     * Discards the records below an offset, up to the end of the shard. Returns false if they had already been
+     * discarded.
+     */
     public boolean trim(long newFirstOffset) {
         long first = Math.min(newFirstOffset, nextOffset);
         if (first <= firstOffset) {
@@ -111,8 +115,8 @@ public final class Shard {
     }
 
     /**
-     * Ends arrival times that lie ahead: what is here arrived by now at the latest, and what comes next is not held to their times. False when they do
-     * not lie ahead.
+     * Corrects arrival times that lie in the future: existing records count as having arrived by now, and later records
+     * may have earlier times than they do. Returns false if no time lies in the future.
      */
     public boolean correctTimes(long nowMillis) {
         if (lastArrivalMillis <= nowMillis) {
@@ -127,17 +131,17 @@ public final class Shard {
         return spec;
     }
 
-    /** What changes in the shard's life, now. */
+    /** Returns a snapshot of the shard's mutable state. */
     public Progress progress() {
         return new Progress(firstOffset, nextOffset, lastArrivalMillis, sealed, correction);
     }
 
-    /** What is remembered of a producer. */
+    /** Returns the state of a producer. */
     public Optional<ProducerMemory> producer(ProducerId producer) {
         return producers == null ? Optional.empty() : Optional.ofNullable(producers.get(producer));
     }
 
-    /** A copy of everything that is remembered of producers. */
+    /** Returns a copy of the state of all producers. */
     public Map<ProducerId, ProducerMemory> producerMemories() {
         return producers == null ? Map.of() : producers.all();
     }
@@ -177,28 +181,29 @@ public final class Shard {
     }
 
     /**
-     * What changes in a shard's life.
+     * The mutable state of a shard.
      *
-     * @param firstOffset first kept offset
-     * @param nextOffset offset of the next record
-     * @param lastArrivalMillis arrival time of the last block or of a later correction, 0 before the first
-     * @param sealed true when it takes no more records
-     * @param correction of times that lay ahead, the last one
+     * @param firstOffset the first retained offset
+     * @param nextOffset the offset of the next record
+     * @param lastArrivalMillis the arrival time of the last block or of a later correction; 0 before the first block
+     * @param sealed whether the shard has stopped accepting records
+     * @param correction the most recent correction of future arrival times
      */
     public record Progress(
             long firstOffset, long nextOffset, long lastArrivalMillis, boolean sealed, Correction correction) {
 
-        /** Of a shard whose times were never corrected. */
+        /** Creates the state of a shard whose times have never been corrected. */
         public Progress(long firstOffset, long nextOffset, long lastArrivalMillis, boolean sealed) {
             this(firstOffset, nextOffset, lastArrivalMillis, sealed, Correction.NONE);
         }
     }
 
     /**
-     * A wrong clock had stamped records with times that lay ahead.
+     * A correction of future arrival times that a wrong clock had assigned.
      *
-     * @param beforeOffset records below it arrived by then, whatever they are stamped with; from it on times rise again
-     * @param byMillis then
+     * @param beforeOffset records below this offset arrived by {@code byMillis}, regardless of their timestamps; times
+     *     increase again from this offset
+     * @param byMillis the time of the correction
      */
     public record Correction(long beforeOffset, long byMillis) {
         public static final Correction NONE = new Correction(0, 0);

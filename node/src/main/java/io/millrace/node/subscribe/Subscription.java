@@ -24,19 +24,19 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One subscriber: a position and a sink.
+ * One subscriber, consisting of a position and a sink.
  *
- * <p>Every event is a {@link #signal}: the shard has changed, the sink is ready, time has passed, the image has
- * changed. The first signal puts {@link #work} on an executor. Later ones are only counted, and the work repeats until
- * it has seen them all. So steps run one at a time, on any thread, and no signal is lost. A step sends at most one
- * event, and only when the sink is ready.
+ * <p>Every trigger calls {@link #signal}: a change of the shard or the image, the sink becoming ready, or a timer. The
+ * first signal schedules {@link #work} on an executor. Later signals are only counted, and the work repeats until it
+ * has handled them all. Steps therefore run one at a time, on any thread, and no signal is lost. A step sends at most
+ * one event, and only if the sink is ready. If the executor's queue is full, the subscription ends with OVERLOADED.
  */
 final class Subscription {
 
-    /** Events in one go, before other subscribers get the thread. */
+    /** The number of events sent before the thread is yielded to other subscribers. */
     private static final int EVENTS_IN_A_ROW = 4;
 
-    /** A reader that far behind reads from disk. */
+    /** A reader that is further behind than this reads from disk. */
     private static final long BEHIND_MILLIS = 1000;
 
     private final SubscriptionEngine engine;
@@ -45,7 +45,7 @@ final class Subscription {
     private final GroupReplica replica;
     private final SubscriptionSink sink;
 
-    /** No step before {@link #start} has registered the subscription everywhere. */
+    /** Prevents steps until {@link #start} has completed all registrations. */
     private final Signals signals = Signals.working();
 
     private final AtomicReference<@Nullable MillraceException> toFail = new AtomicReference<>();
@@ -53,21 +53,24 @@ final class Subscription {
     private volatile boolean ended;
     private volatile boolean farBehind = true;
     private volatile boolean heartbeatDue = true;
-    /** Whether the last event said that the subscriber has everything. */
+    /** Whether the last event reported that the subscriber had caught up. */
     private volatile boolean caughtUp;
-    /** Whether to find out, at the end of this replica, if it is the shard's. */
+    /** Whether to check, on reaching the end of this replica, that the shard ends there too. */
     private volatile boolean tipDue;
 
     private volatile boolean awaitsChildren;
     private volatile long lastSentNanos;
-    /** Arrival of the last record sent; before the first, since when one is known to wait. 0 = none has. */
+    /**
+     * The arrival time of the last record sent. Before the first, the time since which a record has been waiting, or 0
+     * if none is.
+     */
     private volatile long lagsSinceMillis;
 
     private volatile long position;
 
     private volatile boolean pausing;
 
-    /** Only within steps. */
+    /** Accessed only within steps. */
     private First next = First.FIRST;
 
     Subscription(
@@ -92,7 +95,7 @@ final class Subscription {
         noticeFirst();
         sink.onCancel(this::cancel);
         sink.onReady(this::signal);
-        imageChanged(); // it may have, since the request was checked
+        imageChanged(); // the image may have changed since the request was validated
         execute();
     }
 
@@ -108,7 +111,7 @@ final class Subscription {
         return target;
     }
 
-    /** Milliseconds that the subscriber is behind the tip, as far as known without reading. */
+    /** Returns how many milliseconds the subscriber is behind the tip, as far as is known without reading. */
     long lagMillis() {
         long since = lagsSinceMillis;
         return since == 0 || !isBehind() ? 0 : Math.max(0, context.env().time().wallMillis() - since);
@@ -118,7 +121,7 @@ final class Subscription {
         return view().map(v -> position < v.nextOffset()).orElse(false);
     }
 
-    /** A subscriber that never takes anything lags as well. */
+    /** A subscriber that has never received a record can also lag. */
     private void noticeFirst() {
         if (lagsSinceMillis == 0 && isBehind()) {
             lagsSinceMillis = context.env().time().wallMillis();
@@ -155,7 +158,7 @@ final class Subscription {
         }
     }
 
-    /** Ends the subscription with a refusal. */
+    /** Ends the subscription with an error. */
     void end(MillraceException reason) {
         toFail.compareAndSet(null, reason);
         signal();
@@ -187,7 +190,7 @@ final class Subscription {
         for (int i = 0; i < EVENTS_IN_A_ROW; i++) {
             CompletableFuture<Boolean> step = guardedStep();
             if (!step.isDone()) {
-                // A peer is asked: the signal count stays up, so nobody else steps meanwhile.
+                // The step is waiting for a peer. The signal count stays above zero, so no other step starts.
                 var unused = step.whenComplete((sent, failure) -> execute());
                 return;
             }
@@ -201,7 +204,7 @@ final class Subscription {
         execute();
     }
 
-    /** Never fails: a failure ends the subscription. */
+    /** The future never fails; a failure ends the subscription instead. */
     private CompletableFuture<Boolean> guardedStep() {
         CompletableFuture<Boolean> step;
         try {
@@ -216,7 +219,7 @@ final class Subscription {
         });
     }
 
-    /** True when there may be more to send at once. */
+    /** The future completes with true if there may be more to send immediately. */
     private CompletableFuture<Boolean> step() {
         finishIfRequested();
         if (ended || !sink.isReady()) {
@@ -258,10 +261,10 @@ final class Subscription {
     private boolean sendRecords(List<StoredBlock> blocks, long from) {
         List<BlockSlice> slices = BlockSlice.of(blocks, from, engine.settings().eventRecords());
         if (slices.isEmpty()) {
-            return false; // trimmed between the two looks at the shard, which is a change and so a signal
+            return false; // trimmed between the two reads of the shard; that change sends another signal
         }
         BlockSlice last = slices.get(slices.size() - 1);
-        // Records do not wait for the leader's word about what comes behind them: it follows in an event of its own.
+        // Records do not wait for the leader to confirm the end of the shard; that follows in a separate event.
         Optional<Tip> tip = view().map(Tip::of)
                 .filter(end -> last.endOffset() < end.nextOffset())
                 .or(() -> context.tips().atOnce(replica, shardUid()));
@@ -278,7 +281,7 @@ final class Subscription {
 
     private CompletableFuture<Boolean> atTip(ShardView view, long from) {
         if (view.sealed()) {
-            awaitsChildren = true; // before the look at the image, or its change could be missed
+            awaitsChildren = true; // set before reading the image, so that no change is missed
             StreamInfo latest = context.catalog().find(target.stream().uid()).orElse(target.stream());
             Optional<List<ChildShard>> children = engine.ends().children(latest, target.shard());
             if (children.isPresent()) {
@@ -300,7 +303,7 @@ final class Subscription {
         });
     }
 
-    /** The budget is used up: a timer wakes the subscription when there is some again. */
+    /** The read quota is exhausted, so a timer wakes the subscription once it has been replenished. */
     private void pause(Duration debt, long from) {
         if (!pausing) {
             pausing = true;
@@ -338,7 +341,10 @@ final class Subscription {
         return replica.shard(shardUid());
     }
 
-    /** The shard has left the replica: dropped for good, or the replica is being replaced. */
+    /**
+     * Returns the error for a shard that this replica no longer has: either the shard was dropped or the replica is
+     * being replaced.
+     */
     private MillraceException left() {
         boolean exists = context.catalog()
                 .find(target.stream().uid())

@@ -22,9 +22,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
- * Pushes records to subscribers, over gRPC and over the Kinesis protocol. A subscriber is a position and a sink. It
- * holds no records, so a slow one costs nothing and catches up from disk. A change of a shard wakes its subscribers
- * that have credit, on the push executor. Those far behind work on the catch-up executor. Any thread.
+ * Pushes records to subscribers over gRPC and the Kinesis protocol. A subscriber consists of a position and a sink. It
+ * buffers no records, so a slow subscriber costs nothing and catches up from disk. When a shard changes, those of its
+ * subscribers that flow control does not block are woken on the push executor. Subscribers that are far behind run on
+ * the catch-up executor. Thread-safe.
  */
 public final class SubscriptionEngine implements AutoCloseable {
 
@@ -44,7 +45,13 @@ public final class SubscriptionEngine implements AutoCloseable {
     private final Timers.Timer ticker;
     private volatile boolean closed;
 
-    /** Makes an engine. */
+    /**
+     * Creates an engine.
+     *
+     * @param notifications runs the engine's own tasks and must not reject them
+     * @param push serves subscribers at the tip; may throw OVERLOADED
+     * @param catchUp serves subscribers that are behind; may throw OVERLOADED
+     */
     public SubscriptionEngine(
             ServingContext context,
             RepairingReader blocks,
@@ -67,9 +74,9 @@ public final class SubscriptionEngine implements AutoCloseable {
     }
 
     /**
-     * Starts to push; whatever happens, the sink hears of it. Fails with RESOURCE_NOT_FOUND for an unknown consumer,
-     * UNAVAILABLE when the shard has no replica here, RESOURCE_IN_USE when an exclusive one has just begun, and as
-     * {@link PositionResolver} for the position.
+     * Starts a subscription. Every outcome is reported to the sink: RESOURCE_NOT_FOUND for an unknown consumer,
+     * UNAVAILABLE if this node has no replica of the shard, RESOURCE_IN_USE if another exclusive subscription has just
+     * started, OVERLOADED if a queue is full, and the errors of {@link PositionResolver} for the position.
      */
     public void subscribe(SubscriptionTarget target, StartPosition start, Origin origin, SubscriptionSink sink) {
         StreamInfo stream = target.stream();
@@ -86,17 +93,20 @@ public final class SubscriptionEngine implements AutoCloseable {
         });
     }
 
-    /** True when this node can serve the shard itself. */
+    /** Returns whether this node can serve the shard itself. */
     public boolean serves(ShardInfo shard) {
         return replica(shard).isPresent();
     }
 
-    /** Ends what the image no longer allows, and wakes those that wait for children; call it when the image changed. */
+    /**
+     * Ends subscriptions that are no longer valid and wakes those that wait for child shards. Must be called when the
+     * image changes.
+     */
     public void imageChanged() {
         subscriptions.forEach(Subscription::imageChanged);
     }
 
-    /** Subscribers now. */
+    /** Returns the number of subscribers. */
     public int size() {
         return subscriptions.size();
     }
@@ -134,7 +144,7 @@ public final class SubscriptionEngine implements AutoCloseable {
         subscriptions.add(subscription);
         subscription.start(notifiers);
         if (closed) {
-            subscription.end(stopping()); // close() may have looked before it was there
+            subscription.end(stopping()); // close() may have run before the subscription was added
         }
     }
 
@@ -153,7 +163,7 @@ public final class SubscriptionEngine implements AutoCloseable {
     void ended(Subscription subscription) {
         notifiers.remove(subscription);
         holders.leave(subscription);
-        subscriptions.remove(subscription); // last: who is not counted any more holds nothing
+        subscriptions.remove(subscription); // last, so that a subscription that is no longer counted holds no resources
     }
 
     RepairingReader blocks() {

@@ -11,16 +11,16 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
- * The bounded queue of one group's batcher. Appends wait while as many log entries are in flight as are allowed, small
- * ones while any is. When several small ones come at a time, they also wait until the linger after the last entry began
- * (ADR 0053). A caller that is alone never lingers. Bytes stay charged until their entry has returned. Any thread adds,
- * one thread takes.
+ * The bounded queue of one group's batcher. Appends wait while the maximum number of log entries is in flight, and
+ * small appends wait while any entry is. Concurrent small appends also wait until the linger time has elapsed since the
+ * last entry began (ADR 0053); a single caller never lingers. Bytes count against the budget until their entry has
+ * completed. Any thread may add appends, and one thread takes them.
  */
 final class AppendQueue {
 
     /**
-     * Least bytes of an entry that goes while another one is in flight. An entry costs three servers as much as 30 KiB of
-     * data do, however small it is: what comes in small pieces waits for the return instead, and shares the next entry.
+     * The minimum size of an entry that is submitted while another is in flight. However small an entry is, it costs
+     * three servers as much as 30 KiB of data, so small appends wait for the previous entry and share the next one.
      */
     static final int WORTH_ANOTHER_ENTRY = 64 << 10;
 
@@ -39,7 +39,7 @@ final class AppendQueue {
     private long lingerUntil;
     private boolean closed;
 
-    /** @param linger least time between two entries of small appends; asked at each return */
+    /** @param linger the minimum time between two entries of small appends; read whenever an entry completes */
     AppendQueue(BatcherSettings settings, TimeSource time, Supplier<Duration> linger) {
         this.settings = settings;
         this.time = time;
@@ -50,8 +50,8 @@ final class AppendQueue {
     /**
      * Adds as many appends of one call as the budget allows, in order.
      *
-     * @param from index of the first append to add
-     * @return index after the last one added
+     * @param from the index of the first append to add
+     * @return the index after the last append that was added
      */
     int offer(List<? extends PendingAppend> appends, int from) {
         lock.lock();
@@ -66,7 +66,8 @@ final class AppendQueue {
             }
             callsWaiting += next > from ? 1 : 0;
             OptionalLong delay = delayNanos();
-            // Who takes sleeps without an end while nothing waits, and until the linger is over afterwards.
+            // The taking thread sleeps indefinitely while the queue is empty, and otherwise until the linger time has
+            // elapsed.
             if (delay.isPresent() && (first || delay.getAsLong() == 0)) {
                 work.signal();
             }
@@ -77,11 +78,11 @@ final class AppendQueue {
     }
 
     /**
-     * Waits until there is something to submit and room in flight, and takes one entry's worth. The caller must report its
-     * return.
+     * Waits until appends are ready and another entry may be in flight, then takes the appends for one entry. The
+     * caller must report the entry's completion.
      *
-     * @return empty when the queue is closed: nothing more will come
-     * @throws InterruptedException when the thread is interrupted while small appends linger
+     * @return an empty list if the queue is closed
+     * @throws InterruptedException if the thread is interrupted while small appends linger
      */
     List<PendingAppend> take() throws InterruptedException {
         lock.lock();
@@ -105,7 +106,7 @@ final class AppendQueue {
         }
     }
 
-    /** An entry has returned: its bytes are free and another may go. */
+    /** Reports that an entry has completed, which frees its bytes and allows another entry. */
     void returned(long bytes) {
         lock.lock();
         try {
@@ -119,7 +120,7 @@ final class AppendQueue {
         }
     }
 
-    /** Ends the queue; what still waits is given back to be refused. */
+    /** Closes the queue and returns the waiting appends, which the caller must reject. */
     List<PendingAppend> close() {
         lock.lock();
         try {
@@ -143,7 +144,7 @@ final class AppendQueue {
         }
     }
 
-    /** Bytes that wait or are in flight. */
+    /** Returns the bytes that are waiting or in flight. */
     long chargedBytes() {
         lock.lock();
         try {
@@ -153,7 +154,10 @@ final class AppendQueue {
         }
     }
 
-    /** Nanoseconds until {@link #take} gives something; empty while that takes another append or a return. */
+    /**
+     * Returns the nanoseconds until {@link #take} can return, or empty if that requires another append or a completed
+     * entry.
+     */
     OptionalLong delayNanos() {
         lock.lock();
         try {
@@ -172,7 +176,7 @@ final class AppendQueue {
         return delayNanos().orElse(Long.MAX_VALUE) == 0;
     }
 
-    /** One append always fits an empty budget, or the largest records could never be stored. */
+    /** A single append always fits an empty budget; otherwise the largest records could never be stored. */
     private boolean fits(PendingAppend append) {
         return chargedBytes == 0 || chargedBytes + append.bytes() <= settings.pendingBytes();
     }

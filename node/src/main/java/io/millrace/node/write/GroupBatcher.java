@@ -19,10 +19,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes log entries of the appends to one group that this node leads. An idle batcher submits at once. While entries
- * are in flight it gathers appends for the next one, and {@link AppendQueue} says how long small ones wait. Thread
- * {@code millrace-batcher-N} builds and proposes entries. Results come on the log's apply thread, which only frees room
- * and hands the answers to the reply executor.
+ * Batches the appends to one group that this node leads into log entries. An idle batcher submits immediately. While
+ * entries are in flight, it collects appends for the next one, and {@link AppendQueue} determines how long small
+ * appends wait. The thread {@code millrace-batcher-N} builds and proposes entries. Results arrive on the log's apply
+ * thread, which only frees the budget and passes them to the reply executor.
  */
 final class GroupBatcher implements AutoCloseable {
 
@@ -36,11 +36,11 @@ final class GroupBatcher implements AutoCloseable {
     private final AppendQueue queue;
 
     /**
-     * Makes a batcher; {@link #run} does its work.
+     * Creates a batcher, whose work is done by {@link #run}.
      *
-     * @param linger least time between two entries of small appends
-     * @param notLeader the refusal for want of leadership, naming who leads
-     * @param replies runs the appends' callbacks, one task per entry
+     * @param linger the minimum time between two entries of small appends
+     * @param notLeader supplies the error for lost leadership, which names the current leader
+     * @param replies runs the appends' callbacks, with one task per entry; must not reject tasks
      */
     GroupBatcher(
             CommandLog<GroupResult> log,
@@ -61,10 +61,11 @@ final class GroupBatcher implements AutoCloseable {
         this.queue = new AppendQueue(settings, time, linger);
     }
 
-    /** Queues appends in order. What does not fit the budget is refused at once with OVERLOADED. */
+    /** Queues appends in order. Appends that exceed the budget are rejected immediately with OVERLOADED. */
     void append(List<? extends PendingAppend> appends) {
         int next = queue.offer(appends, 0);
-        // A small append behind a large one that does not fit may still fit, but must not overtake it: refuse the rest.
+        // A small append may fit where a large one did not, but it must not overtake it, so reject all remaining
+        // appends.
         if (next < appends.size()) {
             MillraceException reason = queue.isClosed() ? notLeader.get() : overloaded();
             AppendOutcome failed = AppendOutcome.Refused.of(reason);
@@ -73,7 +74,7 @@ final class GroupBatcher implements AutoCloseable {
         }
     }
 
-    /** Works until closed. An interrupt of its thread closes it. */
+    /** Runs until the batcher is closed. Interrupting the thread closes it. */
     void run() {
         try {
             List<PendingAppend> appends = queue.take();
@@ -87,12 +88,15 @@ final class GroupBatcher implements AutoCloseable {
         }
     }
 
-    /** Bytes that wait or are in flight. */
+    /** Returns the bytes that are waiting or in flight. */
     long pendingBytes() {
         return queue.chargedBytes();
     }
 
-    /** Ends the work. What waits is refused: it is certainly not in the log; what is in flight gets its answer. */
+    /**
+     * Stops the batcher. Waiting appends are rejected, since they are definitely not in the log; those in flight still
+     * get a response.
+     */
     @Override
     public void close() {
         List<PendingAppend> rest = queue.close();
@@ -116,7 +120,7 @@ final class GroupBatcher implements AutoCloseable {
         });
     }
 
-    /** What is stamped by a clock that may be wrong would expire too early, or never. */
+    /** Records stamped by a clock that may be wrong could expire too early, or never. */
     private long now() {
         ClusterTime now = time.clusterTime();
         if (!now.isKnown()) {
@@ -141,7 +145,7 @@ final class GroupBatcher implements AutoCloseable {
         if (failure != null && GrpcErrors.unwrap(failure) instanceof MillraceException known) {
             return known.code().deniesLeadership() ? notLeader.get() : known;
         }
-        // The log promises typed failures; for any other one nobody can say what happened to the entry (INV-6).
+        // The log's contract specifies typed failures. After any other failure, the entry's outcome is unknown (INV-6).
         String text = "the log failed in an unknown way";
         return failure == null
                 ? new MillraceException(ErrorCode.OUTCOME_UNKNOWN, text)

@@ -25,8 +25,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks appends at the leader before they go into the log: is the shard known and open, is the block sound, does the
- * shard's rate allow it. It hands what passes to the group's batcher. Any thread.
+ * Validates appends on the leader before they enter the log: the shard must be known and open, the block must be valid,
+ * and the shard's rate limit must allow it. Valid appends are passed to the group's batcher. Thread-safe.
  */
 final class LeaderWriter {
 
@@ -52,7 +52,7 @@ final class LeaderWriter {
         this.loads = loads;
     }
 
-    /** Appends records of shards of one group. */
+    /** Appends records to shards of one group. */
     void records(GroupId group, List<RoutedRecord> records) {
         Optional<LedGroups.Led> leading = led.find(group);
         List<PendingAppend> accepted = new ArrayList<>(records.size());
@@ -69,7 +69,7 @@ final class LeaderWriter {
         leading.ifPresent(l -> l.batcher().append(accepted));
     }
 
-    /** Appends blocks for shards of one group. */
+    /** Appends blocks to shards of one group. */
     void blocks(GroupId group, List<RoutedBlock> blocks) {
         Optional<LedGroups.Led> leading = led.find(group);
         List<PendingAppend> accepted = new ArrayList<>(blocks.size());
@@ -107,8 +107,9 @@ final class LeaderWriter {
     }
 
     /**
-     * What a sealed shard says: it still answers repeats of what it has, and refuses everything else. It is asked here and not in
-     * the log, so that writers go on to the children without waiting for an entry.
+     * Returns the outcome for a sealed shard, which acknowledges duplicates of stored blocks and rejects everything
+     * else. This is decided outside the log, so that writers can continue at the child shards without waiting for an
+     * entry.
      */
     private static Optional<AppendOutcome> ofSealed(GroupReplica replica, RoutedBlock routed) {
         EncodedBlock block = routed.block();
@@ -116,7 +117,7 @@ final class LeaderWriter {
         try {
             count = BlockHeader.read(block.bytes().duplicate()).count();
         } catch (MillraceException damaged) {
-            return Optional.empty(); // the checks refuse it
+            return Optional.empty(); // validation rejects the block
         }
         BlockOffer offer = new BlockOffer(block.producer(), block.sequence(), count, block.retryAgeMillis());
         return replica.answerIfSealed(routed.shard().uid(), offer);
@@ -151,7 +152,8 @@ final class LeaderWriter {
             return full.get();
         }
         TrafficMetrics.ShardTraffic traffic = metrics.shard(stream, shard);
-        // Direct puts are limited by bytes alone: log shippers send many tiny records and drop what is throttled.
+        // Direct puts are limited only by bytes, because log shippers send many tiny records and drop those that are
+        // throttled.
         int records = Deliveries.isOwnStream(view.image(), stream.name()) ? 0 : amount.records();
         Duration wait = throttles.takeWrite(shard.uid(), amount.bytes(), records);
         if (wait.isZero()) {
@@ -163,10 +165,13 @@ final class LeaderWriter {
         return Refusals.rateExceeded(stream.name(), shard.id()).withRetryAfter(wait);
     }
 
-    /** Bytes as limits count them, and records. */
+    /** A number of records, and their bytes as the limits count them. */
     private record Amount(long bytes, int records) {}
 
-    /** The image names a shard that the log has not opened here: the controller's command is on its way. */
+    /**
+     * The image lists a shard that this replica has not opened yet, because the controller's command is still in
+     * transit.
+     */
     private static MillraceException notHereYet(StreamInfo stream, ShardInfo shard) {
         return new MillraceException(
                 ErrorCode.UNAVAILABLE,

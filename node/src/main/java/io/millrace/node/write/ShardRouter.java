@@ -25,8 +25,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Brings appends to the leaders of their shards. What this node leads goes to its batcher. The rest is forwarded once,
- * in one call for each leading node. Answers are in the order of the request. Any thread; never blocks.
+ * Routes appends to the leaders of their shards. Appends for groups that this node leads go to the local batcher. The
+ * others are forwarded once, with one call per leading node. Outcomes are in request order. This class is thread-safe
+ * and never blocks.
  */
 public final class ShardRouter {
 
@@ -38,9 +39,9 @@ public final class ShardRouter {
     private final Executor executor;
 
     /**
-     * Makes a router.
+     * Creates a router.
      *
-     * @param executor runs second attempts; never called from the timer thread itself
+     * @param executor runs retries, so that they never run on the timer thread; may throw OVERLOADED
      */
     ShardRouter(
             ClusterView view,
@@ -58,11 +59,11 @@ public final class ShardRouter {
     }
 
     /**
-     * Stores records in the open shards that own their hash keys. A record whose shard closes or whose leader moves
-     * meanwhile is tried again for a moment when it came from a client: such a refusal is definite.
+     * Stores records in the open shards that own their hash keys. If a shard closes or its leader moves, a client's
+     * records are retried briefly, which is safe because such a rejection is definite.
      *
-     * @param records valid and not too large for the stream
-     * @param timeout how long a put of a client follows shards that close and leaders that move
+     * @param records valid records within the stream's size limit
+     * @param timeout how long a client's put is retried while shards close and leaders move
      * @return one outcome per record, in order; the future itself never fails
      */
     public CompletableFuture<List<AppendOutcome>> put(
@@ -74,7 +75,7 @@ public final class ShardRouter {
     }
 
     /**
-     * Stores blocks in the shards they name.
+     * Stores blocks in the shards that they specify.
      *
      * @return one outcome per block, in order; the future itself never fails
      */
@@ -101,7 +102,7 @@ public final class ShardRouter {
         return outcomes.future();
     }
 
-    /** Sends the records with these indexes on their way; each outcome is reported to the call. */
+    /** Dispatches the records at the given indexes and reports each outcome to the call. */
     private void attempt(PutCall call, List<Integer> indexes) {
         Optional<StreamInfo> stream = view.image().stream(call.stream());
         Map<GroupId, List<PutCall.Routed>> byGroup = new LinkedHashMap<>();
@@ -125,8 +126,8 @@ public final class ShardRouter {
     }
 
     /**
-     * The shard that takes a hash key. The image shows a reshard only at its end; when the group has sealed the shard already, its
-     * planned child takes the record, so that a put does not wait for the controllers.
+     * Returns the shard that accepts a hash key. The image shows a resharding only once it is complete. If the group
+     * has already sealed the shard, its planned child is returned, so that the put does not wait for the controllers.
      */
     private Optional<ShardInfo> writable(StreamInfo stream, HashKey key) {
         return stream.openShardFor(key).map(shard -> {
@@ -145,7 +146,7 @@ public final class ShardRouter {
                 .orElse(sealed);
     }
 
-    /** Splits by where the groups are led: here, at another node, or nobody knows where. */
+    /** Partitions appends by the leader of their group: this node, another node, or unknown. */
     private <T> void dispatch(
             Map<GroupId, List<T>> byGroup, Origin origin, Local<T> local, Remote<T> remote, Refuse<T> refuse) {
         Map<String, List<T>> byEndpoint = new LinkedHashMap<>();

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * All settings of one server. {@link ConfigLoader} makes it. The constructor checks rules that concern several
+ * All settings of one server, as created by {@link ConfigLoader}. The constructor checks the rules that involve several
  * settings.
  */
 public record ServerConfig(
@@ -117,7 +117,10 @@ public record ServerConfig(
         return roles.contains(role);
     }
 
-    /** What seals secrets of access keys, and opens those that were sealed before `security.sealing-keys` was set, or `cluster.secret`. */
+    /**
+     * Returns the keys that seal the secrets of access keys. They also open secrets that were sealed before
+     * {@code security.sealing-keys} or {@code cluster.secret} was set.
+     */
     public SealingKeys sealing() {
         return SealingKeys.of(
                 Stream.concat(security.sealingKeys().stream(), Stream.of(cluster.secret(), new Secret("")))
@@ -125,17 +128,17 @@ public record ServerConfig(
                         .toList());
     }
 
-    /** {@code host:port} at which others reach this server's gRPC API. */
+    /** Returns the {@code host:port} at which others reach this server's gRPC API. */
     public String advertisedEndpoint() {
         return new Endpoint(listen.advertised(), listen.grpcPort()).toString();
     }
 
-    /** {@code host:port} at which others reach this server's Raft port. */
+    /** Returns the {@code host:port} at which others reach this server's Raft port. */
     public String advertisedRaftAddress() {
         return new Endpoint(listen.advertised(), listen.raftPort()).toString();
     }
 
-    /** A single controller need not be told its own address. */
+    /** A single controller does not have to be configured with its own address. */
     private static ClusterConfig withDefaultController(
             ClusterConfig cluster, NodeConfig node, ListenConfig listen, List<Role> roles) {
         if (!cluster.controllers().isEmpty() || !roles.contains(Role.CONTROLLER)) {
@@ -214,7 +217,7 @@ public record ServerConfig(
                         + " same long random text");
     }
 
-    /** What is allowed and probably not meant, a sentence each. */
+    /** Returns one sentence for each setting that is valid but probably unintended. */
     public List<String> warnings() {
         if (isExposed()) {
             return List.of();
@@ -229,12 +232,12 @@ public record ServerConfig(
                 .toList();
     }
 
-    /** Whether other machines can reach the gRPC port. */
+    /** Returns whether other machines can reach the gRPC port. */
     public boolean isExposed() {
         return !isLoopback(listen.host());
     }
 
-    /** A name that this machine does not know is not its own. */
+    /** A name that this machine cannot resolve is not its own. */
     private static boolean isElsewhere(String host) {
         try {
             return !InetAddress.getByName(host).isLoopbackAddress();

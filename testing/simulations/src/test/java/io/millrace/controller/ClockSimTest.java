@@ -15,7 +15,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A wrong clock deletes nothing, whoever's it is; and when it is right again, so is everything else. */
+/**
+ * Checks that a wrong clock on any server deletes no records, and that the cluster recovers once the clock is
+ * corrected.
+ */
 class ClockSimTest {
 
     private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -36,7 +39,7 @@ class ClockSimTest {
         }
     }
 
-    /** Of one server, then of all. */
+    /** Sets the clock of one server wrong, and then the clocks of all servers. */
     private static void wrongForAMinute(ClockWorld world) {
         for (List<Server> whose : List.of(List.of(world.server(1)), world.servers())) {
             for (Duration jump : JUMPS) {
@@ -56,7 +59,10 @@ class ClockSimTest {
         }
     }
 
-    /** Longer than the ten minutes after which they are followed; nothing is gone within a day of the jump. */
+    /**
+     * The clocks stay wrong beyond the ten minutes after which they are followed. No record is deleted within a day of
+     * the jump.
+     */
     @ParameterizedTest
     @ValueSource(longs = {-24, 1, 24 * 400})
     void clocksOfAllThatAreWrongForAnHourDeleteNothing(long hours) {
@@ -73,7 +79,7 @@ class ClockSimTest {
         set(world.servers(), jump);
         world.pass(HOUR);
         set(world.servers(), Duration.ZERO);
-        // Ten minutes, and a minute until the next record and the next run of retention.
+        // Ten minutes, plus one minute for the next record and the next retention run.
         world.pass(MINUTE.multipliedBy(12));
     }
 
@@ -114,7 +120,10 @@ class ClockSimTest {
         }
     }
 
-    /** Twelve seconds of it made every later record of the shard one of 2027 that never expires. */
+    /**
+     * Regression test: twelve seconds of a wrong clock dated every later record of the shard to 2027, so that it never
+     * expired.
+     */
     @Test
     void whatAnEarlierVersionStampedWronglyExpiresOnceTheUpgradeIsFinalised() {
         try (ClockWorld world = new ClockWorld(1, directory, WrongTime.NONE, FeatureLevels.RAISED)) {
@@ -130,7 +139,7 @@ class ClockSimTest {
         }
     }
 
-    /** Clocks go wrong and right, servers start anew, others lead. */
+    /** Clocks fail and recover, servers restart, and leaders change. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void nothingIsDeletedEarlyWhateverHappens(long seed) {
@@ -177,7 +186,7 @@ class ClockSimTest {
         servers.forEach(server -> server.machine.ahead(ahead.toMillis()));
     }
 
-    /** New records have the right time, old ones have expired. */
+    /** Checks that new records have the correct time and that old records have expired. */
     private static void checkAllIsWell(ClockWorld world) {
         assertThat(world.errorOfLastTime()).isLessThan(Duration.ofSeconds(1));
         assertThat(world.oldest()).isLessThan(ClockWorld.RETENTION.plus(MINUTE.multipliedBy(3)));

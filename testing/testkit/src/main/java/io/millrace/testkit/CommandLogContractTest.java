@@ -24,14 +24,17 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What every {@link CommandLog} promises. Each implementation's tests extend this class. */
+/** Tests the contract of {@link CommandLog}. The tests of each implementation extend this class. */
 public abstract class CommandLogContractTest {
 
     private static final int KIB = 1024;
 
     private LogCluster cluster;
 
-    /** Starts three replicas. Logs are cut after some 100 KiB; proposals under way are limited to some MiB. */
+    /**
+     * Starts three replicas whose logs are truncated after a few hundred KiB and whose pending proposals are limited to
+     * a few MiB.
+     */
     protected abstract LogCluster startCluster();
 
     @BeforeEach
@@ -110,7 +113,7 @@ public abstract class CommandLogContractTest {
     void leavesTheOutcomeOpenWhenLeadershipIsLost() {
         proposeSomewhere("before");
         ErrorCode code = proposeToALeaderLeftAlone("in doubt");
-        // On a slow machine it has noticed that it is alone before the proposal comes.
+        // On a slow machine, the leader may notice its isolation before the proposal arrives.
         for (int attempt = 0; attempt < 5 && code == ErrorCode.NO_LEADER; attempt++) {
             code = proposeToALeaderLeftAlone("in doubt");
         }
@@ -140,7 +143,7 @@ public abstract class CommandLogContractTest {
         assertThat(failure(cluster.log(leader).readBarrier())).isIn(ErrorCode.NO_LEADER, ErrorCode.NOT_LEADER);
     }
 
-    /** That a majority answered a moment ago says nothing of now, also when nothing was written since. */
+    /** A recent response from a majority does not prove current leadership, even if nothing has been written since. */
     @Test
     void aLeaderLeftAloneDoesNotPassTheBarrierThatItPassedBefore() {
         proposeSomewhere("before");
@@ -217,7 +220,7 @@ public abstract class CommandLogContractTest {
         cluster.await("the replicas agree", this::allEqual);
         List<String> stored = cluster.machine(leader).commands();
         assertThat(stored).containsSubsequence(accepted).endsWith("room again");
-        // On a busy machine the leader may be lost, and with it what it had accepted.
+        // On a busy machine, leadership may be lost, and with it the accepted proposals.
         if (!codes.contains(ErrorCode.OUTCOME_UNKNOWN)) {
             assertThat(accepted).isNotEmpty();
             assertThat(stored).doesNotContainAnyElementsOf(refused).hasSize(accepted.size() + 1);
@@ -282,7 +285,7 @@ public abstract class CommandLogContractTest {
         return cluster.log(node).status().firstLogIndex() > 0;
     }
 
-    /** The replica that leads and takes commands. */
+    /** Waits for a leader that accepts commands, and returns it. */
     private NodeId awaitLeader() {
         cluster.await(
                 "a leader",
@@ -308,7 +311,10 @@ public abstract class CommandLogContractTest {
         return cluster.log(node).propose(ByteBuffer.wrap(command.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Tries until a leader has it. A leader that is ready has all of earlier terms, so it knows whether to try again. */
+    /**
+     * Retries until a leader has the command. A ready leader has all entries of earlier terms, so it shows whether a
+     * retry is needed.
+     */
     private void proposeSomewhere(String command) {
         proposeAt(cluster.nodes(), command);
     }
@@ -337,7 +343,7 @@ public abstract class CommandLogContractTest {
         return answer.join();
     }
 
-    /** The failure itself, not one wrapped on its way: callers look at its code. */
+    /** Returns the code of the failure, which must not be wrapped because callers inspect it. */
     private ErrorCode failure(CompletableFuture<?> answer) {
         cluster.await("an answer", answer::isDone);
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();

@@ -10,18 +10,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Spreads shards evenly over workers and moves as few as possible. A shard stays with its worker unless that worker has
- * two more than another one that could take it. So when a worker joins N others that share S shards, at most S/(N+1)
- * shards move, rounded up. A shard that somebody holds is asked back first, and assigned when it is free.
- * Deterministic.
+ * Distributes shards evenly over workers while moving as few as possible. A shard stays with its worker unless that
+ * worker has two more shards than another eligible worker. When a worker joins N others that share S shards, at most
+ * S/(N+1) shards move, rounded up. A held shard is revoked first and assigned once it is free. The result is
+ * deterministic.
  */
 public final class Assignor {
 
-    /** Which held shards a plan asks back. */
+    /** Selects the held shards that a plan revokes. */
     public enum Moves {
-        /** Those that make the workers even, and those that their holders may not keep. */
+        /** Shards that must move to balance the workers, and shards that their holders may not keep. */
         ALL,
-        /** Those that their holders may not keep. */
+        /** Only shards that their holders may not keep. */
         NEEDED
     }
 
@@ -34,11 +34,11 @@ public final class Assignor {
     }
 
     /**
-     * Makes a plan.
+     * Computes a plan.
      *
-     * @param candidates all workers that may hold something
-     * @param shards shards that should be read, in order; an owner that is no candidate counts as nobody
-     * @param moves which held shards are asked back
+     * @param candidates all workers that may hold shards
+     * @param shards the shards to be read, in order; a shard whose owner is not a candidate counts as unowned
+     * @param moves selects the held shards that are revoked
      */
     public static Plan plan(Collection<Candidate> candidates, List<Readable> shards, Moves moves) {
         Assignor assignor = new Assignor(candidates);
@@ -48,7 +48,7 @@ public final class Assignor {
             assignor.keep(shard, free, leaving);
         }
         free.forEach(assignor::assign);
-        // What is on its way back is counted where it will go, so that nothing more is asked back in its place.
+        // Count a shard that is being released at its future worker, so that no other shard is revoked in its place.
         leaving.forEach(shard -> assignor.lightest(shard.stream()).ifPresent(load -> load.expect(shard)));
         if (moves == Moves.ALL) {
             assignor.balance();
@@ -89,7 +89,7 @@ public final class Assignor {
 
     private void balance() {
         while (revokeOne()) {
-            // Each turn makes one pair of workers more even.
+            // Each iteration reduces the imbalance between one pair of workers.
         }
     }
 
@@ -114,11 +114,11 @@ public final class Assignor {
         return false;
     }
 
-    /** What a worker has and will have. */
+    /** The current and planned shards of a worker. */
     private static final class Load {
 
         private final Candidate candidate;
-        /** Held shards that may be asked back, by stream, in the order of the shards. */
+        /** The held shards that may be revoked, by stream and in shard order. */
         private final Map<String, List<Readable>> held = new TreeMap<>();
 
         private final Map<String, Integer> counts = new HashMap<>();
@@ -169,7 +169,7 @@ public final class Assignor {
             count--;
         }
 
-        /** The newest shard of the stream that the two share least evenly. */
+        /** Returns the newest shard of the stream that is distributed least evenly between the two workers. */
         Optional<Readable> bestFor(Load light) {
             return held.entrySet().stream()
                     .filter(stream -> !stream.getValue().isEmpty() && light.takes(stream.getKey()))

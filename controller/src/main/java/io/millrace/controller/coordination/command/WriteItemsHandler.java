@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Writes items of lease tables, each if its condition holds. When two writers expect the same old item, the one that
- * comes first in the log wins, and the other one is told. That is how a lease has one holder.
+ * Writes items of lease tables, each only if its condition holds. If two writers expect the same old item, the first in
+ * the log succeeds and the other is notified of its failure. This ensures that a lease has a single holder.
  */
 final class WriteItemsHandler {
 
@@ -127,7 +127,7 @@ final class WriteItemsHandler {
         if (isNew && tables.itemCount() >= LeaseTables.MAX_ITEMS) {
             return Optional.of(TableRefusals.full(LeaseTables.MAX_ITEMS + " items"));
         }
-        // What is there may still be renewed, however full it is.
+        // Existing items can be renewed even if the tables are full.
         return isNew && tables.bytes() + bytes > LeaseTables.MAX_BYTES
                 ? Optional.of(TableRefusals.full((LeaseTables.MAX_BYTES >> 20) + " MiB"))
                 : Optional.empty();

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tells each worker what has changed of its leases: the difference between what it was told and what the log says. So
- * the coordinator need not remember commands whose outcome is unknown.
+ * Notifies each worker of changes to its leases by comparing what the worker was last sent with the state in the log.
+ * The coordinator therefore does not need to track commands whose outcome is unknown.
  */
 final class Announcer {
 

@@ -27,11 +27,11 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Coordinates consumer groups on the leading controller. It keeps the workers' sessions, declares workers dead, asks
- * leases back, and puts assignments into the log. It can lose everything else that it knows: a new leader gives every
- * holder of a lease the failover time to come back.
+ * Coordinates consumer groups on the leading controller. It tracks the workers' sessions, declares workers dead,
+ * revokes leases, and writes assignments to the log. All of its other state may be lost, because a new leader gives
+ * every lease holder the failover time to reconnect.
  *
- * <p>One thread.
+ * <p>This class is confined to one thread.
  */
 public final class GroupCoordinator {
 
@@ -50,10 +50,10 @@ public final class GroupCoordinator {
     private record Membership(LiveGroup group, Worker worker) {}
 
     /**
-     * A coordinator that does not lead yet.
+     * Creates a coordinator that is not yet the leader.
      *
      * @param nanos a monotonic clock
-     * @param workersPerGroup most workers of a group
+     * @param workersPerGroup the maximum number of workers in a group
      */
     public GroupCoordinator(CoordinationLog log, LongSupplier nanos, IntSupplier workersPerGroup) {
         this.log = log;
@@ -62,8 +62,8 @@ public final class GroupCoordinator {
     }
 
     /**
-     * Begins to lead: who holds leases is given the failover time from now on, and a moment more, because the leader before may
-     * have answered heartbeats until it knew that it was deposed.
+     * Takes over as leader. Lease holders get the failover time from now, plus a margin, because the previous leader
+     * may have acknowledged heartbeats until it learned that it was replaced.
      */
     public void lead() {
         leading = true;
@@ -78,7 +78,7 @@ public final class GroupCoordinator {
                         .forEach(owner -> live(group.name()).expect(owner, nowNanos + OVERLAP_NANOS)));
     }
 
-    /** Leads no more; all sessions end with the reason. */
+    /** Stops leading and ends all sessions with the given reason. */
     public void stopLeading(MillraceException reason) {
         leading = false;
         List<WorkerSession> sessions = new ArrayList<>(memberships.keySet());
@@ -87,12 +87,12 @@ public final class GroupCoordinator {
         sessions.forEach(session -> session.ended(reason));
     }
 
-    /** True while it leads. */
+    /** Returns whether this coordinator is the leader. */
     public boolean leads() {
         return leading;
     }
 
-    /** A worker comes, or comes back. */
+    /** Handles a worker that joins or rejoins. */
     public void join(WorkerSession session, JoinRequest join) {
         Optional<LiveGroup> live = Optional.ofNullable(groups.get(join.group()));
         boolean known = live.flatMap(group -> group.worker(join.worker())).isPresent();
@@ -110,7 +110,7 @@ public final class GroupCoordinator {
         }
     }
 
-    /** True when the join changes what is in the log. */
+    /** Returns whether the join changes the state in the log. */
     private boolean isNews(JoinRequest join) {
         return log.state()
                 .group(join.group())
@@ -145,7 +145,9 @@ public final class GroupCoordinator {
         look(live);
     }
 
-    /** What the log says that it has, but it does not know of, is given out again under a new epoch. */
+    /**
+     * Leases that the log attributes to the worker, but that the worker does not know, are reassigned with a new epoch.
+     */
     private static List<LeaseEpoch> claim(Worker worker, ConsumerGroup group, List<LeaseEpoch> held) {
         List<LeaseEpoch> kept = new ArrayList<>();
         Set<LeaseEpoch> believed = new HashSet<>(held);
@@ -171,7 +173,7 @@ public final class GroupCoordinator {
         }
     }
 
-    /** A sign of life. */
+    /** Records a worker's heartbeat. */
     public void heartbeat(WorkerSession session, long number, List<Progress> progress) {
         Membership member = memberships.get(session);
         if (member != null) {
@@ -181,7 +183,7 @@ public final class GroupCoordinator {
         }
     }
 
-    /** A worker is about to go: it gets nothing more. */
+    /** Handles a worker that is shutting down; it receives no further leases. */
     public void closes(WorkerSession session) {
         Optional.ofNullable(memberships.get(session)).ifPresent(member -> {
             member.worker().closes();
@@ -189,7 +191,7 @@ public final class GroupCoordinator {
         });
     }
 
-    /** A worker gives leases back. */
+    /** Handles leases that a worker releases. */
     public void release(WorkerSession session, List<LeaseRelease> leases) {
         Membership member = memberships.get(session);
         if (member == null || leases.isEmpty()) {
@@ -198,9 +200,8 @@ public final class GroupCoordinator {
         Worker worker = member.worker();
         LiveGroup live = member.group();
         worker.heard(nanos.getAsLong());
-        // From here on it does not work on them. Their last checkpoints go into the log with who gets them, so that
-        // neither is
-        // ever there without the other.
+        // The worker no longer processes these shards. Their final checkpoints and their new owners are written to the
+        // log atomically.
         List<LostLease> stale = leases.stream()
                 .filter(lease -> !worker.giveBack(lease))
                 .map(lease -> new LostLease(
@@ -213,7 +214,7 @@ public final class GroupCoordinator {
         look(live);
     }
 
-    /** A worker goes in order. */
+    /** Handles a worker that leaves gracefully. */
     public void leave(WorkerSession session, List<LeaseRelease> leases) {
         Membership member = memberships.remove(session);
         if (member == null) {
@@ -258,7 +259,7 @@ public final class GroupCoordinator {
         return all.values();
     }
 
-    /** The connection broke; the worker has its time to come back. */
+    /** Handles a lost connection. The worker may reconnect within its failover time. */
     public void disconnected(WorkerSession session) {
         Membership member = memberships.remove(session);
         if (member != null) {
@@ -267,12 +268,12 @@ public final class GroupCoordinator {
         }
     }
 
-    /** A shard was read to its end, or a stream has changed. */
+    /** Called when a shard has been read to its end or a stream has changed. */
     public void changed(String group) {
         Optional.ofNullable(groups.get(group)).ifPresent(this::look);
     }
 
-    /** Looks after time: every few hundred milliseconds, and after each change of the metadata. */
+    /** Checks the timeouts. Called every few hundred milliseconds and after each metadata change. */
     public void tick() {
         if (!leading) {
             return;
@@ -288,7 +289,7 @@ public final class GroupCoordinator {
         }
     }
 
-    /** When this process stood still nobody could be heard, neither a sign of life nor what was given back in time. */
+    /** Accounts for a pause of this process, during which neither heartbeats nor timely releases could be received. */
     private void noticePause(long nowNanos) {
         long pause = nowNanos - ranNanos;
         ranNanos = nowNanos;
@@ -313,7 +314,7 @@ public final class GroupCoordinator {
         }
     }
 
-    /** Tells workers what has changed and does what is to be done. */
+    /** Notifies workers of changes and performs pending work. */
     private void look(LiveGroup live) {
         if (!leading || groups.get(live.name()) != live) {
             return;
@@ -340,7 +341,7 @@ public final class GroupCoordinator {
             return;
         }
         if (live.isDeciding()) {
-            return; // what can be forgotten is seen when that is done
+            return; // obsolete state is identified once that has completed
         }
         List<Long> old = Forgettable.of(group, log.image());
         if (!old.isEmpty()) {
@@ -383,7 +384,7 @@ public final class GroupCoordinator {
                         }));
     }
 
-    /** The group was deleted: its workers, if any came meanwhile, must join again. */
+    /** Handles a deleted group. Any workers that joined in the meantime must join again. */
     private void forgetGroup(LiveGroup live) {
         groups.remove(live.name());
         live.workers()
@@ -404,7 +405,7 @@ public final class GroupCoordinator {
         return groups.computeIfAbsent(name, LiveGroup::new);
     }
 
-    /** Groups with workers, for reports. */
+    /** Returns a group that has workers, for reports. */
     Optional<LiveGroup> find(String name) {
         return Optional.ofNullable(groups.get(name));
     }

@@ -5,22 +5,22 @@ import io.millrace.gateway.model.ServiceModel;
 import java.util.concurrent.CompletionStage;
 
 /**
- * An operation with one answer, such as PutRecord. It is called on an I/O thread and must not block.
+ * An operation with a single response, such as PutRecord. It is called on an I/O thread and must not block.
  *
- * <p>Trees are the same for JSON and CBOR: blobs are {@code BinaryNode}s, time stamps are {@code LongNode}s with
- * milliseconds since the epoch, and absent members are absent. The input has passed all constraints of the service
- * model.
+ * <p>JSON and CBOR produce the same trees: blobs are {@code BinaryNode}s, timestamps are {@code LongNode}s in
+ * milliseconds since the epoch, and absent members are omitted. The input already satisfies all constraints of the
+ * service model.
  */
 public interface Operation {
 
-    /** As in the X-Amz-Target header after the dot, for example {@code PutRecord}. */
+    /** Returns the name that follows the dot in the X-Amz-Target header, such as {@code PutRecord}. */
     String name();
 
-    /** The service that it is an operation of. */
+    /** Returns the service to which the operation belongs. */
     default ServiceModel service() {
         return ServiceModel.kinesis();
     }
 
-    /** The output members, or {@link AwsException} as the failure of the stage. */
+    /** Returns a stage that completes with the output members or fails with an {@link AwsException}. */
     CompletionStage<ObjectNode> handle(ObjectNode input, RequestContext context);
 }

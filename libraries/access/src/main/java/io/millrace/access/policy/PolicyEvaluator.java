@@ -8,10 +8,10 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides requests by the rules of AWS IAM (User Guide, "Policy evaluation logic"). A statement that denies wins over
- * all that allow. Within an account, it is enough if the caller's policies or the resource's allow the request. For a
- * resource of another account, both must allow it. If the resource's policy allows the account and not the caller
- * itself, the caller's own policies must allow the request too.
+ * Decides requests by the rules of AWS IAM (User Guide, "Policy evaluation logic"). An explicit deny overrides every
+ * allow. Within an account, an allow in either the caller's policies or the resource policy is sufficient. For a
+ * resource of another account, both must allow the request. If the resource policy allows the account rather than the
+ * caller, the caller's own policies must also allow the request.
  */
 public final class PolicyEvaluator {
 
@@ -34,8 +34,8 @@ public final class PolicyEvaluator {
     /**
      * Decides a request.
      *
-     * @param identityPolicies those of the principal
-     * @param resourcePolicy the one of the resource; null when it has none
+     * @param identityPolicies the principal's policies
+     * @param resourcePolicy the resource's policy, or null if it has none
      */
     public static Decision decide(
             AccessRequest request, List<Policy> identityPolicies, @Nullable PolicyDocument resourcePolicy) {
@@ -43,9 +43,10 @@ public final class PolicyEvaluator {
     }
 
     /**
-     * A decision.
+     * The result of an evaluation.
      *
-     * @param lasting the same principal gets it for the same action and resource each time, whatever else is known of the request
+     * @param lasting whether the decision depends only on the principal, action and resource, and not on the request
+     *     context
      */
     record Evaluation(Decision decision, boolean lasting) {}
 
@@ -67,7 +68,7 @@ public final class PolicyEvaluator {
         return denied == null ? allowedOrNot() : denied;
     }
 
-    /** Notes what a policy allows, up to the first statement that denies. */
+    /** Records what a policy allows, stopping at the first statement that denies. */
     private @Nullable Decision read(PolicyDocument document, String name) {
         for (Statement statement : document.statements()) {
             boolean denies = statement.effect() == Effect.DENY;

@@ -10,36 +10,40 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Decides when the cluster's time follows the machines' clocks. It corrects small differences from what a majority
- * shows bit by bit. It follows a larger difference only when that has lasted for {@link #TIMEOUT}. Pure.
+ * Decides when the cluster time follows the machines' clocks. A small difference from the majority is corrected
+ * gradually. A larger difference is followed only after it has persisted for {@link #TIMEOUT}. All methods are pure
+ * functions.
  *
- * <p>In all methods, "clocks" are what the servers' clocks show at the moment of the decision, in milliseconds since
- * the epoch, and "needed" is how many clocks make a majority.
+ * <p>In all methods, {@code clocks} are the readings of the servers' clocks at the moment of the decision, in
+ * milliseconds since the epoch, and {@code needed} is the number of clocks that form a majority.
  */
 public final class ClockRule {
 
-    /** Clocks that differ by no more show the same time: what time services correct without a step, and late heartbeats. */
+    /**
+     * Clocks within this tolerance agree. It covers the offsets that time services correct by slewing, and delayed
+     * heartbeats.
+     */
     public static final Duration TOLERANCE = Duration.ofSeconds(10);
 
-    /** How long a majority must show another time before it is followed. */
+    /** How long a majority must show a different time before it is followed. */
     public static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-    /** How long what only a followed clock would expire is kept. */
+    /** How long records are kept that would expire only because a clock jump was followed. */
     public static final Duration PROBATION = Duration.ofHours(24);
 
-    /** The time is written down this often. */
+    /** The interval at which the time is persisted. */
     public static final Duration KEPT_EVERY = Duration.ofMinutes(5);
 
-    /** When all servers start and it was written down longer ago, the cluster was away. */
+    /** If the persisted time is older than this when all servers start, the cluster is considered to have been down. */
     private static final Duration AWAY = Duration.ofMinutes(15);
 
     private ClockRule() {}
 
     /**
-     * The time after a look at the clocks.
+     * Returns the cluster time after a comparison with the clocks.
      *
-     * @param now the cluster's time
-     * @param most how far a small difference may be taken in at once, in milliseconds
+     * @param now the current cluster time
+     * @param most the largest correction of a small difference to apply at once, in milliseconds
      */
     public static ClusterTime next(ClusterTime now, Collection<Long> clocks, int needed, long most) {
         if (clocks.size() < needed) {
@@ -57,9 +61,9 @@ public final class ClockRule {
     }
 
     /**
-     * What a new leading controller goes on with: the time that a majority of the servers goes by.
+     * Returns the time with which a new leading controller continues: the one that a majority of the servers uses.
      *
-     * @param told what servers go by now
+     * @param told the times that the servers currently use
      */
     public static Optional<ClusterTime> takeOver(Collection<ClusterTime> told, int needed) {
         return majority(told.stream().map(ClusterTime::millis).toList(), needed, 0)
@@ -68,21 +72,22 @@ public final class ClockRule {
     }
 
     /**
-     * The time when all servers have just started: what a majority shows, but none before the time that was written down last. If that was
-     * long ago, the cluster was away or the clocks are wrong: as after a jump, what this alone would expire is kept for a day.
+     * Returns the time after a restart of all servers: the majority's time, but no earlier than the last persisted
+     * time. If that was long ago, either the cluster was down or the clocks are wrong. As after a jump, records that
+     * would expire for this reason alone are kept for a day.
      *
-     * @param kept what was written down last, or {@link ClusterTime#UNKNOWN}
-     * @return empty when no majority agrees
+     * @param kept the last persisted time, or {@link ClusterTime#UNKNOWN}
+     * @return empty if no majority agrees
      */
     public static Optional<ClusterTime> first(Collection<Long> clocks, int needed, ClusterTime kept) {
         return majority(clocks, needed, kept.millis()).map(shown -> begin(shown, kept));
     }
 
     /**
-     * As {@link #first}, when no majority will agree: the earliest clock that is not behind what was written down, because a time that is too early
-     * deletes nothing.
+     * Replaces {@link #first} when no majority will agree. It uses the earliest clock that is not behind the persisted
+     * time, because a time that is too early deletes nothing.
      *
-     * @param clocks at least one
+     * @param clocks at least one reading
      */
     public static ClusterTime earliest(Collection<Long> clocks, ClusterTime kept) {
         long shown = clocks.stream()
@@ -92,7 +97,7 @@ public final class ClockRule {
         return begin(shown, kept);
     }
 
-    /** Whether two clocks that differ so much show the same time. */
+    /** Returns whether two clocks with this difference agree. */
     public static boolean isSmall(long differenceMillis) {
         return Math.abs(differenceMillis) <= TOLERANCE.toMillis();
     }
@@ -109,7 +114,8 @@ public final class ClockRule {
 
     private static ClusterTime follow(ClusterTime now, long ahead) {
         long then = now.millis() + ahead;
-        // A step back undoes one ahead. One ahead undoes nothing: what was stamped before it, behind, is young.
+        // A backward step cancels a forward step. A forward step cancels nothing, because records stamped by the slow
+        // clock are recent.
         long by = (ahead > 0 ? Math.max(0, now.probationMillis()) : now.probationMillis()) + ahead;
         Followed followed = isSmall(by) ? Followed.NONE : new Followed(by, then + PROBATION.toMillis());
         return new ClusterTime(then, Doubt.NONE, followed);
@@ -119,12 +125,15 @@ public final class ClockRule {
         return !doubt.equals(Doubt.NONE) && isSmall(doubt.byMillis() - ahead);
     }
 
-    /** What a majority of the clocks shows, within the tolerance; the nearest to a time if there are several. */
+    /**
+     * Returns the time on which a majority of the clocks agrees within the tolerance. Of several, the nearest to a
+     * given time is chosen.
+     */
     private static Optional<Long> majority(Collection<Long> clocks, int needed, long near) {
         List<Long> sorted = clocks.stream().sorted().toList();
         return IntStream.rangeClosed(0, sorted.size() - needed)
                 .filter(first -> isSmall(sorted.get(first + needed - 1) - sorted.get(first)))
-                // Heartbeats arrive late and never early: the last of them is the least wrong.
+                // Heartbeats can arrive late but never early, so the latest reading is the most accurate.
                 .mapToObj(first -> sorted.get(first + needed - 1))
                 .min(Comparator.comparingLong(shown -> Math.abs(shown - near)));
     }

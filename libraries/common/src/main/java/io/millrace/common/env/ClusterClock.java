@@ -7,29 +7,29 @@ import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The cluster's time on one server. It passes with the monotonic clock, so a jump of the machine's clock changes
- * nothing here. On the leading controller it {@linkplain #look compares} the clocks of all machines; the other servers
- * are {@linkplain #told told} the time. Until a server knows it, {@link #wallMillis} is the machine's clock and {@link
- * #clusterTime} is unknown. Any thread.
+ * The cluster time on one server. It advances with the monotonic clock, so a jump of the machine's clock has no effect.
+ * On the leading controller it {@linkplain #look compares} the clocks of all machines; the other servers
+ * {@linkplain #told receive} the time. Until a server knows the time, {@link #wallMillis} returns the machine's clock
+ * and {@link #clusterTime} is unknown. Thread-safe.
  */
 public final class ClusterClock implements TimeSource {
 
     private static final long NANOS_PER_MILLI = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** Small differences are taken in by one tenth of the time that has passed: the time never stands still or runs. */
+    /** Small differences are corrected by at most one tenth of the elapsed time, so the time never stops or races. */
     private static final int SLOWNESS = 10;
 
     private final TimeSource machine;
     private volatile Known known;
 
-    /** Guarded by this, as the other. */
+    /** This field and the next are guarded by this. */
     private long correctedNanos;
 
     private long lookedNanos;
 
     private record Known(ClusterTime time, long atNanos) {
 
-        /** The same in a later moment, without the part of a millisecond that is left. */
+        /** Advances to a later instant, leaving out any remaining fraction of a millisecond. */
         Known at(long nanos) {
             if (!time.isKnown()) {
                 return this;
@@ -53,7 +53,7 @@ public final class ClusterClock implements TimeSource {
 
     @Override
     public long wallMillis() {
-        // Asked for each record that is read: makes no objects.
+        // This is called for each record that is read, so it must not allocate.
         Known last = known;
         return last.time.isKnown()
                 ? last.time.millis() + (monotonicNanos() - last.atNanos) / NANOS_PER_MILLI
@@ -70,26 +70,26 @@ public final class ClusterClock implements TimeSource {
         return known.at(monotonicNanos()).time;
     }
 
-    /** What the machine's own wall clock shows. */
+    /** Returns the reading of the machine's own wall clock. */
     public long machineMillis() {
         return machine.wallMillis();
     }
 
-    /** What this server tells the controllers. */
+    /** Returns the reading that this server reports to the controllers. */
     public ClockReading reading() {
         return new ClockReading(machineMillis(), clusterTime());
     }
 
-    /** Goes on from this time. */
+    /** Continues from the given time. */
     public synchronized void set(ClusterTime now) {
         known = new Known(now, monotonicNanos());
     }
 
     /**
-     * Looks at the machines' clocks, as the leading controller does; the time must be known.
+     * Compares the machines' clocks on the leading controller. The cluster time must be known.
      *
-     * @param clocks what they show now, milliseconds since the epoch
-     * @param needed how many are a majority
+     * @param clocks the current readings, in milliseconds since the epoch
+     * @param needed the number of clocks that form a majority
      */
     public synchronized ClusterTime look(Collection<Long> clocks, int needed) {
         Known now = known.at(monotonicNanos());
@@ -100,10 +100,11 @@ public final class ClusterClock implements TimeSource {
     }
 
     /**
-     * Takes the leading controller's word, unless that one is on this server and has looked at the clocks since.
+     * Adopts the leading controller's time, unless that controller runs on this server and has compared the clocks
+     * since it responded.
      *
-     * @param answer the cluster's time when it answered
-     * @param tookNanos time from the question to the answer's arrival: its age is half of that, give or take the other half
+     * @param answer the cluster time when the controller responded
+     * @param tookNanos the round-trip time; the age of the response is half of it, plus or minus the other half
      */
     public synchronized void told(ClusterTime answer, long tookNanos) {
         if (monotonicNanos() - tookNanos <= lookedNanos) {

@@ -10,82 +10,89 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * The replicated log of a group, as one of its replicas uses it. Module raft implements it with Ratis, module testkit
- * simulates it. {@code CommandLogContractTest} in testkit tests both.
+ * The replicated log of a group, as seen by one of its replicas. The raft module implements it with Ratis, and the
+ * testkit module simulates it. {@code CommandLogContractTest} in testkit tests both.
  *
- * @param <R> result type of the group's state machine
+ * @param <R> the result type of the group's state machine
  */
 public interface CommandLog<R> {
 
     GroupId group();
 
     /**
-     * Puts a command into the log. Calls of one thread are appended in call order. May block for a moment when the
-     * log's queue is full, so never call it from an event loop.
+     * Appends a command to the log. Commands from one thread are appended in call order. This method may block briefly
+     * if the log's queue is full, so it must not be called from an event loop.
      *
-     * <p>The future completes after the command was applied on this replica, on the thread that applies: continue
-     * elsewhere when there is much to do. It fails with a {@link io.millrace.common.error.MillraceException}:
-     * NOT_LEADER, NO_LEADER, OVERLOADED or VALIDATION (too large) when the command is certainly not in the log;
-     * OUTCOME_UNKNOWN when it may be.
+     * <p>The future completes on the apply thread after this replica has applied the command, so expensive
+     * continuations belong on another executor. It fails with a {@link io.millrace.common.error.MillraceException}:
+     * NOT_LEADER, NO_LEADER, OVERLOADED or VALIDATION (too large) if the command is definitely not in the log, and
+     * OUTCOME_UNKNOWN if it may be.
      *
-     * @param command bytes that the caller does not change afterwards; not copied
+     * @param command the command; it is not copied, so the caller must not modify it afterward
      */
     CompletableFuture<Committed<R>> propose(ByteBuffer command);
 
     /**
-     * Asks a majority whether this replica still leads; for reads that must not miss what others have decided. A leader that is
-     * cut off, or stood still, takes itself for the leader for a while after another one was elected.
+     * Confirms with a majority that this replica is still the leader, for linearizable reads. A leader that was
+     * partitioned or paused considers itself the leader for some time after another has been elected.
      *
-     * <p>Completes, on any thread, when everything that was acknowledged anywhere before the call is applied here. Fails with a
-     * {@link io.millrace.common.error.MillraceException}: NOT_LEADER or NO_LEADER. Costs messages, no entry.
+     * <p>The future completes, on any thread, once this replica has applied everything that was acknowledged anywhere
+     * before the call. It fails with a {@link io.millrace.common.error.MillraceException}: NOT_LEADER or NO_LEADER. The
+     * barrier sends messages but writes no log entry.
      */
     CompletableFuture<Void> readBarrier();
 
     /**
-     * As {@link #readBarrier}, for reads that come many times a second: a leader need not ask again while it holds a lease, that is, while
-     * a majority has answered it so lately that no other leader can have been elected.
+     * A cheaper {@link #readBarrier} for frequent reads. A leader needs no confirmation while it holds a lease, that
+     * is, while a majority has responded so recently that no other leader can have been elected.
      */
     default CompletableFuture<Void> leaseBarrier() {
         return readBarrier();
     }
 
-    /** Reads commands back; empty where a state machine has to store all that it wants to keep. */
+    /** Returns a reader of past commands. If there is none, the state machine must store everything that it needs. */
     default Optional<LogReader> reader() {
         return Optional.empty();
     }
 
-    /** Largest command in bytes. */
+    /** Returns the maximum size of a command in bytes. */
     int maxCommandBytes();
 
-    /** Who leads, as of now. */
+    /** Returns the current leadership. */
     Leadership leadership();
 
-    /** Calls the listener at each change of {@link #leadership()}, in order, on a thread that must not be blocked. */
+    /** Calls the listener for each change of {@link #leadership()}, in order, on a thread that must not be blocked. */
     void onLeadershipChange(Consumer<Leadership> listener);
 
-    /** Progress of this replica, for reports and watchdogs. */
+    /** Returns the progress of this replica, for reports and watchdogs. */
     LogStatus status();
 
-    /** Says why this replica does not keep up with its leader, as the predicate of a sentence; empty if it does. */
+    /**
+     * Returns why this replica lags behind its leader, phrased as the predicate of a sentence, or empty if it does not
+     * lag.
+     */
     default Optional<String> problem() {
         return Optional.empty();
     }
 
-    /** On the leader: the members that have not kept up for some time, each with a predicate that describes it. */
+    /**
+     * On the leader, returns the members that have lagged for some time, each with a predicate that describes the
+     * problem.
+     */
     default Map<NodeId, String> laggingMembers() {
         return Map.of();
     }
 
     /**
-     * Hands leadership to another member. Completes when that one leads; fails with UNAVAILABLE when it did not happen
-     * in time, NOT_LEADER when this replica does not lead.
+     * Transfers leadership to another member. The future completes when that member is the leader. It fails with
+     * UNAVAILABLE if the transfer times out, and with NOT_LEADER if this replica is not the leader.
      */
     CompletableFuture<Void> transferLeadership(NodeId target, Duration timeout);
 
     /**
-     * Gives leadership up. The group has no leader then until one is elected, which may be this replica again. The log goes on in a new
-     * term, and with a term each replica begins a new file: older entries can leave the disks. Fails with NOT_LEADER when
-     * this replica does not lead.
+     * Gives up leadership. The group has no leader until the next election, which this replica may win again. The log
+     * continues in a new term, for which each replica starts a new file, so that older entries can be deleted. The
+     * future fails with NOT_LEADER if this replica is not the leader.
      */
     CompletableFuture<Void> stepDown();
 }

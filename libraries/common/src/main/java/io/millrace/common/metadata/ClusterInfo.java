@@ -7,41 +7,45 @@ import io.millrace.common.feature.FeatureLevels;
 import java.util.HexFormat;
 
 /**
- * Identity and counters of a cluster.
+ * The identity and counters of a cluster.
  *
- * @param clusterId random id, made once; empty before
- * @param tokenKeyHex secret (32 bytes, hex) that signs iterators and page tokens
- * @param nextUid next unique number for streams and shards
- * @param featureLevel level of the decision rules ({@link FeatureLevels}) that an operator has raised the cluster to
- * @param time the cluster's time when it was last written down
- * @param madeAtLevel feature level of the version that made the cluster; 0 for one that did not say so
+ * @param clusterId a random ID that is generated once; empty until then
+ * @param tokenKeyHex the secret that signs iterators and page tokens (32 bytes, hexadecimal)
+ * @param nextUid the next UID for streams and shards
+ * @param featureLevel the level of the decision rules ({@link FeatureLevels}) to which an operator has raised the
+ *     cluster
+ * @param time the last persisted cluster time
+ * @param madeAtLevel the feature level of the version that created the cluster, or 0 if that version did not record it
  */
 public record ClusterInfo(
         String clusterId, String tokenKeyHex, long nextUid, int featureLevel, ClusterTime time, int madeAtLevel) {
 
-    /** No cluster yet. */
+    /** The value before the cluster has been created. */
     public static final ClusterInfo NONE = new ClusterInfo("", "", 1, 1);
 
-    /** Whose time was never written down. */
+    /** Creates the information of a cluster whose time has never been persisted. */
     public ClusterInfo(String clusterId, String tokenKeyHex, long nextUid, int featureLevel) {
         this(clusterId, tokenKeyHex, nextUid, featureLevel, ClusterTime.UNKNOWN, 0);
     }
 
-    /** Whether its first version already asked callers who they are. */
+    /** Returns whether the version that created the cluster already authenticated callers. */
     public boolean isMadeWithAuthentication() {
         return madeAtLevel >= FeatureLevels.CALLERS;
     }
 
-    /** Whether what needs that level may be written into the logs: every server knows it, and goes back to no version that does not. */
+    /**
+     * Returns whether entries of the given level may be written: every server supports it and will not be rolled back
+     * to a version that does not.
+     */
     public boolean allows(int level) {
         return level <= Math.max(featureLevel, FeatureLevels.UNGATED);
     }
 
     /**
-     * Refuses what needs that level until the cluster's upgrade is finalised.
+     * Rejects a feature of the given level until the cluster's upgrade is finalized.
      *
-     * @param what it is, in the plural
-     * @throws MillraceException RESOURCE_IN_USE, with what to do
+     * @param what the name of the feature, in the plural
+     * @throws MillraceException RESOURCE_IN_USE, with instructions for the operator
      */
     public void require(int level, String what) {
         if (!allows(level)) {
@@ -52,27 +56,27 @@ public record ClusterInfo(
         }
     }
 
-    /** At another level. */
+    /** Returns a copy with the given feature level. */
     public ClusterInfo withFeatureLevel(int level) {
         return new ClusterInfo(clusterId, tokenKeyHex, nextUid, level, time, madeAtLevel);
     }
 
-    /** With so many numbers given out. */
+    /** Returns a copy with the given next UID. */
     public ClusterInfo withNextUid(long next) {
         return new ClusterInfo(clusterId, tokenKeyHex, next, featureLevel, time, madeAtLevel);
     }
 
-    /** At that time. */
+    /** Returns a copy with the given time. */
     public ClusterInfo withTime(ClusterTime now) {
         return new ClusterInfo(clusterId, tokenKeyHex, nextUid, featureLevel, now, madeAtLevel);
     }
 
-    /** The secret's bytes; empty before the cluster exists. */
+    /** Returns the bytes of the secret, which are empty before the cluster exists. */
     public byte[] tokenKey() {
         return HexFormat.of().parseHex(tokenKeyHex);
     }
 
-    /** Without the secret, so that it never gets into a log. */
+    /** Omits the secret so that it is never logged. */
     @Override
     public String toString() {
         return "ClusterInfo[clusterId=" + clusterId + ", nextUid=" + nextUid + ", featureLevel=" + featureLevel

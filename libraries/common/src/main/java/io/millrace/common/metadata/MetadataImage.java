@@ -12,20 +12,20 @@ import org.pcollections.PMap;
 import org.pcollections.TreePMap;
 
 /**
- * Everything that the controllers know, as an immutable value. Nodes, gateways and controllers hold the latest version
- * in one volatile field. Changes come as records through {@code MetadataDelta}.
+ * An immutable snapshot of the controllers' metadata. Nodes, gateways and controllers hold the latest version in a
+ * volatile field. {@code MetadataDelta} applies changes, which arrive as records.
  *
- * @param version grows by one with each applied change; 0 = empty
- * @param cluster id, secrets and counters of the cluster
- * @param streams by name
- * @param streamNames name of each stream by its unique number
- * @param nodes by id
- * @param groups by number
- * @param processes long jobs that are under way, by id
- * @param accessKeys keys of the Kinesis protocol by their public part
- * @param access who may do what
- * @param account settings that belong to no single stream
- * @param definitions what users define and servers carry out
+ * @param version increases by one with each applied change; 0 for the empty image
+ * @param cluster the ID, secrets and counters of the cluster
+ * @param streams the streams by name
+ * @param streamNames the stream names by UID
+ * @param nodes the nodes by ID
+ * @param groups the replica groups by number
+ * @param processes the long-running jobs in progress, by ID
+ * @param accessKeys the access keys of the Kinesis protocol, by their public ID
+ * @param access the identities and their policies
+ * @param account the settings that do not belong to a single stream
+ * @param definitions the objects that users define and servers execute
  */
 public record MetadataImage(
         long version,
@@ -40,7 +40,7 @@ public record MetadataImage(
         AccountInfo account,
         Definitions definitions) {
 
-    /** Nothing yet. */
+    /** The image before the first change. */
     public static final MetadataImage EMPTY = new MetadataImage(
             0,
             ClusterInfo.NONE,
@@ -54,7 +54,7 @@ public record MetadataImage(
             AccountInfo.NONE,
             Definitions.NONE);
 
-    /** An image in which no long job is under way, without access keys. */
+    /** Creates an image without processes or access keys. */
     public MetadataImage(
             long version,
             ClusterInfo cluster,
@@ -100,14 +100,14 @@ public record MetadataImage(
         return Optional.ofNullable(processes.get(id));
     }
 
-    /** Replicas that are being moved, oldest first. */
+    /** Returns the replica moves in progress, oldest first. */
     public Stream<ProcessInfo.Moving> moves() {
         return processes.values().stream()
                 .filter(ProcessInfo.Moving.class::isInstance)
                 .map(ProcessInfo.Moving.class::cast);
     }
 
-    /** Members of a group once a replica has moved: the new one in the place of the old one. */
+    /** Returns the members of a group after a move, with the new replica in the position of the old one. */
     public List<NodeId> membersAfter(ProcessInfo.Moving move) {
         List<NodeId> members =
                 new ArrayList<>(group(move.group()).map(GroupInfo::replicas).orElse(List.of()));
@@ -115,21 +115,21 @@ public record MetadataImage(
         return members;
     }
 
-    /** Open shards of all streams. */
+    /** Returns the number of open shards in all streams. */
     public int openShardCount() {
         return streams.values().stream()
                 .mapToInt(stream -> stream.openShards().size())
                 .sum();
     }
 
-    /** Streams in on-demand mode. */
+    /** Returns the number of streams in on-demand mode. */
     public long onDemandStreamCount() {
         return streams.values().stream()
                 .filter(stream -> stream.capacity().mode() == StreamMode.ON_DEMAND)
                 .count();
     }
 
-    /** The image as records: {@link MetadataDelta} on {@link #EMPTY} makes an equal image of them. */
+    /** Returns records that produce an equal image when {@link MetadataDelta} applies them to {@link #EMPTY}. */
     public List<MetadataRecord> toRecords() {
         List<MetadataRecord> records = new ArrayList<>();
         if (!cluster.equals(ClusterInfo.NONE)) {

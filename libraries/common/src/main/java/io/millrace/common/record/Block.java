@@ -7,9 +7,9 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 
 /**
- * A block that has passed its checksums: header and records. A producer may send a wrong structure under a right
- * checksum. Then the iterator throws {@link MillraceException} with CORRUPT. Servers therefore walk through every block
- * once before they store it.
+ * A block, consisting of a header and records, whose checksums have been verified. A producer can send a malformed
+ * structure with a valid checksum, in which case the iterator throws a {@link MillraceException} with CORRUPT. Servers
+ * therefore iterate over every block once before they store it.
  */
 public final class Block implements Iterable<StoredRecord> {
 
@@ -24,10 +24,10 @@ public final class Block implements Iterable<StoredRecord> {
     }
 
     /**
-     * Checks header and body against their CRCs.
+     * Verifies the CRCs of the header and the body.
      *
-     * @param bytes exactly one block from position to limit; not changed, not copied
-     * @throws MillraceException CORRUPT when they do not match, or the codec is unknown
+     * @param bytes exactly one block between position and limit; neither modified nor copied
+     * @throws MillraceException CORRUPT if a checksum does not match or the codec is unknown
      */
     public static Block read(ByteBuffer bytes) {
         BlockHeader header = BlockHeader.read(bytes);
@@ -47,7 +47,7 @@ public final class Block implements Iterable<StoredRecord> {
         return new Block(header, codec, body.asReadOnlyBuffer());
     }
 
-    /** As {@link #read(ByteBuffer)}. */
+    /** Equivalent to {@link #read(ByteBuffer)}. */
     public static Block read(byte[] bytes) {
         return read(ByteBuffer.wrap(bytes));
     }
@@ -64,7 +64,7 @@ public final class Block implements Iterable<StoredRecord> {
         return header.count();
     }
 
-    /** Walks the records; uncompresses the body anew each time. */
+    /** Iterates over the records. Each call decompresses the body again. */
     @Override
     public Iterator<StoredRecord> iterator() {
         return new Records(header.count(), codec.decompress(body.duplicate(), header.rawLength()));

@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The one shard of a group, as a replica has it.
+ * A replica's state of the only shard of a group.
  *
- * @param open whether it was opened
- * @param sealed whether it takes nothing more
- * @param records what it holds, in order
+ * @param open whether the shard has been opened
+ * @param sealed whether it has stopped accepting records
+ * @param records its records, in order
  */
 record Shard(boolean open, boolean sealed, List<String> records) {
 
@@ -17,7 +17,7 @@ record Shard(boolean open, boolean sealed, List<String> records) {
     static final String OPEN = "open";
     static final String SEAL = "seal";
 
-    /** What an entry answers. */
+    /** The result of a log entry. */
     enum Answer {
         DONE,
         STORED,

@@ -15,16 +15,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A cluster with its clients in one thread, from one seed that also draws its own mix of what happens: puts, splits, merges, scalings,
- * retention; leader changes; servers that crash, stand still, are cut off in one direction or from each other, lose their disk or
- * have a wrong clock; calls that are lost, late or doubled; lagging readers and maps. INV-1 to INV-6, INV-9 and the daily limit of
- * scalings are checked after every event.
+ * Simulates a cluster and its clients in one thread. One seed determines the run, including its mix of events: puts,
+ * splits, merges, scaling and retention; leader changes; servers that crash, pause, are partitioned in one or both
+ * directions, lose their disk or have a wrong clock; calls that are lost, delayed or duplicated; and lagging readers
+ * and maps. INV-1 to INV-6, INV-9 and the daily scaling limit are checked after every event.
  *
- * <p>That the checks find something is shown by planting {@linkplain PlantedBug bugs}, each at a port or around a pure decision, none
- * in the product.
+ * <p>{@linkplain PlantedBug Planted bugs} show that the checks are effective. Each is injected at a port or around a
+ * pure decision, never in production code.
  *
- * <p>{@code -Dreshard.seeds=N} runs N seeds, {@code -Dreshard.seed=S} only that one, {@code -Dreshard.skip=1,2,…} without these
- * steps, {@code -Dreshard.first=S} begins at another seed. A failing seed is made shorter before it is reported.
+ * <p>{@code -Dreshard.seeds=N} runs N seeds, {@code -Dreshard.seed=S} runs a single seed, {@code -Dreshard.skip=1,2,…}
+ * omits the given steps, and {@code -Dreshard.first=S} starts at another seed. A failing run is minimized before it is
+ * reported.
  */
 class ReshardSimTest {
 
@@ -32,7 +33,10 @@ class ReshardSimTest {
     private static final long SEEDS = Long.getLong("reshard.seeds", 500);
     private static final long SEEDS_TO_FIND_A_BUG = 2_000;
 
-    /** Where to begin to look for bugs that show in one of hundreds of seeds. A change of the simulation moves those: then it takes longer. */
+    /**
+     * The seeds at which to start searching for bugs that only one in hundreds of seeds reveals. Changing the
+     * simulation shifts these seeds, which makes the search take longer.
+     */
     private static final Map<PlantedBug, Long> RARE = Map.of(
             PlantedBug.SCALINGS_FORGOTTEN_AT_FAILOVER, 745L,
             PlantedBug.LAGGING_REPLICA_ENDS_SHARD, 415L,
@@ -45,13 +49,13 @@ class ReshardSimTest {
 
     private record Failure(long seed, Throwable cause, String trace, int steps) {
 
-        /** Whether a checker says that this invariant is broken. */
+        /** Returns whether a checker reports a violation of the given invariant. */
         boolean breaks(String invariant) {
             return cause instanceof InvariantViolation
                     && String.valueOf(cause.getMessage()).startsWith(invariant);
         }
 
-        /** Which invariant is broken, without the particulars. */
+        /** Returns the violated invariant, without details. */
         String kind() {
             String message = String.valueOf(cause.getMessage());
             int colon = message.indexOf(':');
@@ -72,8 +76,9 @@ class ReshardSimTest {
     }
 
     /**
-     * Beyond those of every build. In the first three a call that had been refused arrived once more, which the simulation no longer
-     * does; in the others a shard that retention had dropped was opened again by a late command, and was taken for one of the map.
+     * These seeds lie beyond those that every build runs. In the first three, a rejected call was delivered again,
+     * which the simulation no longer does. In the others, a late command reopened a shard that retention had dropped,
+     * and it was mistaken for a shard of the map.
      */
     @ParameterizedTest
     @ValueSource(longs = {10_916, 26_390, 38_345, 745_307, 901_153})
@@ -87,8 +92,8 @@ class ReshardSimTest {
         Optional<Failure> found = SeedSearch.firstFailure(
                 RARE.getOrDefault(bug, 1L),
                 SEEDS_TO_FIND_A_BUG,
-                // What else the bug breaks first in some seeds, such as a reader that never ends, is not what is asked
-                // for.
+                // In some seeds the bug first causes another failure, such as a reader that never finishes. Those do
+                // not count.
                 seed -> run(seed, bug, Set.of()).filter(failure -> failure.breaks(bug.found())));
         assertThat(found)
                 .as("%s is found as %s within %d seeds", bug, bug.found(), SEEDS_TO_FIND_A_BUG)
