@@ -75,7 +75,7 @@ class ReleasedDataIT {
                 assertThat(client.operations().finalizeUpgrade()).isEqualTo(FeatureLevels.KNOWN);
                 assertContents(Release.SECOND, cluster);
 
-                putAsTheStoredUser(cluster);
+                putAsTheStoredUser(cluster, system);
                 assertDeliveriesResume(cluster, client);
                 assertThat(client.schemas()
                                 .put("shop.events", "id bigint, note string, price double")
@@ -87,11 +87,13 @@ class ReleasedDataIT {
     }
 
     /** The user's key is stored sealed, and the user's permissions come from the policy of a group. */
-    private static void putAsTheStoredUser(DevCluster cluster) {
+    private static void putAsTheStoredUser(DevCluster cluster, Environment system) {
         List<String> key = Release.SECOND.lines("access-key.txt");
         byte[] record = "{\"id\":4}".getBytes(StandardCharsets.UTF_8);
-        try (MillraceClient user =
-                clientOf(cluster).accessKey(key.get(0), key.get(1)).build()) {
+        try (MillraceClient user = clientOf(cluster)
+                .environment(new At(Release.SECOND.soonAfter(), system)) // A signature contains the time.
+                .accessKey(key.get(0), key.get(1))
+                .build()) {
             user.put("events", "key", record);
             assertThatThrownBy(() -> user.put("orders", "key", record))
                     .isInstanceOfSatisfying(
