@@ -1,0 +1,115 @@
+package io.millrace.cli.journal;
+
+import io.millrace.local.LocalCluster;
+import java.nio.file.Path;
+import io.millrace.proto.api.v1.HttpDestination;
+import io.grpc.ManagedChannel;
+import io.millrace.client.MillraceClient;
+import io.millrace.proto.api.v1.FirehoseNames;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.io.TempDir;
+import java.util.stream.Stream;
+import io.millrace.proto.api.v1.StartingPosition;
+import java.io.UncheckedIOException;
+import java.io.IOException;
+import io.millrace.proto.api.v1.StartType;
+import io.millrace.proto.api.v1.DeliveryServiceGrpc;
+import com.google.protobuf.ByteString;
+import io.millrace.proto.api.v1.CreateDeliveryRequest;
+import java.util.List;
+import java.nio.file.Files;
+import org.junit.jupiter.api.Test;
+import io.millrace.testkit.Await;
+import io.millrace.proto.api.v1.DeliverySpec;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
+import io.millrace.common.delivery.DestinationRules;
+import java.io.File;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import com.google.protobuf.UnknownFieldSet;
+import io.millrace.proto.api.v1.RecordFormat;
+import io.millrace.proto.api.v1.ObjectDestination;
+import io.millrace.proto.api.v1.Delivery;
+
+/** A server with one more class and its registration on the class path validates, seals, describes and runs a new destination. */
+class JournalDestinationIT {
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void aRegisteredDestinationReceivesRecords() throws IOException {
+        Path plugIn = directory.resolve("plug-in");
+        Files.writeString(
+                Files.createDirectories(plugIn.resolve("META-INF/services")).resolve(DestinationRules.class.getName()),
+                JournalDestination.class.getName());
+        Path errors = Files.createDirectory(directory.resolve("errors"));
+        Path journal = Files.createFile(directory.resolve("journal"));
+        try (LocalCluster cluster = LocalCluster.builder()
+                        .servers(1)
+                        .shortLived()
+                        .dataDir(directory.resolve("data"))
+                        .classPath(System.getProperty("java.class.path") + File.pathSeparator + plugIn)
+                        .setting("delivery.places", "errors=" + errors)
+                        .start();
+                MillraceClient client = MillraceClient.builder().endpoint(cluster.server(0).endpoint()).build()) {
+            client.admin().createStream("orders", 1);
+            client.admin().awaitActive("orders", Await.LIMIT);
+            for (String payload : List.of("{\"n\":1}", "{\"reject\":2}", "{\"n\":3}")) {
+                var unused = client.put("orders", "key", payload.getBytes(StandardCharsets.UTF_8));
+            }
+            create(cluster.server(0).endpoint(), journal);
+
+            Await.until("the rejected record", () -> textBelow(errors).contains("Journal.Rejected"), () -> client.deliveries().describe("good").toString());
+            assertThat(Files.readAllLines(journal)).containsExactly("s3cret {\"n\":1}", "s3cret {\"n\":3}");
+            assertThat(textBelow(errors.resolve("journal-failed"))).hasLineCount(1);
+            assertThat(client.deliveries().describe("good").endpoint()).isEqualTo("journal://orders");
+            Await.until("the failed check", () -> client.deliveries().describe("missing").toString().contains("there is no journal"));
+        }
+    }
+
+    private void create(String endpoint, Path journal) {
+        ManagedChannel channel = Grpc.newChannelBuilder(endpoint, InsecureChannelCredentials.create()).build();
+        try {
+            var deliveries = DeliveryServiceGrpc.newBlockingStub(channel);
+            assertThatThrownBy(() -> deliveries.createDelivery(request("text", journal, RecordFormat.FORMAT_TEXT)))
+                    .hasMessageContaining("be FORMAT_JSON for a journal");
+            Delivery created = deliveries.createDelivery(request("good", journal, RecordFormat.FORMAT_JSON));
+            assertThat(created.getSpec().getHttp().getAccessKey()).isEqualTo("***");
+            var unused = deliveries.createDelivery(request("missing", directory.resolve("none"), RecordFormat.FORMAT_JSON));
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private static CreateDeliveryRequest request(String name, Path journal, RecordFormat format) {
+        UnknownFieldSet.Field file = UnknownFieldSet.Field.newBuilder().addLengthDelimited(ByteString.copyFromUtf8(journal.toString())).build();
+        return CreateDeliveryRequest.newBuilder()
+                .setName(name)
+                .setSpec(DeliverySpec.newBuilder()
+                        .setStreamName("orders")
+                        .setStart(StartingPosition.newBuilder().setType(StartType.TRIM_HORIZON))
+                        .setFormat(format)
+                        .setHttp(HttpDestination.newBuilder()
+                                .setUrl("journal://orders")
+                                .setAccessKey("s3cret")
+                                .setFreshnessSeconds(1)
+                                .setFailed(ObjectDestination.newBuilder().setBucket("errors").setNames(FirehoseNames.getDefaultInstance()))
+                                .setUnknownFields(UnknownFieldSet.newBuilder().addField(JournalDestination.FIELD, file).build())))
+                .build();
+    }
+
+    /** Reads the finished objects of the delivery. Temporary files may disappear meanwhile, which counts as no text yet. */
+    private static String textBelow(Path folder) {
+        try (Stream<Path> files = Files.walk(folder)) {
+            StringBuilder text = new StringBuilder();
+            for (Path file : files.filter(it -> it.getFileName().toString().startsWith("good-")).toList()) {
+                text.append(Files.readString(file));
+            }
+            return text.toString();
+        } catch (IOException | UncheckedIOException e) {
+            return "";
+        }
+    }
+}
