@@ -1,31 +1,31 @@
 package io.millrace.cli.journal;
 
-import java.util.function.LongSupplier;
+import io.millrace.common.delivery.EndpointChecks;
 import io.millrace.common.metadata.ClusterInfo;
-import java.nio.file.StandardOpenOption;
-import java.io.IOException;
-import io.millrace.proto.api.v1.DeliverySpec;
-import java.util.function.Predicate;
-import java.util.Base64;
-import java.nio.file.Path;
-import java.io.InputStream;
-import java.util.Map;
-import java.nio.file.Files;
-import io.millrace.proto.api.v1.Delivery;
 import io.millrace.delivery.destination.Destination;
+import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.destination.Route;
 import io.millrace.delivery.destination.Routes;
-import io.millrace.delivery.destination.Recipient;
-import io.millrace.common.delivery.EndpointChecks;
-import io.millrace.delivery.format.RecordFormat;
 import io.millrace.delivery.format.DocumentLines;
+import io.millrace.delivery.format.Failure;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.Receipt;
-import io.millrace.delivery.format.Failure;
+import io.millrace.delivery.format.RecordFormat;
 import io.millrace.delivery.format.UndeliveredLine;
+import io.millrace.proto.api.v1.Delivery;
+import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.workers.http.EndpointCaller;
 import io.millrace.workers.http.EndpointCalls;
 import io.millrace.workers.http.EndpointException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Base64;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * A destination that the product does not know. It appends JSON records to a file, each after the access key, and
@@ -47,13 +47,20 @@ public final class JournalDestination implements Destination {
     }
 
     private static Path file(DeliverySpec spec) {
-        return Path.of(spec.getHttp().getUnknownFields().getField(FIELD).getLengthDelimitedList().get(0).toStringUtf8());
+        return Path.of(spec.getHttp()
+                .getUnknownFields()
+                .getField(FIELD)
+                .getLengthDelimitedList()
+                .get(0)
+                .toStringUtf8());
     }
 
     @Override
     public DeliverySpec checked(String name, DeliverySpec spec, ClusterInfo cluster) {
         EndpointChecks.requireFormat(spec, io.millrace.proto.api.v1.RecordFormat.FORMAT_JSON, description());
-        return spec.toBuilder().setHttp(EndpointChecks.checked(name, spec.getHttp(), 8)).build();
+        return spec.toBuilder()
+                .setHttp(EndpointChecks.checked(name, spec.getHttp(), 8))
+                .build();
     }
 
     @Override
@@ -115,7 +122,8 @@ public final class JournalDestination implements Destination {
             } catch (IOException e) {
                 throw new EndpointException(EndpointException.Kind.NO_ANSWER, e.toString());
             }
-            Failure failure = new Failure(batch.attempt(), "Journal.Rejected", "the journal rejects it", clock.getAsLong());
+            Failure failure =
+                    new Failure(batch.attempt(), "Journal.Rejected", "the journal rejects it", clock.getAsLong());
             ObjectBytes rejected = errorLines(batch, Journal::isRejected, failure);
             return new Receipt(new ObjectBytes(), rejected, rejected.lines(), "");
         }

@@ -1,36 +1,37 @@
 package io.millrace.cli.journal;
 
-import io.millrace.local.LocalCluster;
-import java.nio.file.Path;
-import io.millrace.proto.api.v1.HttpDestination;
-import io.grpc.ManagedChannel;
-import io.millrace.client.MillraceClient;
-import io.millrace.proto.api.v1.FirehoseNames;
-import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.stream.Stream;
-import io.millrace.proto.api.v1.StartingPosition;
-import java.io.UncheckedIOException;
-import java.io.IOException;
-import io.millrace.proto.api.v1.StartType;
-import io.millrace.proto.api.v1.DeliveryServiceGrpc;
-import com.google.protobuf.ByteString;
-import io.millrace.proto.api.v1.CreateDeliveryRequest;
-import java.util.List;
-import java.nio.file.Files;
-import org.junit.jupiter.api.Test;
-import io.millrace.testkit.Await;
-import io.millrace.proto.api.v1.DeliverySpec;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import io.millrace.common.delivery.DestinationRules;
-import java.io.File;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
-import com.google.protobuf.UnknownFieldSet;
-import io.millrace.proto.api.v1.RecordFormat;
-import io.millrace.proto.api.v1.ObjectDestination;
+import io.grpc.ManagedChannel;
+import io.millrace.client.MillraceClient;
+import io.millrace.common.delivery.DestinationRules;
+import io.millrace.local.LocalCluster;
+import io.millrace.proto.api.v1.CreateDeliveryRequest;
 import io.millrace.proto.api.v1.Delivery;
+import io.millrace.proto.api.v1.DeliveryServiceGrpc;
+import io.millrace.proto.api.v1.DeliverySpec;
+import io.millrace.proto.api.v1.FirehoseNames;
+import io.millrace.proto.api.v1.HttpDestination;
+import io.millrace.proto.api.v1.ObjectDestination;
+import io.millrace.proto.api.v1.RecordFormat;
+import io.millrace.proto.api.v1.StartType;
+import io.millrace.proto.api.v1.StartingPosition;
+import io.millrace.testkit.Await;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A server with one more class and its registration on the class path validates, seals, describes and runs a new destination. */
 class JournalDestinationIT {
@@ -51,9 +52,12 @@ class JournalDestinationIT {
                         .shortLived()
                         .dataDir(directory.resolve("data"))
                         .classPath(System.getProperty("java.class.path") + File.pathSeparator + plugIn)
+                        .setting("roles", "[controller, node, delivery]")
                         .setting("delivery.places", "errors=" + errors)
                         .start();
-                MillraceClient client = MillraceClient.builder().endpoint(cluster.server(0).endpoint()).build()) {
+                MillraceClient client = MillraceClient.builder()
+                        .endpoint(cluster.server(0).endpoint())
+                        .build()) {
             client.admin().createStream("orders", 1);
             client.admin().awaitActive("orders", Await.LIMIT);
             for (String payload : List.of("{\"n\":1}", "{\"reject\":2}", "{\"n\":3}")) {
@@ -61,30 +65,39 @@ class JournalDestinationIT {
             }
             create(cluster.server(0).endpoint(), journal);
 
-            Await.until("the rejected record", () -> textBelow(errors).contains("Journal.Rejected"), () -> client.deliveries().describe("good").toString());
+            Await.until(
+                    "the rejected record",
+                    () -> textBelow(errors).contains("Journal.Rejected"),
+                    () -> client.deliveries().describe("good").toString());
             assertThat(Files.readAllLines(journal)).containsExactly("s3cret {\"n\":1}", "s3cret {\"n\":3}");
-            assertThat(textBelow(errors.resolve("journal-failed"))).hasLineCount(1);
+            assertThat(textBelow(errors)).hasLineCount(1).contains("journal-failed");
             assertThat(client.deliveries().describe("good").endpoint()).isEqualTo("journal://orders");
-            Await.until("the failed check", () -> client.deliveries().describe("missing").toString().contains("there is no journal"));
+            Await.until(
+                    "the failed check",
+                    () -> client.deliveries().describe("missing").toString().contains("there is no journal"));
         }
     }
 
     private void create(String endpoint, Path journal) {
-        ManagedChannel channel = Grpc.newChannelBuilder(endpoint, InsecureChannelCredentials.create()).build();
+        ManagedChannel channel = Grpc.newChannelBuilder(endpoint, InsecureChannelCredentials.create())
+                .build();
         try {
             var deliveries = DeliveryServiceGrpc.newBlockingStub(channel);
             assertThatThrownBy(() -> deliveries.createDelivery(request("text", journal, RecordFormat.FORMAT_TEXT)))
                     .hasMessageContaining("be FORMAT_JSON for a journal");
             Delivery created = deliveries.createDelivery(request("good", journal, RecordFormat.FORMAT_JSON));
             assertThat(created.getSpec().getHttp().getAccessKey()).isEqualTo("***");
-            var unused = deliveries.createDelivery(request("missing", directory.resolve("none"), RecordFormat.FORMAT_JSON));
+            var unused =
+                    deliveries.createDelivery(request("missing", directory.resolve("none"), RecordFormat.FORMAT_JSON));
         } finally {
             channel.shutdownNow();
         }
     }
 
     private static CreateDeliveryRequest request(String name, Path journal, RecordFormat format) {
-        UnknownFieldSet.Field file = UnknownFieldSet.Field.newBuilder().addLengthDelimited(ByteString.copyFromUtf8(journal.toString())).build();
+        UnknownFieldSet.Field file = UnknownFieldSet.Field.newBuilder()
+                .addLengthDelimited(ByteString.copyFromUtf8(journal.toString()))
+                .build();
         return CreateDeliveryRequest.newBuilder()
                 .setName(name)
                 .setSpec(DeliverySpec.newBuilder()
@@ -95,17 +108,22 @@ class JournalDestinationIT {
                                 .setUrl("journal://orders")
                                 .setAccessKey("s3cret")
                                 .setFreshnessSeconds(1)
-                                .setFailed(ObjectDestination.newBuilder().setBucket("errors").setNames(FirehoseNames.getDefaultInstance()))
-                                .setUnknownFields(UnknownFieldSet.newBuilder().addField(JournalDestination.FIELD, file).build())))
+                                .setFailed(ObjectDestination.newBuilder()
+                                        .setBucket("errors")
+                                        .setNames(FirehoseNames.getDefaultInstance()))
+                                .setUnknownFields(UnknownFieldSet.newBuilder()
+                                        .addField(JournalDestination.FIELD, file)
+                                        .build())))
                 .build();
     }
 
-    /** Reads the finished objects of the delivery. Temporary files may disappear meanwhile, which counts as no text yet. */
+    /** Returns the names and contents of the delivery's finished objects. Temporary files may disappear meanwhile, which counts as no text yet. */
     private static String textBelow(Path folder) {
         try (Stream<Path> files = Files.walk(folder)) {
             StringBuilder text = new StringBuilder();
-            for (Path file : files.filter(it -> it.getFileName().toString().startsWith("good-")).toList()) {
-                text.append(Files.readString(file));
+            for (Path file : files.filter(it -> it.getFileName().toString().startsWith("good-"))
+                    .toList()) {
+                text.append(folder.relativize(file)).append(": ").append(Files.readString(file));
             }
             return text.toString();
         } catch (IOException | UncheckedIOException e) {

@@ -86,10 +86,7 @@ final class RequestWriter {
             series.object(body.length());
             range.taken(receipt);
             if (receipt.left().length() > 0) {
-                throw new EndpointException(
-                        Kind.REFUSED,
-                        receipt.left().lines() + " documents are not indexed yet; the first has status "
-                                + receipt.problem());
+                throw new EndpointException(Kind.REFUSED, receipt.problem());
             }
             range.answered();
         } catch (EndpointException e) {

@@ -110,7 +110,13 @@ final class BulkDocuments {
                         new Failure(attempts, Integer.toString(result.status()), result.problem(), nowMillis));
             }
         });
-        return new Receipt(left, refused, refusedCount[0], problem[0]);
+        return new Receipt(
+                left,
+                refused,
+                refusedCount[0],
+                left.length() == 0
+                        ? ""
+                        : left.lines() + " documents are not indexed yet; the first has status " + problem[0]);
     }
 
     /** Lines of JSON, one for each document, which is in it as it was to be indexed. */
