@@ -1,0 +1,40 @@
+package io.millrace.node.store;
+
+import io.millrace.common.id.ProducerId;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+
+/** Reads the state rows that {@link StoreBatch} writes. */
+final class StateRows {
+
+    private StateRows() {}
+
+    /** Returns the row with the applied position. */
+    static Optional<byte[]> applied(RocksDatabase db) throws RocksDBException {
+        return Optional.ofNullable(db.rocks().get(db.state(), db.verified(), Keys.applied()));
+    }
+
+    /** Visits all shard rows and then all producer rows, in key order. */
+    static void visit(RocksDatabase db, GroupStore.RowVisitor visitor) throws RocksDBException {
+        try (RocksIterator rows = db.rocks().newIterator(db.state(), db.verified())) {
+            for (rows.seek(new byte[] {Keys.SHARD}); rows.isValid(); rows.next()) {
+                ByteBuffer key = ByteBuffer.wrap(rows.key());
+                if (key.get() != Keys.SHARD) {
+                    break;
+                }
+                visitor.shard(key.getLong(), rows.value());
+            }
+            rows.status();
+            for (rows.seek(new byte[] {Keys.PRODUCER}); rows.isValid(); rows.next()) {
+                ByteBuffer key = ByteBuffer.wrap(rows.key());
+                if (key.get() != Keys.PRODUCER) {
+                    break;
+                }
+                visitor.producer(key.getLong(), new ProducerId(key.getLong(), key.getLong()), rows.value());
+            }
+            rows.status();
+        }
+    }
+}
