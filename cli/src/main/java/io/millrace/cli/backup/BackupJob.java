@@ -43,9 +43,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * Makes a back-up of a running cluster (ADR 0028): first the metadata, then each data group, then the metadata again.
- * So each group has at least what was acknowledged before the first copy of the metadata, and no position of a consumer
- * group is beyond the last record.
+ * Backs up a running cluster (ADR 0028): first the metadata, then each data group, then the metadata again. Each group therefore
+ * contains at least the records that were acknowledged before the first copy of the metadata, and no consumer group's position lies
+ * beyond the last record.
  */
 final class BackupJob {
 
@@ -71,7 +71,7 @@ final class BackupJob {
         began = Instant.ofEpochMilli(narrator.environment().time().wallMillis());
     }
 
-    /** Makes it; what is half made is deleted when that fails. */
+    /** Creates the backup. If that fails, the partial backup is deleted. */
     Backup run() throws IOException {
         Optional<Backup> before = Backup.newestAtHand(place, narrator::say);
         String folder = NAME.format(began);
@@ -110,7 +110,7 @@ final class BackupJob {
                 groups);
     }
 
-    /** Whoever restores takes the newest back-up of a place: it must be of the cluster that is meant. */
+    /** A restore uses the newest backup of a place, so all backups there must belong to one cluster. */
     private static void checkCluster(Backup before, MetadataImage image) {
         String there = before.manifest().clusterId();
         String here = image.cluster().clusterId();
@@ -128,7 +128,7 @@ final class BackupJob {
     /**
      * A copy of the metadata.
      *
-     * @param index log entry with which it ends
+     * @param index the last log entry that it includes
      * @param bytes the snapshot
      */
     private record Metadata(long index, byte[] bytes) {}
@@ -198,7 +198,7 @@ final class BackupJob {
         }
     }
 
-    /** One group on its way to this machine. */
+    /** Tracks the progress of copying one group to this machine. */
     private static final class Gathering implements CheckpointCopy.Progress {
 
         private final BackupDraft draft;
@@ -228,7 +228,7 @@ final class BackupJob {
                 .toList();
     }
 
-    /** Hashes a second set of the files: whoever opens a store changes some of them. */
+    /** Hashes a second set of the files, because opening a store modifies some of them. */
     private static List<BackupManifest.Shard> digests(GroupId group, Path copied, NodeStorage storage)
             throws IOException {
         Path scratch = copied.resolveSibling("hashing");

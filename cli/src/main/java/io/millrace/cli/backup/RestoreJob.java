@@ -40,9 +40,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Fills the empty data directory of one server from a back-up, before the server's first start (ADR 0028): the replicas
- * that the server is to hold, and on a controller the metadata. It checks each file while it copies it, and the hash of
- * each shard afterwards.
+ * Fills the empty data directory of one server from a backup, before the server first starts (ADR 0028). It restores the replicas that
+ * the server will hold and, on a controller, the metadata. It verifies each file while copying it, and the hash of each shard
+ * afterwards.
  */
 final class RestoreJob {
 
@@ -92,7 +92,7 @@ final class RestoreJob {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Restores; an unsuccessful one leaves the directory empty again. */
+    /** Runs the restore. If that fails, the directory is emptied again. */
     void run() throws IOException {
         RestoredMetadata.Restored restored = metadata.as(clusterId(), names.renamed());
         List<BackupManifest.Group> mine = mine(restored);
@@ -131,7 +131,7 @@ final class RestoreJob {
         tellOfClosedKeys(restored.image());
     }
 
-    /** Everything else works without them, so that is no reason to refuse. */
+    /** Everything else works without these keys, so they are no reason to reject the restore. */
     private void tellOfClosedKeys(MetadataImage image) {
         SealingKeys sealing = config.sealing();
         List<String> closed = image.accessKeys().values().stream()
@@ -147,7 +147,7 @@ final class RestoreJob {
         }
     }
 
-    /** A new one, and the same on all servers that restore this back-up with these names. */
+    /** Returns a new cluster id, which is the same on all servers that restore this backup with these names. */
     private String clusterId() {
         MessageDigest sha = MessageDigests.sha256();
         sha.update(backup.manifestHash().getBytes(StandardCharsets.UTF_8));
@@ -209,7 +209,7 @@ final class RestoreJob {
         }
     }
 
-    /** Of the directory, or where it will be made. */
+    /** Returns the free space of the directory, or of the place where it will be created. */
     private static long freeBytes(Path directory) throws IOException {
         for (Path at = directory; at != null; at = at.getParent()) {
             if (Files.exists(at)) {
@@ -258,7 +258,7 @@ final class RestoreJob {
         }
     }
 
-    /** What was restored must be what was backed up, record by record. */
+    /** Verifies that the restored records equal those that were backed up. */
     private void compare(BackupManifest.Group group, OfflineReplica replica) {
         List<BackupManifest.Shard> found =
                 replica.digests().stream().map(BackupJob::shard).toList();

@@ -21,7 +21,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers browsers: files, the data of pages, and calls of the public API. Any thread. */
+/** Responds to browsers with static files, the data of pages, and the results of public API calls. Thread-safe. */
 final class Site {
 
     private static final Logger LOG = LoggerFactory.getLogger(Site.class);
@@ -43,11 +43,11 @@ final class Site {
     private final StaticFiles files = new StaticFiles();
 
     /**
-     * Makes the site.
+     * Creates the site.
      *
-     * @param services the public API; it believes whose calls they are
-     * @param executor for calls, which wait for the cluster
-     * @param server calls as a server of the cluster
+     * @param services the public API, which trusts the caller identity that the site passes
+     * @param executor runs the calls, which block on the cluster
+     * @param server makes calls with the identity of a server of the cluster
      */
     Site(
             ConsoleSettings settings,
@@ -88,7 +88,7 @@ final class Site {
         return CompletableFuture.completedFuture(answer);
     }
 
-    /** Who guesses secrets waits. */
+    /** Delays a rejection to slow down the guessing of secrets. */
     private CompletionStage<Answer> later(Request request, Answer refusal) {
         Duration pause = SignIn.isFor(request) ? guard.pause(request.address()) : Duration.ZERO;
         if (pause.isZero()) {
@@ -145,7 +145,7 @@ final class Site {
         try {
             signedIn = sessions.caller(request.headers().apply("cookie").orElse(""));
         } catch (MillraceException e) {
-            // Where nobody has to sign in, an old cookie does no harm.
+            // If sign-in is not required, an expired cookie is harmless.
             over = Optional.of(e);
         }
         if (signedIn.isEmpty() && !origins.isOwnName(request.host())) {
@@ -197,7 +197,7 @@ final class Site {
         return new MillraceException(ErrorCode.RESOURCE_NOT_FOUND, "there is no " + request.path());
     }
 
-    /** With who looks, so that opening a page takes one request, and with whether to ask again soon. */
+    /** Adds the viewer, so that opening a page takes one request, and whether the browser should poll again soon. */
     private Answer page(Request request, Viewer viewer, ObjectNode json) {
         json.set("me", me(viewer));
         json.put("isOld", samples.isRenewing());
@@ -233,7 +233,7 @@ final class Site {
         String sequence = request.parameters().getOrDefault("sequence", "");
         byte[] data = RecordPages.data(
                 viewer, visible, request.parameters().getOrDefault("name", ""), sequence, sub(request.parameters()));
-        // The number has digits only: it was parsed.
+        // The number was parsed, so it contains only digits.
         return Answers.of(
                 request,
                 200,

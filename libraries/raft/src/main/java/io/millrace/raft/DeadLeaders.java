@@ -23,17 +23,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces a leader as soon as its process has ended, so that writers do not wait for an election timeout. Such a process closes its connections, and
- * its port refuses new ones. A host that vanishes does neither, nor does a process that stands still: about these the timeout decides.
+ * Replaces a leader as soon as its process has exited, so that writers do not wait for an election timeout. The connections of an
+ * exited process are closed, and its port refuses new ones. Neither happens when a host disappears or a process hangs; the timeout
+ * handles those cases.
  *
- * <p>All followers notice. The one whose log is longest stands for election, for nobody else would get the votes.
+ * <p>All followers detect the exit. The one with the longest log starts an election, because no other would get the votes.
  */
 final class DeadLeaders {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeadLeaders.class);
     private static final int CONNECT_MILLIS = 300;
 
-    /** A process that is about to end may still take connections for a moment. */
+    /** A process that is exiting may still accept connections for a moment. */
     private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
 
     private static final int LOOKS = 4;
@@ -45,7 +46,7 @@ final class DeadLeaders {
     private final Timers timers;
     private final Executor connecting;
 
-    /** @param connecting runs short tasks that wait for a connection */
+    /** @param connecting runs short tasks that block on a connection attempt */
     DeadLeaders(
             NodeId self,
             Supplier<Collection<HostedGroup<?>>> groups,
@@ -61,7 +62,7 @@ final class DeadLeaders {
         this.connecting = connecting;
     }
 
-    /** A member's stream of appends has ended. Any thread; does not wait. */
+    /** Reports that a member's stream of appends has ended. This may be called on any thread and does not block. */
     void suspect(RaftGroupId id, RaftPeerId sender) {
         NodeId leader = new NodeId(sender.toString());
         groups.get().stream()
@@ -86,7 +87,7 @@ final class DeadLeaders {
         });
     }
 
-    /** Whether there is a host that says that nobody listens. */
+    /** Returns whether the host responds that nothing listens on the port. */
     private static boolean refuses(String address) {
         int colon = address.lastIndexOf(':');
         try (Socket socket = new Socket()) {
@@ -117,7 +118,7 @@ final class DeadLeaders {
                             .map(CompletableFuture::join)
                             .filter(other -> other.replica().getRunning())
                             .toList();
-                    // Without a majority each try would raise the term, and a later leader would fall over it.
+                    // Without a majority, each attempt would raise the term and force a later leader to step down.
                     boolean canWin = 2 * (1 + others.size()) > voters.size();
                     if (canWin
                             && others.stream().allMatch(other -> ours.compareTo(other) > 0)
@@ -130,7 +131,7 @@ final class DeadLeaders {
                 });
     }
 
-    /** A member that may stand for election. */
+    /** A member that may become a candidate. */
     private record Rival(NodeId id, DescribeReplicaResponse replica) implements Comparable<Rival> {
 
         private static final Comparator<Rival> ORDER = Comparator.<Rival>comparingLong(

@@ -25,7 +25,7 @@ final class LagMonitor {
     private final TimeSource time;
     private final AtomicLong leaderCommit = new AtomicLong(-1);
 
-    /** The first commit index that a leader sent: a replica that starts is not ready before it has applied that. */
+    /** The first commit index that a leader sent. A starting replica is not ready until it has applied that entry. */
     private final AtomicLong firstCommit = new AtomicLong(-1);
 
     private volatile Map<NodeId, String> lagging = Map.of();
@@ -40,13 +40,13 @@ final class LagMonitor {
         this.time = new AwakeTime(time, MAX_SAMPLE_GAP);
     }
 
-    /** Notes the commit index that came with an append or a heartbeat. Does not block. */
+    /** Records the commit index that arrived with an append or a heartbeat. This does not block. */
     void leaderCommitted(long index) {
         firstCommit.compareAndSet(-1, index);
         leaderCommit.accumulateAndGet(index, Math::max);
     }
 
-    /** Takes a sample, once a second. */
+    /** Takes a sample. This is called once a second. */
     synchronized void sample(Division division) {
         long now = time.monotonicNanos();
         long committed = division.getRaftLog().getLastCommittedIndex();
@@ -72,7 +72,7 @@ final class LagMonitor {
         lagging = Collections.unmodifiableMap(behind);
     }
 
-    /** As {@link io.millrace.common.log.CommandLog#problem}. */
+    /** See {@link io.millrace.common.log.CommandLog#problem}. */
     synchronized Optional<String> problem() {
         Division division = handle.division();
         if (division == null) {

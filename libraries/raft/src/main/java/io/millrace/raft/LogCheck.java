@@ -113,7 +113,7 @@ final class LogCheck {
         return Optional.empty();
     }
 
-    /** An interrupted write leaves a file that ends inside an entry, or has only zeros from inside an entry on. */
+    /** An interrupted write leaves a file that ends inside an entry, or that contains only zeros from some point inside an entry. */
     private static boolean isTorn(SegmentBytes file, int position, long nextIndex) {
         int zeros = file.zerosFrom();
         if (zeros <= position) {
@@ -142,7 +142,7 @@ final class LogCheck {
                 .map(first -> "the file that starts at log index " + first + " is missing");
     }
 
-    /** Ratis stores the current term without a checksum. A replica whose term went back could vote twice. */
+    /** Ratis stores the current term without a checksum. A replica whose term decreased could vote twice. */
     private Optional<String> staleTerm() throws IOException {
         if (last.index() < 0) {
             return Optional.empty();

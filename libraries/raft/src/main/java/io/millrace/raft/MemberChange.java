@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the voting members of a group that is led here (ADR 0026). Ratis first lets new members catch up. Then it
- * passes through a joint majority of old and new members, so at no moment do fewer replicas decide than before. The
- * change may be repeated. Any thread; nothing blocks.
+ * Changes the voting members of a group that this server leads (ADR 0026). Ratis first lets new members catch up. It then uses a joint
+ * majority of old and new members, so that at no point do fewer replicas decide than before. The change is idempotent. Thread-safe and
+ * non-blocking.
  */
 final class MemberChange {
 
@@ -33,7 +33,10 @@ final class MemberChange {
     private final GracefulStop leadership;
     private final Executor executor;
 
-    /** @param executor goes on when Ratis has changed a configuration: Ratis says so while it holds the group's lock, which the next step needs */
+    /**
+     * @param executor continues after Ratis has changed a configuration; Ratis reports that while holding the group's lock, which the
+     *     next step needs
+     */
     MemberChange(NodeId self, PeerProbe probe, GracefulStop leadership, Executor executor) {
         this.self = self;
         this.probe = probe;
@@ -44,8 +47,8 @@ final class MemberChange {
     /**
      * Makes {@code target} the voters.
      *
-     * @return fails with NOT_LEADER when another member leads, also when this one has just handed over because it is not
-     *     among the targets; with UNAVAILABLE when a new member does not run or does not catch up: try again
+     * @return a future that fails with NOT_LEADER if another member leads, including when this one has just transferred leadership
+     *     because it is not in the target, or with the retryable UNAVAILABLE if a new member is not running or does not catch up
      */
     CompletableFuture<Void> to(HostedGroup<?> group, List<RaftMember> target) {
         if (!group.log().leadership().ready()) {
@@ -63,7 +66,8 @@ final class MemberChange {
         Set<NodeId> wanted = target.stream().map(RaftMember::id).collect(Collectors.toSet());
         Set<NodeId> staying = new HashSet<>(ids(before));
         staying.retainAll(wanted);
-        // Ratis refuses to add as many as stay: then a group of old and new comes in between.
+        // Ratis rejects adding as many members as remain, so that case takes an intermediate configuration of old and
+        // new members.
         boolean inOneStep = fresh.size() < staying.size() || fresh.isEmpty();
         if (inOneStep && !wanted.contains(self)) {
             return handOver(
@@ -94,7 +98,7 @@ final class MemberChange {
         return inOneStep ? changed : changed.thenCompose(done -> to(group, target));
     }
 
-    /** A leader that is not in the new configuration would close without handing over. */
+    /** A leader that is not in the new configuration would shut down without transferring leadership. */
     private CompletableFuture<Void> handOver(HostedGroup<?> group, List<RaftMember> heirs) {
         return leadership
                 .handOver(group, heirs)

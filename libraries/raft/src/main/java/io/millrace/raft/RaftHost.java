@@ -36,12 +36,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replicas of one process: one Raft server with a division for each group. It owns the Raft port, the logs on disk,
- * and the threads around them.
+ * The replicas of one process: one Raft server with a division for each group. It owns the Raft port, the logs on disk, and their
+ * threads.
  *
- * <p>Call {@link #register} for each of {@link #storedGroups()}, then {@link #start}. After that, call {@link #create}
- * and {@link #remove} as the controllers say, and {@link #stop} at the end. Thread-safe. One JVM may have several
- * hosts.
+ * <p>Call {@link #register} for each of {@link #storedGroups()}, then {@link #start}. After that, call {@link #create} and {@link
+ * #remove} as the controllers direct, and finally {@link #stop}. Thread-safe. One JVM may have several hosts.
  */
 public final class RaftHost implements AutoCloseable {
 
@@ -68,13 +67,13 @@ public final class RaftHost implements AutoCloseable {
     private List<RaftMember> configured = List.of();
 
     /**
-     * Nothing is opened yet.
+     * Creates a host without opening anything.
      *
      * @param env clocks and timers
-     * @param channels to other servers' gRPC ports, for checkpoints
-     * @param endpoints gRPC endpoint of a server as the cluster knows it now; empty: the one given at creation is used
-     * @param metrics where this host's metrics are registered
-     * @param fatal ends the process
+     * @param channels channels to other servers' gRPC ports, for checkpoints
+     * @param endpoints returns a server's current gRPC endpoint, or empty to use the one given at creation
+     * @param metrics the registry for this host's metrics
+     * @param fatal halts the process
      */
     public RaftHost(
             RaftHostConfig config,
@@ -111,12 +110,12 @@ public final class RaftHost implements AutoCloseable {
         new RaftMetrics(groups).register(metrics);
     }
 
-    /** Groups with data on this disk; each must be registered before the start. */
+    /** Returns the groups with data on this disk. Each must be registered before the start. */
     public Set<GroupId> storedGroups() {
         return memberFiles.groups();
     }
 
-    /** Groups that cannot run yet: their log was lost, and they wait for the other members to be well. */
+    /** Returns the groups that cannot run yet, because their log was lost and they are waiting for the other members to be healthy. */
     public Set<GroupId> waitingGroups() {
         return groups.values().stream()
                 .filter(starter::isWaiting)
@@ -124,7 +123,7 @@ public final class RaftHost implements AutoCloseable {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Groups that were registered or created and not removed. */
+    /** Returns the groups that were registered or created, and not removed. */
     public Set<GroupId> groups() {
         return new TreeSet<>(groups.keySet());
     }
@@ -132,7 +131,7 @@ public final class RaftHost implements AutoCloseable {
     /**
      * Registers the state machine of a stored group, before the start.
      *
-     * @return the group's log; it refuses proposals until the group runs
+     * @return the group's log, which rejects proposals until the group runs
      */
     public synchronized <R> CommandLog<R> register(GroupId group, ReplicatedStateMachine<R> state) {
         if (started) {
@@ -152,8 +151,8 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * Creates a group's replica here. The same must be called on each member. Before the start: it runs with the others.
-     * Blocks for a moment.
+     * Creates the local replica of a group. Every member must make the same call. A group that is created before the start starts with
+     * the others. This blocks briefly.
      */
     public synchronized <R> CommandLog<R> create(
             GroupId group, List<RaftMember> members, ReplicatedStateMachine<R> state) {
@@ -164,9 +163,9 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * Creates this member's replica of a group that has run before, because its disk was replaced. An empty voter might elect a
-     * leader that misses what was acknowledged, so it joins when all other members run and one of them leads, and is one of the
-     * {@link #waitingGroups} until then. Blocks for a moment.
+     * Recreates the local replica of an existing group after the disk was replaced. An empty voter could elect a leader that lacks
+     * acknowledged entries, so the replica joins only when all other members are running and one of them leads. Until then it is one
+     * of the {@link #waitingGroups}. This blocks briefly.
      */
     public synchronized <R> CommandLog<R> rebuild(
             GroupId group, List<RaftMember> members, ReplicatedStateMachine<R> state) {
@@ -182,10 +181,10 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * Creates an empty replica of a group that runs elsewhere. It neither votes nor answers until the group's leader takes
-     * it in by {@link #setMembers}. Blocks for a moment.
+     * Creates an empty replica of a group that runs elsewhere. It neither votes nor responds until the group's leader adds it with
+     * {@link #setMembers}. This blocks briefly.
      *
-     * @param members those that the group has now, without this server
+     * @param members the current members of the group, without this server
      */
     public synchronized <R> CommandLog<R> join(
             GroupId group, List<RaftMember> members, ReplicatedStateMachine<R> state) {
@@ -196,21 +195,21 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * Gives the addresses of members that the settings name, before any group is registered. They take precedence over
-     * the addresses in stored logs, so these servers can move to other ports or hosts.
+     * Sets the members' addresses from the settings, before any group is registered. They take precedence over the addresses in stored
+     * logs, so these servers can move to other ports or hosts.
      */
     public synchronized void useAddresses(List<RaftMember> members) {
         configured = List.copyOf(members);
     }
 
-    /** Members of each group here, as {@link #create}, {@link #join} or {@link #membersAre} said last. */
+    /** Returns the members of each local group, as last given to {@link #create}, {@link #join} or {@link #membersAre}. */
     public Map<GroupId, Set<NodeId>> members() {
         Map<GroupId, Set<NodeId>> members = new TreeMap<>();
         groups.forEach((group, hosted) -> members.put(group, hosted.membership().ids()));
         return members;
     }
 
-    /** Notes who the members of a group here are now, so that they are found when its log is lost. */
+    /** Records the current members of a local group, so that they can be found if its log is lost. */
     public synchronized void membersAre(GroupId group, List<RaftMember> members) {
         HostedGroup<?> hosted = groups.get(group);
         if (hosted == null) {
@@ -225,11 +224,11 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * Makes these the members of a group that this server leads; new ones must run already ({@link #join}) and catch up
-     * first. Does not block; may take long. Repeating it does no harm.
+     * Sets the members of a group that this server leads. New members must already be running ({@link #join}), and catch up first. The
+     * call is idempotent and does not block, but the change may take a long time.
      *
-     * @return fails with NOT_LEADER when another server leads, and when this one has handed over because it leaves; with
-     *     UNAVAILABLE when it should be tried again
+     * @return a future that fails with NOT_LEADER if another server leads or this one has transferred leadership because it is
+     *     leaving, or with UNAVAILABLE if the call should be retried
      */
     public CompletableFuture<Void> setMembers(GroupId group, List<RaftMember> members) {
         HostedGroup<?> hosted = groups.get(group);
@@ -254,9 +253,9 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * Opens the Raft port and starts all groups known so far. Blocks while logs are read.
+     * Opens the Raft port and starts all groups known so far. This blocks while the logs are read.
      *
-     * @throws IOException when the port is taken or the directory cannot be used
+     * @throws IOException if the port is in use or the directory is unusable
      */
     public synchronized void start() throws IOException {
         Files.createDirectories(config.storageDir());
@@ -274,7 +273,7 @@ public final class RaftHost implements AutoCloseable {
         threads.everySecondSlowly(this::retryWaiting);
     }
 
-    /** Ends a group's replica here and deletes its log. The state machine is closed; its files are the owner's. */
+    /** Stops the local replica of a group and deletes its log. The state machine is closed, and its files are left to its owner. */
     public synchronized void remove(GroupId group) {
         HostedGroup<?> hosted = groups.remove(group);
         if (hosted == null) {
@@ -293,24 +292,24 @@ public final class RaftHost implements AutoCloseable {
         }
     }
 
-    /** Serves checkpoints to other members; add it to the process' gRPC server. */
+    /** Returns the service that sends checkpoints to other members. Add it to the process's gRPC server. */
     public BindableService checkpointService() {
         return checkpointServer;
     }
 
     /**
-     * Hands the leadership of all groups to other members that have caught up, so that writers wait for one transfer instead of
-     * an election. Blocks until that is done, or some seconds have passed; everything goes on running.
+     * Transfers the leadership of all groups to members that have caught up, so that writers wait for one transfer instead of an
+     * election. This blocks until that is done or a few seconds have passed. All groups keep running.
      */
     public void handOver() {
         gracefulStop.handOver(groups.values());
     }
 
     /**
-     * Hands the leadership of a group to a member, if its replica runs: writes are refused while Raft tries, so nobody is asked
-     * who may have been stopped a moment ago. Does not block.
+     * Transfers the leadership of a group to a member, if that member's replica is running. Writes are rejected during the attempt, so
+     * a member that may have just stopped is not asked. This does not block.
      *
-     * @return also ends well when nothing was done because that replica does not run
+     * @return a future that also succeeds if nothing was done because that replica is not running
      */
     public CompletableFuture<Void> handOver(GroupId group, NodeId target) {
         HostedGroup<?> hosted = groups.get(group);
@@ -324,7 +323,7 @@ public final class RaftHost implements AutoCloseable {
                                 .toList());
     }
 
-    /** Hands leaders over, makes state durable, and closes. Takes seconds; gives up after half a minute. */
+    /** Transfers leadership, makes the state durable, and closes. This takes seconds, and gives up after half a minute. */
     public synchronized void stop() {
         if (started) {
             threads.stopRounds();
@@ -334,12 +333,12 @@ public final class RaftHost implements AutoCloseable {
         close(RaftHost::giveLogQuietly);
     }
 
-    /** Closes without ceremony; the log has what is not durable elsewhere. */
+    /** Closes without transferring leadership or flushing. The log contains everything that is not durable elsewhere. */
     synchronized void closeAtOnce() {
         close(hosted -> {});
     }
 
-    /** @param lastly for each group whose log is closed and whose state is not */
+    /** @param lastly runs for each group after its log is closed and before its state is closed */
     private void close(Consumer<HostedGroup<?>> lastly) {
         threads.stopRounds();
         groups.values().forEach(hosted -> hosted.handle().closed());
@@ -355,7 +354,7 @@ public final class RaftHost implements AutoCloseable {
         threads.close();
     }
 
-    /** What is not durable is in the log. */
+    /** A failure is harmless, because the log contains everything that is not durable. */
     private void flushQuietly(HostedGroup<?> hosted) {
         try {
             keeper.flush(hosted);
@@ -364,7 +363,10 @@ public final class RaftHost implements AutoCloseable {
         }
     }
 
-    /** The state also gets the open file, so that it is complete without the log. While the log runs that file may be closed or cut. */
+    /**
+     * The state also receives the open log file, so that it is complete without the log. While the log runs, that file may be closed
+     * or truncated.
+     */
     private static void giveLogQuietly(HostedGroup<?> hosted) {
         try {
             hosted.machine()
@@ -377,7 +379,7 @@ public final class RaftHost implements AutoCloseable {
         }
     }
 
-    /** Ratis waits up to a day for its threads; false when it is given up before. */
+    /** Ratis waits up to a day for its threads. Returns false if this method gave up waiting earlier. */
     private boolean closeServer() {
         CountDownLatch closed = new CountDownLatch(1);
         Thread closer = new Thread(
@@ -404,12 +406,12 @@ public final class RaftHost implements AutoCloseable {
         stop();
     }
 
-    /** Brings groups back whose log was lost, if the other members are well now. */
+    /** Restarts the groups whose log was lost, if their other members are now healthy. */
     void retryWaiting() {
         starter.run();
     }
 
-    /** Ratis' own object, for tests that break it. */
+    /** Returns the underlying Ratis object, for tests that inject faults. */
     @Nullable
     Division division(GroupId group) {
         HostedGroup<?> hosted = groups.get(group);

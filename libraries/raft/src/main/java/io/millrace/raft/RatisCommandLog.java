@@ -20,14 +20,15 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements {@link CommandLog} with one Ratis division of this process. It submits on the caller's thread, and Ratis
- * appends the entry before it returns. So entries have the order of the calls.
+ * Implements {@link CommandLog} with one Ratis division of this process. It submits on the caller's thread, and Ratis appends the
+ * entry before returning, so entries are in the order of the calls.
  *
- * <p>It limits the bytes under way itself, below Ratis' own limits, because Ratis would block callers under its locks.
+ * <p>It enforces its own limit on bytes in flight, below the limits of Ratis, because Ratis would block callers while holding its
+ * locks.
  */
 final class RatisCommandLog<R> implements CommandLog<R> {
 
-    /** Under Ratis' limit of 4096 elements. */
+    /** Stays below Ratis's limit of 4096 elements. */
     private static final int MAX_PENDING = 2048;
 
     private static final Duration STEP_DOWN = Duration.ofSeconds(5);
@@ -40,7 +41,7 @@ final class RatisCommandLog<R> implements CommandLog<R> {
     private final RatisErrors errors;
     private final PendingBudget budget;
     private final int maxCommandBytes;
-    /** The last entry without a command. */
+    /** The most recent no-op entry. */
     private volatile CompletableFuture<?> nothing = CompletableFuture.completedFuture(null);
 
     RatisCommandLog(
@@ -94,8 +95,8 @@ final class RatisCommandLog<R> implements CommandLog<R> {
     }
 
     /**
-     * An entry without a command, which changes no state: makes Ratis notice a follower that lost its data, and members answer. One
-     * under way does for all who ask meanwhile.
+     * Proposes a no-op entry, which makes members respond and lets Ratis detect a follower that lost its data. Concurrent callers
+     * share the entry that is in flight.
      */
     void proposeNothing() {
         if (nothing.isDone() && leadership.current().ready() && budget.tryAcquire(1)) {
@@ -104,10 +105,10 @@ final class RatisCommandLog<R> implements CommandLog<R> {
     }
 
     /**
-     * Adds an entry without a command and waits until it is applied here: everything that was acknowledged before the call
-     * is then applied here too.
+     * Appends a no-op entry and waits until it is applied locally. Everything that was acknowledged before the call is then applied
+     * locally too.
      *
-     * @return index of the entry; fails with NOT_LEADER or NO_LEADER when this replica does not lead
+     * @return the index of the entry; fails with NOT_LEADER or NO_LEADER if this replica is not the leader
      */
     CompletableFuture<Long> barrier() {
         if (!budget.tryAcquire(1)) {
@@ -134,8 +135,9 @@ final class RatisCommandLog<R> implements CommandLog<R> {
         if (!leadership.current().ready()) {
             return failed(ErrorCode.NOT_LEADER, "this server does not lead " + group);
         }
-        // A leader has applied all of earlier terms before it is ready, and what it acknowledges itself: to lead still
-        // is enough.
+        // A ready leader has applied all entries of earlier terms and all that it acknowledged, so confirming its
+        // leadership is
+        // enough.
         CompletableFuture<Void> confirmed = check.confirm();
         failLostReads();
         return confirmed;
@@ -148,7 +150,7 @@ final class RatisCommandLog<R> implements CommandLog<R> {
                 : readBarrier();
     }
 
-    /** After each change of the leader, and for a read that came during one. */
+    /** Runs after each leader change, and for a read that arrived during one. */
     private void failLostReads() {
         if (!leadership.current().ready()) {
             check.lost();

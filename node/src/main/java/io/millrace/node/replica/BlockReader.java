@@ -17,8 +17,8 @@ import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 
 /**
- * Reads blocks from the cache or from disk. It never returns a block with a wrong checksum, nor another one in place of
- * a block that is missing (INV-9, INV-10). The reader gets CORRUPT, and the damage is reported. Any thread.
+ * Reads blocks from the cache or from disk. It never returns a block with a wrong checksum, or a different block in place of a missing
+ * one (INV-9, INV-10). Instead, the caller gets CORRUPT and the corruption is reported. Thread-safe.
  */
 final class BlockReader {
 
@@ -28,12 +28,12 @@ final class BlockReader {
         this.store = store;
     }
 
-    /** As {@link GroupReplica#read}. */
+    /** See {@link GroupReplica#read}. */
     List<StoredBlock> read(Source source, long fromOffset, int maxRecords, int maxBytes) {
         Reading reading = new Reading(source, fromOffset, maxRecords, maxBytes);
         while (!reading.done()) {
             if (!reading.takeCached()) {
-                // A cursor does not see blocks that come after it was opened: those are no damage.
+                // A cursor does not see blocks that are written after it was opened. Their absence is not corruption.
                 long end = source.view().nextOffset();
                 store.read(source.uid(), cursor -> reading.takeStored(cursor, end));
             }
@@ -42,7 +42,7 @@ final class BlockReader {
         return reading.blocks;
     }
 
-    /** As {@link GroupReplica#peek}. */
+    /** See {@link GroupReplica#peek}. */
     Optional<StoredBlock> peek(Source source, long fromOffset) {
         long offset = Math.max(fromOffset, source.view().firstOffset());
         return offset < source.view().nextOffset()
@@ -50,17 +50,20 @@ final class BlockReader {
                 : Optional.empty();
     }
 
-    /** The block that holds an offset, from disk. */
+    /** Reads the block that contains an offset from disk. */
     StoredBlock readStored(Source source, long offset) {
         return store.read(source.uid(), cursor -> checked(source, offset, () -> cursor.seek(offset)));
     }
 
-    /** The block that holds an offset, of which only the header may be used. */
+    /** Reads the block that contains an offset. Only its header may be used. */
     private StoredBlock headerStored(Source source, long offset) {
         return store.headers(source.uid(), cursor -> checked(source, offset, () -> cursor.seek(offset)));
     }
 
-    /** Blocks from the one that holds an offset on, from disk: until one reaches the end, or about so many bytes. */
+    /**
+     * Reads blocks from disk, starting with the one that contains an offset, until one reaches the end or about the given number of
+     * bytes is read.
+     */
     List<StoredBlock> scanStored(Source source, long offset, long end, int bytes) {
         return store.read(source.uid(), cursor -> {
             List<StoredBlock> blocks = new ArrayList<>();
@@ -78,8 +81,8 @@ final class BlockReader {
     }
 
     /**
-     * Checks the blocks on disk from an offset on, up to about so many bytes. Returns the offset up to which they are
-     * intact; that is the given one if its block is corrupt.
+     * Verifies about the given number of bytes of blocks on disk, starting at an offset. Returns the offset up to which they are
+     * intact, which is the given offset if its block is corrupt.
      */
     long verify(Source source, long offset, long end, int bytes) {
         return store.scan(source.uid(), cursor -> {
@@ -100,8 +103,9 @@ final class BlockReader {
     }
 
     /**
-     * As {@link GroupReplica#offsetAt}: a binary search, because arrival times fall nowhere but where they were corrected. What lies before that place
-     * counts as arrived by then. Where times were corrected more than once, the answer may be too early, never too late.
+     * Implements {@link GroupReplica#offsetAt} as a binary search, because arrival times decrease only where they were corrected.
+     * Records before that point count as having arrived by then. If times were corrected more than once, the result may be too early,
+     * but never too late.
      */
     long offsetAt(Source source, long timestampMillis) {
         ShardView view = source.view();
@@ -114,7 +118,7 @@ final class BlockReader {
         long low = later ? fall : view.firstOffset();
         long high = later ? view.nextOffset() : fall;
         while (low < high) {
-            // Before low everything arrived earlier; from high on nothing did.
+            // Every record before low arrived earlier, and no record from high on did.
             StoredBlock middle = headerStored(source, low + (high - low) / 2);
             if (middle.header().arrivalMillis() >= timestampMillis) {
                 high = Math.min(high - 1, middle.baseOffset());
@@ -125,7 +129,7 @@ final class BlockReader {
         return Math.max(low, source.view().firstOffset());
     }
 
-    /** Takes a step of a cursor and checks that it found the whole block that holds the offset. */
+    /** Moves a cursor, and verifies that it found the complete block that contains the offset. */
     private StoredBlock checked(Source source, long offset, Step step) {
         try {
             RawBlock raw = step.take().orElseThrow(() -> missing(source, offset));
@@ -157,7 +161,7 @@ final class BlockReader {
         }
     }
 
-    /** Looks past RocksDB's checks for the key of the block that fails them. */
+    /** Finds the key of the block that fails RocksDB's checks, by reading without them. */
     private OptionalLong damagedBase(long uid, long offset) {
         try {
             return store.inspect(
@@ -186,11 +190,11 @@ final class BlockReader {
     }
 
     /**
-     * Where to read.
+     * The source of a read.
      *
-     * @param shard what is published of the shard
-     * @param cache the replica's part of the cache
-     * @param damaged told the base offset of each damaged block that is met
+     * @param shard the published state of the shard
+     * @param cache the replica's region of the cache
+     * @param damaged receives the base offset of each corrupt block that is found
      */
     record Source(PublishedShard shard, BlockCache.Region cache, LongConsumer damaged) {
 
@@ -202,7 +206,7 @@ final class BlockReader {
             return shard.view();
         }
 
-        /** The block that holds an offset, if it is in the cache. */
+        /** Returns the block that contains an offset, if it is cached. */
         Optional<StoredBlock> cached(long offset) {
             return Optional.ofNullable(cache.get(uid(), shard.baseHolding(offset)))
                     .filter(block -> block.endOffset() > offset);
@@ -214,7 +218,7 @@ final class BlockReader {
         Optional<RawBlock> take();
     }
 
-    /** One call's progress. */
+    /** The progress of one call. */
     private final class Reading {
 
         private final Source source;
@@ -245,7 +249,10 @@ final class BlockReader {
             return block.isPresent();
         }
 
-        /** Takes blocks from disk until done, until an offset, or until the cache goes on; false when damage ended it. */
+        /**
+         * Takes blocks from disk until the read is complete, an offset is reached, or the next block is cached. Returns false if
+         * corruption ended it.
+         */
         boolean takeStored(BlockCursor cursor, long end) {
             boolean positioned = false;
             while (!done()
@@ -258,7 +265,7 @@ final class BlockReader {
                     if (blocks.isEmpty()) {
                         throw e;
                     }
-                    full = true; // what was read is good; the next call begins at the damage
+                    full = true; // The blocks read so far are intact; the next call starts at the corrupt one.
                     return false;
                 }
                 positioned = true;
@@ -269,7 +276,7 @@ final class BlockReader {
         }
 
         private void take(StoredBlock block) {
-            // What a caller asks for are records, not what they are packed into.
+            // The caller's limit applies to the records, not to their compressed form.
             if (!blocks.isEmpty() && bytes + block.rawSize() > maxBytes) {
                 full = true;
                 return;

@@ -25,8 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The shards of one group, and what commands do to them. It decodes a command, lets {@link Shard} decide, and notes the
- * changes. The thread that applies the log owns it. The same log gives the same state and results on every replica.
+ * The shards of one group, and the effects of commands on them. It decodes a command, lets {@link Shard} decide, and records the
+ * changes. The thread that applies the log owns it. The same log produces the same state and results on every replica.
  */
 final class GroupState {
 
@@ -46,7 +46,7 @@ final class GroupState {
         return shards.values();
     }
 
-    /** Carries out a command or refuses it. */
+    /** Executes or rejects a command. */
     GroupResult apply(GroupCommand command, long logIndex, Changes changes) {
         if (command.getFeatureLevel() > FeatureLevels.KNOWN) {
             throw new IllegalStateException(

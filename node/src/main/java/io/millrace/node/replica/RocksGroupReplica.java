@@ -42,19 +42,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One replica of a data group: the state machine behind its log, and what readers use. One RocksDB database holds it.
- * Each applied entry is one write batch with the changes and the entry's position, so after a crash the position says
- * exactly what is there.
+ * One replica of a data group: the state machine behind its log, and the interface for readers. Its state is in one RocksDB database.
+ * Each applied entry is one write batch with the changes and the entry's position, so after a crash the position identifies exactly
+ * what is stored.
  *
- * <p>The log's apply thread changes the replica under the lock {@link #applying}. Installing a checkpoint and repairing
- * blocks take that lock too. Readers use immutable views and a read lock of the store. When any method throws a {@link
- * StorageFailedException}, the process must halt.
+ * <p>The log's apply thread changes the replica while holding {@link #applying}. Installing a checkpoint and repairing blocks also
+ * take that lock. Readers use immutable views and the store's read lock. If any method throws a {@link StorageFailedException}, the
+ * process must halt.
  */
 public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMachine<GroupResult> {
 
     private static final Logger LOG = LoggerFactory.getLogger(RocksGroupReplica.class);
 
-    /** Of a flush, for the log to write what is applied: one sync, mostly none. */
+    /** How long a flush waits for the log to write the applied entries. That takes at most one sync, and usually none. */
     private static final Duration LOG_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration LOG_PAUSE = Duration.ofNanos(200_000);
@@ -77,7 +77,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
     private volatile LogPosition applied = LogPosition.NONE;
     private volatile BlockCache.Region cache;
     private volatile @Nullable CommandLog<GroupResult> log;
-    /** Null while blocks cannot be read back from the log, and have to be stored whole. */
+    /** Null while blocks cannot be read back from the log and must be stored whole. */
     private volatile @Nullable LogReader entries;
 
     RocksGroupReplica(GroupId group, Path directory, NodeStorage storage, DamageListener damage) {
@@ -93,7 +93,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
         integrity = new ReplicaIntegrity(store, published, reader, () -> cache);
     }
 
-    /** Tells the replica its log, once that exists. */
+    /** Gives the replica its log, once the log exists. */
     public void attach(CommandLog<GroupResult> groupLog) {
         log = groupLog;
         groupLog.reader().ifPresent(reader -> {
@@ -123,8 +123,8 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
     }
 
     /**
-     * A state that is damaged is no state: the replica begins as an empty one. The log sees that it does not reach back to
-     * the beginning and has the replica filled by its leader.
+     * A corrupt state is discarded, and the replica starts empty. The log then detects that it does not reach back to the first entry,
+     * and has the leader refill the replica.
      */
     private void openOrPutAside(OnDamage onDamage) {
         try {
@@ -154,7 +154,9 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
         applying.lock();
         try (StoreBatch batch = store.batch(1024)) {
             if (position.index() <= applied.index()) {
-                // Only after an install that was ahead of the log: it holds the entry's effect, but not its result.
+                // This happens only after installing a checkpoint that was ahead of the log. It has the entry's effect,
+                // but not its
+                // result.
                 return new GroupResult.Refused(ErrorCode.OUTCOME_UNKNOWN, "applied by a checkpoint");
             }
             Changes changes = new Changes();
@@ -178,7 +180,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
         applying.lock();
         try (StoreBatch batch = store.batch(64)) {
             if (position.index() > applied.index()) {
-                // Written, so that a flush makes it durable: the log is purged up to there.
+                // The position is written so that a flush makes it durable, because the log is purged up to it.
                 batch.putApplied(RowCodec.applied(position));
                 store.write(batch);
                 applied = position;
@@ -204,8 +206,8 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
     }
 
     /**
-     * A state on disk that names an entry which this replica's log has not written yet would have lost it after a loss of power. Others
-     * may be quicker, so an entry can be applied before that.
+     * The durable state must not refer to an entry that the local log has not written yet, because a power failure would lose that
+     * entry. An entry can be applied before it is written locally if the other replicas are faster.
      */
     private void awaitOwnLog() {
         LogReader reader = entries;
@@ -216,7 +218,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
                 LockSupport.parkNanos(LOG_PAUSE.toNanos());
             }
         } catch (MillraceException stopped) {
-            // A log that is closed has written all.
+            // A closed log has written all its entries.
             return;
         }
     }
@@ -243,7 +245,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
         return new DirectoryCheckpoint(directory, positionOf(directory), () -> discard(directory));
     }
 
-    /** May also be called while the log is applied, with a peer's checkpoint, to replace a store whose keys are damaged. */
+    /** This may also be called with a peer's checkpoint while the log is being applied, to replace a store whose keys are corrupt. */
     @Override
     public LogPosition install(Checkpoint checkpoint) {
         Path staging = stage(checkpoint);
@@ -260,7 +262,8 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
                         ErrorCode.INVALID_ARGUMENT,
                         group + ": the checkpoint at " + position + " is older than the state at " + applied);
             }
-            // Before, for a crash; afterwards, because a verification of the former state may have finished meanwhile.
+            // Requested before, in case of a crash, and after, because a verification of the old state may have
+            // finished in between.
             integrity.requestVerification();
             store.replace();
             cache = storage.cache().region();
@@ -385,9 +388,9 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
         return digest.finish();
     }
 
-    // ---- inside ----
+    // ---- internals ----
 
-    /** Null when it is no command. */
+    /** Returns null if the bytes are not a valid command. */
     private static @Nullable GroupCommand parse(ByteBuffer command) {
         try {
             return GroupCommand.parseFrom(input(command));
@@ -398,14 +401,17 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
         }
     }
 
-    /** Where the entry's blocks lie; null when they are to be stored whole, as versions did that may yet come back. */
+    /**
+     * Returns the location of the entry's blocks, or null if they must be stored whole because a rollback to an earlier version is
+     * still possible.
+     */
     private Changes.@Nullable PlacedEntry placed(LogPosition position, GroupCommand parsed, ByteBuffer command) {
         return entries != null && parsed.getFeatureLevel() >= FeatureLevels.BLOCKS_IN_THE_LOG
                 ? new Changes.PlacedEntry(position.index(), AppendLayout.of(command))
                 : null;
     }
 
-    /** Blocks alias the log's buffer; they are copied once, when it is decided that they are stored. */
+    /** Blocks alias the log's buffer. They are copied once, after the decision to store them. */
     private static CodedInputStream input(ByteBuffer command) {
         ByteString bytes = UnsafeByteOperations.unsafeWrap(command);
         CodedInputStream input = bytes.newCodedInput();
@@ -428,7 +434,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
         changes.dropped().forEach(reclaimer::dropped);
     }
 
-    /** For readers at the end of the shard, who would have to get it from the store. */
+    /** Caches a block for readers at the end of the shard, which would otherwise read it from the store. */
     private void keep(NewBlock block) {
         try {
             byte[] bytes = block.bytes();
@@ -436,7 +442,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
                     block.shardUid(),
                     new StoredBlock(block.baseOffset(), Block.read(bytes).header(), bytes));
         } catch (MillraceException damagedOnTheWay) {
-            // Decisions depend on the header alone, so the replicas stay alike; readers get CORRUPT from disk.
+            // Decisions depend only on the header, so the replicas stay identical. Readers get CORRUPT from disk.
             LOG.error("{}: block {} of shard {} came damaged", group, block.baseOffset(), block.shardUid());
         }
     }

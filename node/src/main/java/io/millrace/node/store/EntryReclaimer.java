@@ -14,18 +14,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes log files in which no block is alive any more. Shards with different retention share these files. So when at
- * least half of a file is dead, its living blocks move into the database as whole blocks, and the file is deleted. One
- * thread.
+ * Deletes log files that no longer contain live blocks. Shards with different retention periods share these files, so once at least
+ * half of a file is dead, its live blocks are moved into the database as whole blocks and the file is deleted. Not thread-safe.
  */
 final class EntryReclaimer {
 
     private static final Logger LOG = LoggerFactory.getLogger(EntryReclaimer.class);
 
-    /** Moved in one run, so that the disk is not busy for long; the next run goes on. */
+    /** Limits the bytes moved in one run, so that the disk is not busy for long. The next run continues. */
     private static final long MAX_MOVED_BYTES = 256L << 20;
 
-    /** Looked at in one run: of each it reads how much of which shard it has. */
+    /** Limits the files examined in one run. For each of them, the run reads how much of each shard it contains. */
     private static final int MAX_FILES = 1000;
 
     private static final long TIMEOUT_MILLIS = 200;
@@ -37,7 +36,7 @@ final class EntryReclaimer {
     private long seen = -1;
     private int unseen;
 
-    /** As {@link SpaceReclaimer}. */
+    /** The parameters are those of {@link SpaceReclaimer}. */
     EntryReclaimer(GroupStore store, LongUnaryOperator firstOffsets, LongSupplier applied, Lock applying) {
         this.store = store;
         this.firstOffsets = firstOffsets;
@@ -45,18 +44,19 @@ final class EntryReclaimer {
         this.applying = applying;
     }
 
-    /** Something was trimmed or dropped: every file has to be looked at. */
+    /** Starts a pass over all files, after a shard was trimmed or dropped. */
     void begin(RocksDatabase db) {
         unseen = db.entries().all().size();
     }
 
-    /** Looks at the next files; true when others are left for another run. */
+    /** Examines the next files, and returns true if more remain for another run. */
     boolean run(RocksDatabase db) throws RocksDBException {
         if (!lockApplying()) {
             return true;
         }
-        // Until the lock is free, firstOffsets may not know the shards of a checkpoint that was just installed: they
-        // would count as gone.
+        // Until the lock is free, firstOffsets may not know the shards of a newly installed checkpoint, and they would
+        // count as
+        // deleted.
         applying.unlock();
         long moved = 0;
         List<EntryFiles.Kept> dead = new ArrayList<>();
@@ -82,13 +82,13 @@ final class EntryReclaimer {
         return unseen > 0 || whole.size() < all.size();
     }
 
-    /** After a crash the log is applied again from what was on disk. Before that, nobody knows all blocks of the newest files. */
+    /** After a crash, the log is replayed from the durable state. Until then, not all blocks of the newest files are known. */
     private List<EntryFiles.Kept> applied(List<EntryFiles.Kept> files) {
         long index = applied.getAsLong();
         return files.stream().filter(file -> file.last() <= index).toList();
     }
 
-    /** In turn, from behind the last one that was looked at. */
+    /** Selects files in round-robin order, starting after the last one examined. */
     private List<EntryFiles.Kept> next(List<EntryFiles.Kept> all) {
         List<EntryFiles.Kept> next = new ArrayList<>();
         all.stream().filter(file -> file.first() > seen).limit(MAX_FILES).forEach(next::add);
@@ -102,7 +102,7 @@ final class EntryReclaimer {
         return next;
     }
 
-    /** What was moved, and what was forgotten, has to be on disk first: after a crash nobody may look for it in these files. */
+    /** Moves and deletions must be durable first, so that nothing refers to these files after a crash. */
     private void delete(RocksDatabase db, List<EntryFiles.Kept> dead, long moved) throws RocksDBException {
         db.flush();
         long bytes = 0;
@@ -123,7 +123,7 @@ final class EntryReclaimer {
                 moved);
     }
 
-    /** Puts the living blocks of a file into the database; false when one of them cannot be moved now. */
+    /** Moves the live blocks of a file into the database, and returns false if one of them cannot be moved now. */
     private boolean move(RocksDatabase db, EntryFiles.Kept file, FileContents contents) throws RocksDBException {
         for (FileContents.Part part : contents.parts()) {
             if (part.lives(firstOffsets) && !move(db, file, part)) {
@@ -160,7 +160,7 @@ final class EntryReclaimer {
         return true;
     }
 
-    /** Not while the log is applied: the shard may go, or the block be replaced by that of the majority. */
+    /** Excludes the apply thread, which may delete the shard or replace the block with the majority's version. */
     private boolean put(RocksDatabase db, long shardUid, RawBlock block) throws RocksDBException {
         if (!lockApplying()) {
             return false;
@@ -177,7 +177,7 @@ final class EntryReclaimer {
         }
     }
 
-    /** Who replaces the store holds this lock and waits for us. */
+    /** A thread that replaces the store holds this lock while it waits for this one. */
     private boolean lockApplying() {
         try {
             return applying.tryLock(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);

@@ -34,9 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies a checkpoint from another member to this disk, on threads {@code checkpoint-fetch-…}. After a broken
- * connection it continues where it was. When the other side no longer has the checkpoint, it begins again. It gives up
- * after several failures without progress.
+ * Copies a checkpoint from another member to the local disk, on the threads {@code checkpoint-fetch-…}. It resumes after a broken
+ * connection, and restarts if the other member no longer has the checkpoint. It gives up after several failures without progress.
  */
 public final class CheckpointFetcher implements AutoCloseable {
 
@@ -53,10 +52,10 @@ public final class CheckpointFetcher implements AutoCloseable {
     private final AtomicLong transfers = new AtomicLong();
 
     /**
-     * Fetches nothing yet.
+     * Creates a fetcher without starting a transfer.
      *
-     * @param staging directory for incoming files, of which nobody else knows
-     * @param pause between attempts
+     * @param staging the directory for incoming files, which nothing else uses
+     * @param pause the delay between attempts
      */
     public CheckpointFetcher(NodeId self, Path staging, Environment env, Channels channels, Duration pause) {
         this.self = self;
@@ -67,7 +66,7 @@ public final class CheckpointFetcher implements AutoCloseable {
         executor = Executors.newFixedThreadPool(PARALLEL, DaemonThreads.numbered("checkpoint-fetch-" + self + "-"));
     }
 
-    /** Where to fetch from; asked again before each attempt, since servers move. */
+    /** The server to fetch from. It is looked up before each attempt, because addresses can change. */
     public interface Source {
         Optional<String> endpoint();
     }
@@ -75,20 +74,20 @@ public final class CheckpointFetcher implements AutoCloseable {
     /**
      * Fetches one checkpoint of a group.
      *
-     * @param minIndex log index that it must hold at least
-     * @return a {@link DirectoryCheckpoint}, complete and synced to disk; closing it deletes the files
+     * @param minIndex the log index that the checkpoint must include
+     * @return a complete {@link DirectoryCheckpoint} that is synced to disk; closing it deletes the files
      */
     public CompletableFuture<Checkpoint> fetch(GroupId group, Source source, long minIndex) {
         return CompletableFuture.supplyAsync(() -> new Transfer(group, source, minIndex).run(), executor);
     }
 
-    /** Ends transfers under way; their futures fail. */
+    /** Cancels running transfers, whose futures then fail. */
     @Override
     public void close() {
         executor.shutdownNow();
     }
 
-    /** One transfer, on one thread. */
+    /** One transfer, which runs on one thread. */
     private final class Transfer {
 
         private final GroupId group;
@@ -101,7 +100,8 @@ public final class CheckpointFetcher implements AutoCloseable {
             this.group = group;
             this.source = source;
             this.minIndex = minIndex;
-            // A directory of its own: an earlier checkpoint of the group may still wait for its installation.
+            // Each transfer has its own directory, because an earlier checkpoint of the group may still await
+            // installation.
             String name = group + "-" + transfers.incrementAndGet();
             files = new StagedFiles(staging, name, this::progressed);
         }
@@ -173,7 +173,7 @@ public final class CheckpointFetcher implements AutoCloseable {
             return new DirectoryCheckpoint(files.dir(), position, files::delete);
         }
 
-        /** Goes on at the last byte that arrived in order, as long as the other side holds the checkpoint. */
+        /** Resumes after the last byte that arrived in order, as long as the other member holds the checkpoint. */
         private void fetch(CheckpointServiceBlockingStub stub, String id, CheckpointFile file) throws IOException {
             StagedFiles.Incoming incoming = files.create(file.getName(), file.getSize());
             while (!incoming.complete()) {
@@ -196,7 +196,7 @@ public final class CheckpointFetcher implements AutoCloseable {
             }
         }
 
-        /** Cancels the call when a chunk is refused: the other side would wait for its deadline. */
+        /** Cancels the call if a chunk is rejected, because the sender would otherwise wait until its deadline. */
         private void read(
                 CheckpointServiceBlockingStub stub, ReadCheckpointRequest request, StagedFiles.Incoming incoming)
                 throws IOException {
@@ -223,7 +223,7 @@ public final class CheckpointFetcher implements AutoCloseable {
         }
     }
 
-    /** Ends the attempts. */
+    /** Signals that no further attempt is made. */
     private static final class TooManyFailures extends IllegalStateException {
 
         private static final long serialVersionUID = 1L;
