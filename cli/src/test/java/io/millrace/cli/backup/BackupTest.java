@@ -10,8 +10,8 @@ import io.millrace.cli.backup.place.PlaceOptions;
 import io.millrace.cli.backup.place.StoredFile;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.hash.MessageDigests;
+import io.millrace.objectstore.DirectoryObjectStore;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,12 +68,25 @@ class BackupTest {
 
     /** The place, where files whose names begin so are archived. */
     private BackupPlace archived(String beginning) {
-        return (BackupPlace) Proxy.newProxyInstance(
-                BackupPlace.class.getClassLoader(),
-                new Class<?>[] {BackupPlace.class},
-                (proxy, method, arguments) -> method.getName().equals("isArchived")
-                        ? !beginning.isEmpty() && String.valueOf(arguments[0]).startsWith(beginning)
-                        : method.invoke(place, arguments));
+        return new BackupPlace(new DirectoryObjectStore(directory, "", () -> 0, problem -> ""), "") {
+            @Override
+            public boolean isArchived(String file) {
+                return !beginning.isEmpty() && file.startsWith(beginning);
+            }
+
+            @Override
+            public String locate(String name) {
+                return place.locate(name);
+            }
+
+            @Override
+            public BackupDraft begin(String folder, KeptFiles before) throws IOException {
+                return place.begin(folder, before);
+            }
+
+            @Override
+            public void close() {}
+        };
     }
 
     @Test

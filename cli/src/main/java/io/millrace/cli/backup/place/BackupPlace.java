@@ -24,7 +24,7 @@ public abstract class BackupPlace implements AutoCloseable {
     private final String prefix;
 
     /** @param prefix the prefix of all keys: empty, or ending in a slash */
-    BackupPlace(ObjectStore store, String prefix) {
+    protected BackupPlace(ObjectStore store, String prefix) {
         this.store = store;
         this.prefix = prefix;
     }
