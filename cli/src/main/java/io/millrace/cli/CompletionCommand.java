@@ -15,9 +15,8 @@ import picocli.CommandLine.Spec;
 /** {@code millrace completion}. */
 @Command(
         name = "completion",
-        description =
-                "Print a completion script for bash and zsh. It asks the cluster for the names of streams, groups, nodes and"
-                        + " policies.",
+        description = "Print a completion script for bash and zsh. The script queries the cluster for the names"
+                + " of streams, groups, nodes and policies.",
         mixinStandardHelpOptions = true,
         versionProvider = MillraceCommand.VersionLines.class,
         footer = {"", "Examples:", "  source <(millrace completion)"})

@@ -13,7 +13,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** {@code millrace help}. */
 @Command(
         name = "help",
-        description = "Show the commands, or how to use one.",
+        description = "List the commands, or show the help for one command.",
         footer = {"", "Examples:", "  millrace help", "  millrace help stream create"})
 final class HelpCommand implements Callable<Integer> {
 
@@ -21,7 +21,7 @@ final class HelpCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // by picocli
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "COMMAND", arity = "0..*", description = "The command.")
+    @Parameters(paramLabel = "COMMAND", arity = "0..*", description = "The command to show help for.")
     private List<String> command = List.of();
 
     @Override

@@ -24,7 +24,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 
-/** The root of the command line. */
+/** The root command, which registers all subcommands of {@code millrace}. */
 @Command(
         name = "millrace",
         description = "A self-hosted, replicated stream store.",
@@ -34,14 +34,14 @@ import picocli.CommandLine.IVersionProvider;
 public final class MillraceCommand {
 
     /**
-     * The command line for these arguments. Only the command that is called is set up, unless none is: setting up all of
-     * them takes longer than most of them run.
+     * Builds the command line for the given arguments. If they name a command, only that command is initialized,
+     * because initializing all commands takes longer than most of them run.
      */
     public static CommandLine commandLine(String... args) {
         return commandLine(CommandContext.system(new SystemEnvironment()), args);
     }
 
-    /** As {@link #commandLine(String...)}, with another terminal or environment. */
+    /** Like {@link #commandLine(String...)}, but uses the terminal and environment of the given context. */
     public static CommandLine commandLine(CommandContext context, String... args) {
         CommandLine root = new CommandLine(new MillraceCommand());
         Map<String, Supplier<Object>> commands = commands(context);
@@ -58,7 +58,7 @@ public final class MillraceCommand {
         return root;
     }
 
-    /** Those act as one of the servers, with its settings; the other commands are clients. */
+    /** Adds the commands that authenticate as a server, using its settings. The other commands are clients. */
     private static CommandLine withServerCommands(CommandLine cluster, CommandContext context) {
         return cluster.addSubcommand(new AuditCommand(context))
                 .addSubcommand(new SkipLostRecordsCommand(context))
@@ -84,7 +84,7 @@ public final class MillraceCommand {
         return commands;
     }
 
-    /** What {@code --version} prints. */
+    /** Provides the output of {@code --version}. */
     static final class VersionLines implements IVersionProvider {
 
         @Override

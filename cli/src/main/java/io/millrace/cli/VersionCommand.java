@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 /** {@code millrace version}. */
 @Command(
         name = "version",
-        description = "Show the version of this program; 'millrace node list' shows those of the servers.",
+        description = "Show the version of this program. 'millrace node list' shows the versions of the servers.",
         footer = {"", "Examples:", "  millrace version"})
 final class VersionCommand implements Callable<Integer> {
 

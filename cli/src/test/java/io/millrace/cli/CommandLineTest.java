@@ -232,7 +232,7 @@ class CommandLineTest {
                         new CommandContext(Terminal.system(), null, options -> cli.cluster))
                 .getUsageMessage();
 
-        assertThat(help).contains("Exit codes:").contains("no server answered in time");
+        assertThat(help).contains("Exit codes:").contains("no server responded in time");
     }
 
     private int failWith(RuntimeException failure) {

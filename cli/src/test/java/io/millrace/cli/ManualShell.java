@@ -40,6 +40,7 @@ final class ManualShell implements AutoCloseable {
         Files.copy(STAND_INS.resolve("mvnw"), work.resolve("mvnw"), StandardCopyOption.COPY_ATTRIBUTES);
         copy(ManualPage.ROOT.resolve("deploy/docker"), Files.createDirectories(work.resolve("deploy/docker")));
         link("cli", ManualPage.ROOT.resolve("cli"));
+        link("tools", ManualPage.ROOT.resolve("tools"));
         link("deploy/k8s", ManualPage.ROOT.resolve("deploy/k8s"));
     }
 

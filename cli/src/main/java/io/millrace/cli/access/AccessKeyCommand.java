@@ -18,13 +18,13 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace access-key}. */
 @Command(
         name = "access-key",
-        description = "Make and remove the keys that sign calls, of both protocols.",
+        description = "Manage the access keys that sign gRPC and Kinesis requests.",
         synopsisSubcommandLabel = "COMMAND")
 public final class AccessKeyCommand {
 
     @Command(
             name = "create",
-            description = "Make an access key. Its secret is shown this once.",
+            description = "Create an access key. Its secret is shown only once.",
             footer = {
                 "",
                 "Examples:",
@@ -38,13 +38,13 @@ public final class AccessKeyCommand {
                             names = "--description",
                             paramLabel = "TEXT",
                             defaultValue = "",
-                            description = "What it is for, at most 256 characters.")
+                            description = "Purpose of the key, up to 256 characters.")
                     String description,
             @Option(
                             names = "--user",
                             paramLabel = "USER",
                             defaultValue = "",
-                            description = "Whose key it is; without it the key may do everything.")
+                            description = "User who owns the key. A key without a user has all permissions.")
                     String user)
             throws IOException {
         return connection.run(cluster -> {
@@ -78,12 +78,12 @@ public final class AccessKeyCommand {
 
     @Command(
             name = "delete",
-            description = "Remove an access key; calls signed with it are refused from then on.",
+            description = "Delete an access key. Requests signed with it are then rejected.",
             footer = {"", "Examples:", "  millrace access-key delete MRAK2ZJ3QWERTYUIOPAS"})
     int delete(
             @Mixin ConnectionOptions connection,
             @Mixin OutputOption output,
-            @Parameters(paramLabel = "ID", description = "Id of the key.") String id)
+            @Parameters(paramLabel = "ID", description = "ID of the access key.") String id)
             throws IOException {
         return connection.run(cluster -> {
             cluster.admin().deleteAccessKey(id);

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace policy}. */
 @Command(
         name = "policy",
-        description = "Make and try policies: what users may do, in the language of AWS IAM.",
+        description = "Manage and test access policies, which use the AWS IAM policy language.",
         synopsisSubcommandLabel = "COMMAND")
 public final class PolicyCommand {
 
@@ -59,7 +59,7 @@ public final class PolicyCommand {
 
     @Command(
             name = "put",
-            description = "Make a policy, or change it, from a JSON file.",
+            description = "Create or replace a policy from a JSON file.",
             footer = {"", "Examples:", "  millrace policy put orders-only orders.json"})
     int put(
             @Mixin ConnectionOptions connection,
@@ -68,7 +68,7 @@ public final class PolicyCommand {
             @Parameters(
                             index = "1",
                             paramLabel = "FILE",
-                            description = "Document as in AWS IAM; - reads standard input.")
+                            description = "Policy document in AWS IAM format, or - for standard input.")
                     String file)
             throws IOException {
         String document = DocumentFile.read(file, connection.terminal().in());
@@ -81,7 +81,7 @@ public final class PolicyCommand {
 
     @Command(
             name = "delete",
-            description = "Remove a policy that nobody has.",
+            description = "Delete a policy that is not attached to any user or group.",
             footer = {"", "Examples:", "  millrace policy delete orders-only"})
     int delete(
             @Mixin ConnectionOptions connection,
@@ -97,14 +97,13 @@ public final class PolicyCommand {
 
     @Command(
             name = "simulate",
-            description = "Say whether a user may do something, and which statement decides it.",
+            description = "Show whether a user is allowed to perform an action, and which statement decides it.",
             footer = {
                 "",
-                "Exit code 1 when it may not.",
+                "Exits with 1 if the action is denied.",
                 "",
                 "Examples:",
-                "  millrace policy simulate --user billing --action kinesis:GetRecords"
-                        + " --resource arn:aws:kinesis:us-east-1:000000000000:stream/orders"
+                "  millrace policy simulate --user billing --action kinesis:GetRecords --resource arn:aws:kinesis:us-east-1:000000000000:stream/orders"
             })
     int simulate(
             @Mixin ConnectionOptions connection,
@@ -113,24 +112,24 @@ public final class PolicyCommand {
                             names = "--user",
                             required = true,
                             paramLabel = "NAME",
-                            description = "User, certificate/NAME or group/NAME.")
+                            description = "A user name, certificate/NAME or group/NAME.")
                     String user,
             @Option(
                             names = "--action",
                             required = true,
                             paramLabel = "ACTION",
-                            description = "Such as kinesis:PutRecord or millrace:JoinGroup.")
+                            description = "Action to test, such as kinesis:PutRecord or millrace:JoinGroup.")
                     String action,
             @Option(
                             names = "--resource",
                             paramLabel = "ARN",
                             defaultValue = "*",
-                            description = "What is touched; default ${DEFAULT-VALUE}.")
+                            description = "Resource that the action applies to (default: ${DEFAULT-VALUE}).")
                     String resource,
             @Option(
                             names = "--context",
                             paramLabel = "KEY=VALUE",
-                            description = "Value of a condition key, such as aws:SourceIp=10.0.0.7; may be repeated.")
+                            description = "Value of a condition key, such as aws:SourceIp=10.0.0.7. Can be repeated.")
                     Map<String, String> context)
             throws IOException {
         return connection.run(cluster -> {

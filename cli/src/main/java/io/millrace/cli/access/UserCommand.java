@@ -22,21 +22,24 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace user}. */
 @Command(
         name = "user",
-        description = "Say who may do what: users, certificates, and groups of them, with their policies.",
+        description = "Manage users, certificate identities and groups, and the policies attached to them.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
-            "A NAME without a slash is a user, whose access keys `millrace access-key create --user NAME` makes.",
-            "certificate/NAME is who shows a client certificate of that name, oidc/ISSUER/NAME who has a token of an identity provider;",
-            "group/NAME is a group, of either of them or by the provider's word."
+            "A NAME without a slash is a user. Create access keys for a user with `millrace "
+                    + "access-key create --user NAME`.",
+            "",
+            "certificate/NAME is a caller that presents a client certificate with that name. "
+                    + "oidc/ISSUER/NAME is a caller with a token from an identity provider. group/NAME is a "
+                    + "group; its members are assigned here or by the identity provider."
         })
 public final class UserCommand {
 
-    private static final String NAME = "User, certificate/NAME, oidc/ISSUER/NAME or group/NAME.";
+    private static final String NAME = "A user name, certificate/NAME, oidc/ISSUER/NAME or group/NAME.";
 
     @Command(
             name = "create",
-            description = "Make a user, or a group.",
+            description = "Create a user or group.",
             footer = {
                 "",
                 "Examples:",
@@ -52,9 +55,9 @@ public final class UserCommand {
                             names = "--policy",
                             paramLabel = "POLICY",
                             split = ",",
-                            description = "What it may do; `millrace policy list` shows them.")
+                            description = "Policies to attach. `millrace policy list` shows the available ones.")
                     List<String> policies,
-            @Option(names = "--group", paramLabel = "GROUP", split = ",", description = "Groups that it is in.")
+            @Option(names = "--group", paramLabel = "GROUP", split = ",", description = "Groups to add the user to.")
                     List<String> groups)
             throws IOException {
         return connection.run(cluster -> {
@@ -75,7 +78,7 @@ public final class UserCommand {
 
     @Command(
             name = "list",
-            description = "List everybody who has policies.",
+            description = "List the users and groups with their policies.",
             footer = {"", "Examples:", "  millrace user list"})
     int list(@Mixin ConnectionOptions connection, @Mixin OutputOption output) throws IOException {
         return connection.run(cluster -> {
@@ -90,7 +93,7 @@ public final class UserCommand {
 
     @Command(
             name = "attach",
-            description = "Give a user or group a policy.",
+            description = "Attach a policy to a user or group.",
             footer = {"", "Examples:", "  millrace user attach billing ReadOnly"})
     int attach(@Mixin ConnectionOptions connection, @Mixin OutputOption output, @Mixin Attachment attachment)
             throws IOException {
@@ -103,7 +106,7 @@ public final class UserCommand {
 
     @Command(
             name = "detach",
-            description = "Take a policy from a user or group.",
+            description = "Detach a policy from a user or group.",
             footer = {"", "Examples:", "  millrace user detach billing ReadOnly"})
     int detach(@Mixin ConnectionOptions connection, @Mixin OutputOption output, @Mixin Attachment attachment)
             throws IOException {
@@ -117,7 +120,7 @@ public final class UserCommand {
 
     @Command(
             name = "delete",
-            description = "Remove a user or group: it may do nothing any more.",
+            description = "Delete a user or group, which revokes all of its permissions.",
             footer = {"", "Examples:", "  millrace user delete billing"})
     int delete(
             @Mixin ConnectionOptions connection,
@@ -133,7 +136,7 @@ public final class UserCommand {
 
     @Command(
             name = "whoami",
-            description = "Show who the servers take this command for.",
+            description = "Show the identity that the servers authenticate this command as.",
             footer = {"", "Examples:", "  millrace user whoami --access-key MRAK2ZJ3QWERTYUIOPAS"})
     int whoami(@Mixin ConnectionOptions connection, @Mixin OutputOption output) throws IOException {
         return connection.run(cluster -> {

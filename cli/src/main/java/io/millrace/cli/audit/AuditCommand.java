@@ -24,12 +24,15 @@ import picocli.CommandLine.Option;
 @Command(
         name = "audit",
         description =
-                "Compare the replicas of each group with each other, now; the servers do it every audit.period anyway.",
+                "Compare the replicas of each replica group now. The servers also do this once every audit.period.",
         footer = {
             "",
-            "What a minority has wrong is replaced by the majority's blocks. Reads audit.read-rate bytes per second on each",
-            "server. With --wait or --status it ends with 1 when replicas are left that differ or could not be compared.",
-            "Needs the settings of any server of the cluster, for cluster.secret and TLS.",
+            "Blocks that differ on a minority of the replicas are replaced with those of the "
+                    + "majority. Each server reads at audit.read-rate bytes per second. With --wait or "
+                    + "--status, the command exits with 1 if any replicas still differ or could not be "
+                    + "compared.",
+            "",
+            "The command needs the settings of any server in the cluster, for cluster.secret and TLS.",
             "",
             "Examples:",
             "  millrace cluster audit --wait --config /etc/millrace/millrace.yaml",
@@ -46,17 +49,21 @@ public final class AuditCommand implements Callable<Integer> {
     @Mixin
     private final OutputOption output;
 
-    @Option(names = "--stream", paramLabel = "NAME", defaultValue = "", description = "Only shards of this stream.")
+    @Option(
+            names = "--stream",
+            paramLabel = "NAME",
+            defaultValue = "",
+            description = "Audit only the shards of this stream.")
     private String stream = "";
 
     @Option(
             names = "--group",
             paramLabel = "NUMBER",
             split = ",",
-            description = "Only these replica groups; without it all.")
+            description = "Audit only these replica groups (default: all).")
     private List<Integer> groups = List.of();
 
-    @Option(names = "--wait", description = "Wait for the end and say what was found.")
+    @Option(names = "--wait", description = "Wait for the audit to finish, and report its findings.")
     private boolean wait;
 
     @Option(
@@ -64,10 +71,12 @@ public final class AuditCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = DurationConverter.class,
             defaultValue = "1d",
-            description = "How long to wait; default ${DEFAULT-VALUE}.")
+            description = "Maximum time to wait (default: ${DEFAULT-VALUE}).")
     private Duration timeout = Duration.ZERO;
 
-    @Option(names = "--status", description = "Begin nothing; say how far audits are and what was found last.")
+    @Option(
+            names = "--status",
+            description = "Show the progress of audits and their latest findings, without starting one.")
     private boolean status;
 
     /** The command, with what it needs from the outside. */

@@ -29,9 +29,11 @@ import picocli.CommandLine.Parameters;
         description = "List the records of a stream that are corrupt on every replica, and let readers skip them.",
         footer = {
             "",
-            "Readers stop at such records until they are skipped. Skipping cannot be undone: the records are deleted, and",
-            "their sequence numbers stay unused. Without --yes the command only lists them. 'millrace cluster audit' finds",
-            "those that no reader has reached yet. Needs the settings of any server, for cluster.secret and TLS.",
+            "Readers stop at such records until they are skipped. Skipping cannot be undone: the "
+                    + "records are deleted, and their sequence numbers stay unused. Without --yes, the command "
+                    + "only lists them. 'millrace cluster audit' finds those that no reader has reached yet.",
+            "",
+            "The command needs the settings of any server in the cluster, for cluster.secret and TLS.",
             "",
             "Examples:",
             "  millrace cluster skip-lost-records orders --config /etc/millrace/millrace.yaml",

@@ -21,16 +21,16 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace cluster}. */
 @Command(
         name = "cluster",
-        description = "Show the servers and replica groups, and what may be done to them.",
+        description = "Inspect and maintain the servers and replica groups.",
         synopsisSubcommandLabel = "COMMAND")
 public final class ClusterCommand {
 
     @Command(
             name = "status",
-            description = "Show nodes, replica groups, leaders and what is wrong.",
+            description = "Show the nodes, replica groups and leaders, and any problems.",
             footer = {
                 "",
-                "Ends with 1 when something is wrong, so that scripts can ask.",
+                "Exits with 1 if there is a problem, so that scripts can check the cluster.",
                 "",
                 "Examples:",
                 "  millrace cluster status",
@@ -46,12 +46,12 @@ public final class ClusterCommand {
 
     @Command(
             name = "can-stop",
-            description =
-                    "Whether a server can be stopped now without a pause: the others have a majority and caught up.",
+            description = "Check whether a server can be stopped now without an interruption, which requires that "
+                    + "the other servers form a majority and have caught up.",
             footer = {
                 "",
-                "Ends with 0 when it can and with 1 when it cannot, so that rolling restarts can wait for it. The server",
-                "that stops hands its leaders over by itself.",
+                "Exits with 0 if the server can be stopped and with 1 if it cannot, so that a rolling "
+                        + "restart can wait for it. A server transfers its leaderships automatically when it stops.",
                 "",
                 "Examples:",
                 "  millrace cluster can-stop n1 --claim && systemctl restart millrace",
@@ -62,20 +62,22 @@ public final class ClusterCommand {
             @Mixin OutputOption output,
             @Option(
                             names = "--claim",
-                            description = "It is about to stop: no other one may until it is back, or for a minute.")
+                            description =
+                                    "Declare that the server is about to stop. No other server is cleared to stop until this "
+                                            + "one is back or a minute has passed.")
                     boolean claim,
-            @Option(names = "--wait", description = "Wait until it can.") boolean wait,
+            @Option(names = "--wait", description = "Wait until the server can be stopped.") boolean wait,
             @Option(
                             names = "--wait-timeout",
                             paramLabel = "TIME",
                             converter = DurationConverter.class,
                             defaultValue = "2m",
-                            description = "How long to wait; default ${DEFAULT-VALUE}.")
+                            description = "Maximum time to wait (default: ${DEFAULT-VALUE}).")
                     Duration timeout,
             @Parameters(
                             paramLabel = "NODE",
                             defaultValue = "${env:MILLRACE_NODE_ID}",
-                            description = "Name of the server; else MILLRACE_NODE_ID.")
+                            description = "Name of the server (default: MILLRACE_NODE_ID).")
                     String node)
             throws IOException {
         return connection.run(cluster -> {
@@ -96,12 +98,13 @@ public final class ClusterCommand {
 
     @Command(
             name = "finalize-upgrade",
-            description =
-                    "Let the cluster use what its servers' version can do; there is no way back to the one before.",
+            description = "Enable the features of the version that the servers run. The upgrade cannot be rolled "
+                    + "back afterward.",
             footer = {
                 "",
-                "Until then servers can go back to the version from which they were upgraded. Refused while a server does not",
-                "run or runs an earlier version. Does no harm when there is nothing to finalise.",
+                "Until the upgrade is finalized, servers can be rolled back to the previous version. The "
+                        + "command is rejected while any server is down or runs an earlier version. It has no "
+                        + "effect if there is nothing to finalize.",
                 "",
                 "Examples:",
                 "  millrace cluster finalize-upgrade"

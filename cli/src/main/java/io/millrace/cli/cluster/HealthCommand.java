@@ -20,10 +20,11 @@ import picocli.CommandLine.Option;
 /** {@code millrace health}: for container health checks and probes that cannot speak HTTP. */
 @Command(
         name = "health",
-        description = "Ask one server's admin port whether it is ready.",
+        description = "Check through its admin port whether a server is ready.",
         footer = {
             "",
-            "Ends with 0 when the server is ready (or alive, with --live), with 1 when it is not, with 3 when it does not answer.",
+            "Exits with 0 if the server is ready (or alive, with --live), with 1 if it is not, and "
+                    + "with 3 if it does not respond.",
             "",
             "Examples:",
             "  millrace health",
@@ -38,10 +39,11 @@ public final class HealthCommand implements Callable<Integer> {
             paramLabel = "HOST:PORT",
             converter = EndpointConverter.OfHealthPages.class,
             defaultValue = "${env:MILLRACE_ADMIN:-127.0.0.1:7402}",
-            description = "The server's admin port; else MILLRACE_ADMIN. Now: ${DEFAULT-VALUE}.")
+            description =
+                    "Address of the server's admin port. Can also be set with MILLRACE_ADMIN (default: ${DEFAULT-VALUE}).")
     private Endpoint admin = new Endpoint("127.0.0.1", Endpoint.ADMIN_PORT);
 
-    @Option(names = "--live", description = "Ask whether the process works at all, not whether it is ready.")
+    @Option(names = "--live", description = "Check whether the process is alive instead of whether it is ready.")
     private boolean live;
 
     @Option(
@@ -49,7 +51,7 @@ public final class HealthCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = DurationConverter.class,
             defaultValue = "5s",
-            description = "How long the answer may take; default ${DEFAULT-VALUE}.")
+            description = "Maximum time to wait for the response (default: ${DEFAULT-VALUE}).")
     private Duration timeout = Duration.ZERO;
 
     HealthCommand(CommandContext context) {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 /** {@code millrace limits}. */
 @Command(
         name = "limits",
-        description = "Show the limits that are in force and how much is used.",
+        description = "Show the limits in effect and the current usage.",
         footer = {"", "Examples:", "  millrace limits", "  millrace limits -o json"})
 public final class LimitsCommand implements Callable<Integer> {
 

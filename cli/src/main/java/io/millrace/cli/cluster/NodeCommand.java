@@ -20,13 +20,13 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace node}. */
 @Command(
         name = "node",
-        description = "Show, drain and remove the nodes of a cluster.",
+        description = "List, drain and remove the nodes of a cluster.",
         synopsisSubcommandLabel = "COMMAND")
 public final class NodeCommand {
 
     @Command(
             name = "list",
-            description = "Show the nodes, and the replicas that are being moved.",
+            description = "List the nodes, and the replicas that are being moved.",
             footer = {"", "Examples:", "  millrace node list"})
     int list(@Mixin ConnectionOptions connection, @Mixin OutputOption output) throws IOException {
         return connection.run(cluster -> {
@@ -37,11 +37,13 @@ public final class NodeCommand {
 
     @Command(
             name = "drain",
-            description = "Move all replicas of a node to other nodes and wait until it holds none.",
+            description = "Move all replicas of a node to other nodes, and wait until it has none left.",
             footer = {
                 "",
-                "Refused when a group has no other node in a free zone, or when one of its other replicas is not well.",
-                "The node goes on serving what it still holds. It can be a dead one, whose replicas are then made anew.",
+                "The command is rejected if a replica group has no other node in a free zone, or if one "
+                        + "of its other replicas is unhealthy. The node continues to serve the replicas that it "
+                        + "still holds. A dead node can also be drained; its replicas are then rebuilt on other "
+                        + "nodes.",
                 "",
                 "Examples:",
                 "  millrace node drain n4",
@@ -52,7 +54,10 @@ public final class NodeCommand {
             @Mixin ConnectionOptions connection,
             @Mixin OutputOption output,
             @Mixin WaitOptions wait,
-            @Option(names = "--cancel", description = "Let it take replicas again; what was moved stays moved.")
+            @Option(
+                            names = "--cancel",
+                            description =
+                                    "Allow the node to accept replicas again. Replicas that have already moved are not moved back.")
                     boolean cancel,
             @Parameters(paramLabel = "NODE", description = "Name of the node.") String node)
             throws IOException {
@@ -77,10 +82,11 @@ public final class NodeCommand {
 
     @Command(
             name = "remove",
-            description = "Forget a node that holds no replicas and has been stopped.",
+            description = "Remove a stopped node that holds no replicas.",
             footer = {
                 "",
-                "One that did not stop in order, because it was killed or its machine was lost, can be removed some seconds later.",
+                "A node that did not shut down cleanly, because it was killed or its machine was lost, "
+                        + "can be removed after a few seconds.",
                 "",
                 "Examples:",
                 "  millrace node remove n4"

@@ -19,10 +19,12 @@ import picocli.CommandLine.Option;
 /** {@code millrace plan}: a calculator, which asks no cluster. */
 @Command(
         name = "plan",
-        description = "How many servers a load needs, and how big, from measured figures (docs/sizing.md).",
+        description = "Estimate the number and size of the servers that a workload needs, based on the "
+                + "measurements in docs/sizing.md.",
         footer = {
             "",
-            "Asks no cluster. Leaves room for the loss of a zone: half of the CPU and 30 %% of the disk.",
+            "The command does not contact a cluster. The estimate leaves headroom for the loss of a "
+                    + "zone: half of the CPU and 30%% of the disk.",
             "",
             "Examples:",
             "  millrace plan --write 50MB/s --shards 200 --retention 7d --consumers 5",
@@ -38,10 +40,10 @@ public final class PlanCommand implements Callable<Integer> {
             required = true,
             paramLabel = "RATE",
             converter = ByteCountConverter.class,
-            description = "Data written per second, such as 50MB/s.")
+            description = "Write throughput, such as 50MB/s.")
     private double write;
 
-    @Option(names = "--shards", description = "Open shards; default: as many as the rate needs.")
+    @Option(names = "--shards", description = "Number of open shards (default: as many as the throughput requires).")
     private int shards;
 
     @Option(
@@ -49,13 +51,16 @@ public final class PlanCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = DurationConverter.class,
             defaultValue = "24h",
-            description = "How long records are kept; default ${DEFAULT-VALUE}.")
+            description = "Retention period (default: ${DEFAULT-VALUE}).")
     private Duration retention = Duration.ZERO;
 
-    @Option(names = "--consumers", defaultValue = "1", description = "Readers of everything; default ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--consumers",
+            defaultValue = "1",
+            description = "Number of consumers that each read all data (default: ${DEFAULT-VALUE}).")
     private int consumers;
 
-    @Option(names = "--cores", defaultValue = "8", description = "Cores of a server; default ${DEFAULT-VALUE}.")
+    @Option(names = "--cores", defaultValue = "8", description = "CPU cores per server (default: ${DEFAULT-VALUE}).")
     private int cores;
 
     @Option(
@@ -63,7 +68,7 @@ public final class PlanCommand implements Callable<Integer> {
             paramLabel = "SIZE",
             converter = ByteCountConverter.class,
             defaultValue = "0B",
-            description = "Disk of a server, such as 2TB; default: whatever it takes.")
+            description = "Disk size per server, such as 2TB (default: as much as is needed).")
     private double disk;
 
     PlanCommand(CommandContext context) {

@@ -45,8 +45,8 @@ public final class ConnectionOptions {
             paramLabel = "HOST:PORT",
             converter = EndpointConverter.class,
             defaultValue = "${env:MILLRACE_ENDPOINT:-127.0.0.1:7400}",
-            description =
-                    "Any server of the cluster, or several with commas; else MILLRACE_ENDPOINT. Now: ${DEFAULT-VALUE}.")
+            description = "Address of any server in the cluster, or a comma-separated list. Can also be set with "
+                    + "MILLRACE_ENDPOINT (default: ${DEFAULT-VALUE}).")
     private List<Endpoint> endpoints = List.of();
 
     @Option(
@@ -55,13 +55,13 @@ public final class ConnectionOptions {
             paramLabel = "TIME",
             converter = DurationConverter.class,
             defaultValue = "10s",
-            description = "How long a call may take; default ${DEFAULT-VALUE}.")
+            description = "Timeout for each request (default: ${DEFAULT-VALUE}).")
     private Duration timeout = Duration.ZERO;
 
     @Option(
             order = 103,
             names = {"-q", "--quiet"},
-            description = "No progress and no remarks, only the result.")
+            description = "Print only the result, without progress or notices.")
     private boolean quiet;
 
     @Option(order = 104, names = "--verbose", description = "Show the stack trace of a failure.")

@@ -23,24 +23,24 @@ final class CredentialOptions {
             order = 105,
             names = "--access-key",
             paramLabel = "ID[:SECRET]",
-            description = "Sign calls with this access key; else MILLRACE_ACCESS_KEY_ID. The secret may come from"
-                    + " MILLRACE_SECRET_ACCESS_KEY, which no list of processes shows.")
+            description = "Sign requests with this access key (default: MILLRACE_ACCESS_KEY_ID). Pass the secret in"
+                    + " MILLRACE_SECRET_ACCESS_KEY to keep it out of process listings.")
     private @Nullable String accessKey;
 
     @Option(
             order = 106,
             names = "--server-settings",
             paramLabel = "FILE",
-            description =
-                    "Call as a server of the cluster: with address, TLS and cluster.secret from its settings file. Makes the"
-                            + " first access key.")
+            description = "Authenticate as a server of the cluster, using the address, TLS settings and "
+                    + "cluster.secret in its settings file. Use this to create the first access key.")
     private @Nullable Path serverSettings;
 
     @Option(
             order = 107,
             names = "--token-file",
             paramLabel = "FILE",
-            description = "Call with the identity provider's token in this file; else MILLRACE_TOKEN_FILE.")
+            description =
+                    "Authenticate with the identity provider's token in this file (default: MILLRACE_TOKEN_FILE).")
     private @Nullable Path tokenFile;
 
     private @Nullable ServerConfig server;

@@ -11,24 +11,28 @@ final class TlsOptions {
             order = 111,
             names = "--tls",
             required = true,
-            description = "Speak TLS; servers are checked against the JDK's certificate authorities.")
+            description = "Connect with TLS, and verify servers against the JDK's certificate authorities.")
     private boolean enabled;
 
     @Option(
             order = 112,
             names = "--tls-ca",
             paramLabel = "FILE",
-            description = "Trust the certificates in this PEM file instead.")
+            description = "Trust the certificates in this PEM file instead of the JDK's.")
     private @Nullable Path authorities;
 
     @Option(
             order = 113,
             names = "--tls-cert",
             paramLabel = "FILE",
-            description = "Own certificate, PEM; needs --tls-ca and --tls-key.")
+            description = "Client certificate in PEM format. Requires --tls-ca and --tls-key.")
     private @Nullable Path certificate;
 
-    @Option(order = 114, names = "--tls-key", paramLabel = "FILE", description = "Key of the own certificate, PEM.")
+    @Option(
+            order = 114,
+            names = "--tls-key",
+            paramLabel = "FILE",
+            description = "Private key of the client certificate, in PEM format.")
     private @Nullable Path key;
 
     boolean isEnabled() {

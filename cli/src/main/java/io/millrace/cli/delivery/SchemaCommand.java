@@ -21,11 +21,11 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace schema}. */
 @Command(
         name = "schema",
-        description = "Write down which columns records become in Parquet files.",
+        description = "Manage the schemas that map records to the columns of Parquet files.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
-            "A schema is a text with a line for each column, its name and its type:",
+            "A schema is a text file with one line per column, which gives its name and type:",
             "",
             "  id        integer",
             "  total     decimal(10,2)",
@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
             "  items     [{sku text, count integer}]",
             "",
             "Types: text, integer (64 bits), int, smallint, tinyint, double, float,",
-            "decimal(DIGITS,BEHIND THE POINT), boolean, timestamp, date, binary, map<KEY,TYPE>."
+            "decimal(PRECISION,SCALE), boolean, timestamp, date, binary, map<KEY,TYPE>."
         })
 public final class SchemaCommand {
 
@@ -46,17 +46,20 @@ public final class SchemaCommand {
 
     @Command(
             name = "put",
-            description = "Store a schema, or change it. Deliveries go by it from the next object on.",
+            description = "Create or replace a schema. Deliveries use it starting with their next object.",
             footer = {"", "Examples:", "  millrace schema put orders orders.schema"})
     int put(
             @Mixin ConnectionOptions connection,
             @Mixin OutputOption output,
-            @Parameters(index = "0", paramLabel = "NAME", description = "1 to 128 letters, digits, '_', '.' or '-'.")
+            @Parameters(
+                            index = "0",
+                            paramLabel = "NAME",
+                            description = "Name of the schema: 1 to 128 letters, digits, '_', '.' or '-'.")
                     String name,
             @Parameters(
                             index = "1",
                             paramLabel = "FILE",
-                            description = "A line for each column; - reads standard input.")
+                            description = "File with one line per column, or - for standard input.")
                     String file)
             throws IOException {
         Schema schema =
@@ -81,7 +84,7 @@ public final class SchemaCommand {
 
     @Command(
             name = "guess",
-            description = "Make a schema from a sample of records, to look over and to put.",
+            description = "Infer a schema from sample records. Review it, and then store it with `put`.",
             footer = {
                 "",
                 "Examples:",
@@ -91,7 +94,8 @@ public final class SchemaCommand {
     int guess(
             @Parameters(
                             paramLabel = "FILE",
-                            description = "JSON objects, one behind the other or in a list; - reads standard input.")
+                            description =
+                                    "File of JSON objects, either concatenated or in an array, or - for standard input.")
                     String file)
             throws IOException {
         SchemaGuess.of(DocumentFile.beginning(file, context.terminal().in()))
@@ -123,7 +127,7 @@ public final class SchemaCommand {
 
     @Command(
             name = "describe",
-            description = "Print a schema, as `put` takes it.",
+            description = "Print a schema in the format that `put` accepts.",
             footer = {"", "Examples:", "  millrace schema describe orders > orders.schema"})
     int describe(
             @Mixin ConnectionOptions connection,
@@ -146,7 +150,7 @@ public final class SchemaCommand {
 
     @Command(
             name = "delete",
-            description = "Forget a schema that no delivery has.",
+            description = "Delete a schema that no delivery uses.",
             footer = {"", "Examples:", "  millrace schema delete orders"})
     int delete(
             @Mixin ConnectionOptions connection,

@@ -17,27 +17,30 @@ final class SearchOptions {
     @Option(
             names = {"--opensearch", "--elasticsearch"},
             paramLabel = "URL",
-            description =
-                    "Put each record as a document into this cluster, such as https://search.example.com:9200; the"
-                            + " bucket gets what is never indexed.")
+            description = "Index each record as a document in this OpenSearch cluster, such as "
+                    + "https://search.example.com:9200. Records that cannot be indexed go to the bucket.")
     private Optional<String> url = Optional.empty();
 
-    @Option(names = "--index", paramLabel = "NAME", description = "Name of the index; default the stream's name.")
+    @Option(
+            names = "--index",
+            paramLabel = "NAME",
+            description = "Name of the index (default: the name of the stream).")
     private Optional<String> index = Optional.empty();
 
     @Option(
             names = "--rotation",
             paramLabel = "TIME",
-            description = "When the next index begins: none, hour, day, week or month; default day.")
+            description = "Index rotation period: none, hour, day, week or month (default: day).")
     private Optional<Rotation> rotation = Optional.empty();
 
-    @Option(names = "--user", paramLabel = "NAME", description = "Who logs in to the cluster.")
+    @Option(names = "--user", paramLabel = "NAME", description = "User name for the OpenSearch cluster.")
     private Optional<String> user = Optional.empty();
 
     @Option(
             names = "--access-key-file",
             paramLabel = "FILE",
-            description = "The user's password, or without --user an API key; '-' reads it from standard input.")
+            description =
+                    "File that contains the user's password or, without --user, an API key. Use - for standard input.")
     private Optional<String> accessKeyFile = Optional.empty();
 
     /** Whether any of them is given. */

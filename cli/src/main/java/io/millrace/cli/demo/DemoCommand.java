@@ -16,12 +16,13 @@ import picocli.CommandLine.Option;
 /** {@code millrace demo}. */
 @Command(
         name = "demo",
-        description = "Run a real web log through a cluster of three servers that loses one on the way, and check that"
-                + " every line comes out as it went in.",
+        description = "Send a real web server log through a three-server cluster, kill one server along the "
+                + "way, and verify that every line is read back unchanged.",
         footer = {
             "",
-            "Starts its own servers on free ports of this machine, with data in a temporary",
-            "directory, and leaves nothing behind. Ends with 0 only if all was verified.",
+            "The demo starts its own servers on free ports of this machine, stores their data in a "
+                    + "temporary directory, and cleans up afterward. It exits with 0 only if every check "
+                    + "passes.",
             "",
             "Examples:",
             "  millrace demo",
@@ -37,7 +38,8 @@ public final class DemoCommand implements Callable<Integer> {
             names = "--seconds",
             paramLabel = "N",
             defaultValue = "20",
-            description = "How long the writing takes, at least " + SHORTEST + "; default ${DEFAULT-VALUE}.")
+            description =
+                    "Duration of the write phase in seconds, at least " + SHORTEST + " (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
     @Option(

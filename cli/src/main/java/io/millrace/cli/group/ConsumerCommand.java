@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 /** {@code millrace consumer}. */
 @Command(
         name = "consumer",
-        description = "Register and show consumers, each with its own 2 MB/s per shard.",
+        description = "Manage registered consumers, each of which has a dedicated 2 MB/s per shard.",
         synopsisSubcommandLabel = "COMMAND")
 public final class ConsumerCommand {
 
@@ -61,7 +61,7 @@ public final class ConsumerCommand {
 
     @Command(
             name = "deregister",
-            description = "Remove a registered consumer.",
+            description = "Deregister a consumer.",
             footer = {"", "Examples:", "  millrace consumer deregister orders billing"})
     int deregister(@Mixin ConnectionOptions connection, @Mixin OutputOption output, @Mixin ConsumerArguments consumer)
             throws IOException {

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace group}. */
 @Command(
         name = "group",
-        description = "Show consumer groups, how far they are and why not further; reset and delete stopped ones.",
+        description = "Inspect consumer groups and their lag, and reset or delete stopped groups.",
         synopsisSubcommandLabel = "COMMAND")
 public final class GroupCommand {
 
@@ -69,7 +69,7 @@ public final class GroupCommand {
 
     @Command(
             name = "lag",
-            description = "Show how far a group is behind: records, bytes (estimated) and time, for each shard.",
+            description = "Show a group's lag on each shard, in records, estimated bytes and time.",
             footer = {"", "Examples:", "  millrace group lag billing", "  millrace group lag billing -o json"})
     int lag(@Mixin ConnectionOptions connection, @Mixin OutputOption output, @Mixin GroupArgument group)
             throws IOException {
@@ -82,13 +82,13 @@ public final class GroupCommand {
 
     @Command(
             name = "explain",
-            description = "Say of each shard why a worker holds it or why none does.",
+            description = "Explain for each shard why a worker holds its lease, or why none does.",
             footer = {"", "Examples:", "  millrace group explain billing", "  millrace group explain billing --unheld"})
     int explain(
             @Mixin ConnectionOptions connection,
             @Mixin OutputOption output,
             @Mixin GroupArgument group,
-            @Option(names = "--unheld", description = "Only shards that should be read and that nobody holds.")
+            @Option(names = "--unheld", description = "Show only shards that should be read but that no worker holds.")
                     boolean unheld)
             throws IOException {
         return connection.run(cluster -> {
@@ -106,10 +106,11 @@ public final class GroupCommand {
 
     @Command(
             name = "reset",
-            description = "Let a stopped group start elsewhere; its checkpoints of the streams are forgotten.",
+            description =
+                    "Set a new start position for a stopped group, and discard its checkpoints for those streams.",
             footer = {
                 "",
-                "The group must have no workers. --to is TRIM_HORIZON, LATEST, a time, or an age.",
+                "The group must have no workers. --to accepts TRIM_HORIZON, LATEST, a time or an age.",
                 "",
                 "Examples:",
                 "  millrace group reset billing --to TRIM_HORIZON",
@@ -125,12 +126,12 @@ public final class GroupCommand {
                             required = true,
                             paramLabel = "START",
                             converter = Start.Converter.class,
-                            description = "Where to start: TRIM_HORIZON, LATEST, a time or an age.")
+                            description = "Start position: TRIM_HORIZON, LATEST, a time or an age.")
                     Start start,
             @Option(
                             names = "--stream",
                             paramLabel = "STREAM",
-                            description = "Only this stream, or these; else all that the group reads.")
+                            description = "Reset only these streams (default: all streams that the group reads).")
                     @Nullable
                     List<String> streams)
             throws IOException {
@@ -167,11 +168,12 @@ public final class GroupCommand {
     @Command(
             name = "import",
             description =
-                    "Take over an application of the Kinesis Client Library with its checkpoints, from an export of its lease table.",
+                    "Import a Kinesis Client Library application and its checkpoints from an export of its lease table.",
             footer = {
                 "",
-                "FILE is what `aws dynamodb scan --table-name NAME` prints, or one that DynamoDB has exported to S3 as JSON; .gz too.",
-                "Stop the application first. Leases that are here already stay as they are.",
+                "FILE is the output of `aws dynamodb scan --table-name NAME`, or a JSON file that "
+                        + "DynamoDB exported to S3. It can be gzip-compressed (.gz). Stop the application first. "
+                        + "Leases that already exist in the cluster are not changed.",
                 "",
                 "Examples:",
                 "  aws dynamodb scan --table-name billing > billing.json",
@@ -181,11 +183,12 @@ public final class GroupCommand {
     int importLeases(
             @Mixin ConnectionOptions connection,
             @Mixin OutputOption output,
-            @Parameters(paramLabel = "FILE", arity = "1..*", description = "The export.") List<Path> files,
+            @Parameters(paramLabel = "FILE", arity = "1..*", description = "Export of the lease table.")
+                    List<Path> files,
             @Option(
                             names = "--name",
                             paramLabel = "APPLICATION",
-                            description = "Name of the application; else that of the file up to its first dot.")
+                            description = "Name of the application (default: the file name up to its first dot).")
                     @Nullable
                     String name)
             throws IOException {
@@ -213,7 +216,7 @@ public final class GroupCommand {
 
     @Command(
             name = "delete",
-            description = "Forget a stopped group and its checkpoints.",
+            description = "Delete a stopped group and its checkpoints.",
             footer = {"", "Examples:", "  millrace group delete billing"})
     int delete(@Mixin ConnectionOptions connection, @Mixin OutputOption output, @Mixin GroupArgument group)
             throws IOException {

@@ -15,10 +15,12 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace cluster log-level}. */
 @Command(
         name = "log-level",
-        description = "Change how much servers log, without a restart.",
+        description = "Change the log level of servers without a restart.",
         footer = {
             "",
-            "Lasts until the server restarts. Needs the settings of any server of the cluster, for cluster.secret and TLS.",
+            "The change lasts until the server restarts.",
+            "",
+            "The command needs the settings of any server in the cluster, for cluster.secret and TLS.",
             "",
             "Examples:",
             "  millrace cluster log-level debug --config /etc/millrace/millrace.yaml",
@@ -37,13 +39,17 @@ public final class LogLevelCommand implements Callable<Integer> {
             names = "--logger",
             paramLabel = "NAME",
             defaultValue = "",
-            description = "Package or class, such as io.millrace.raft; without it all of Millrace's own lines.")
+            description = "Package or class, such as io.millrace.raft (default: all Millrace loggers).")
     private String logger = "";
 
-    @Option(names = "--node", paramLabel = "NODE", split = ",", description = "Only these servers; without it all.")
+    @Option(
+            names = "--node",
+            paramLabel = "NODE",
+            split = ",",
+            description = "Change only these servers (default: all).")
     private List<String> nodes = List.of();
 
-    @Parameters(paramLabel = "LEVEL", description = "trace, debug, info, warn or error.")
+    @Parameters(paramLabel = "LEVEL", description = "Log level: trace, debug, info, warn or error.")
     private String level = "";
 
     /** The command, with what it needs from the outside. */

@@ -15,12 +15,15 @@ import picocli.CommandLine.Option;
 /** {@code millrace cluster reload}. */
 @Command(
         name = "reload",
-        description = "Have servers read their settings and certificates again and apply what needs no restart.",
+        description = "Reload the settings and certificates of servers, and apply the changes that do not "
+                + "require a restart.",
         footer = {
             "",
-            "docs/configuration.md says which settings those are: limits, watermarks of the disks, audits, write.linger, the",
-            "log level. A file that is not right changes nothing. Servers look at their certificates each minute anyway. Needs",
-            "the settings of any server of the cluster, for cluster.secret and TLS.",
+            "docs/configuration.md lists the settings that can be reloaded: limits, disk watermarks, "
+                    + "audits, write.linger and the log level. An invalid file changes nothing. Servers also "
+                    + "check their certificates for changes every minute.",
+            "",
+            "The command needs the settings of any server in the cluster, for cluster.secret and TLS.",
             "",
             "Examples:",
             "  millrace cluster reload --config /etc/millrace/millrace.yaml",
@@ -35,7 +38,11 @@ public final class ReloadCommand implements Callable<Integer> {
     @Mixin
     private final ServersOptions servers = new ServersOptions();
 
-    @Option(names = "--node", paramLabel = "NODE", split = ",", description = "Only these servers; without it all.")
+    @Option(
+            names = "--node",
+            paramLabel = "NODE",
+            split = ",",
+            description = "Reload only these servers (default: all).")
     private List<String> nodes = List.of();
 
     /** The command, with what it needs from the outside. */

@@ -16,7 +16,7 @@ public final class OutputOption {
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             defaultValue = "table",
-            description = "table or json; default ${DEFAULT-VALUE}.")
+            description = "Output format: table or json (default: ${DEFAULT-VALUE}).")
     private OutputFormat format = OutputFormat.TABLE;
 
     /** The option, for a command that is made with its context. */

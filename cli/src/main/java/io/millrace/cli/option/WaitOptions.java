@@ -13,7 +13,7 @@ public final class WaitOptions {
             negatable = true,
             defaultValue = "true",
             fallbackValue = "true",
-            description = "Wait until it is done (default), or return at once with --no-wait.")
+            description = "Wait for the operation to finish (the default). --no-wait returns immediately.")
     private boolean wait = true;
 
     @Option(
@@ -21,7 +21,7 @@ public final class WaitOptions {
             paramLabel = "TIME",
             converter = DurationConverter.class,
             defaultValue = "2m",
-            description = "How long to wait; default ${DEFAULT-VALUE}.")
+            description = "Maximum time to wait (default: ${DEFAULT-VALUE}).")
     private Duration timeout = Duration.ZERO;
 
     public boolean isWanted() {

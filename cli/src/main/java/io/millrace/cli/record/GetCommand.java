@@ -25,10 +25,11 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace get}. */
 @Command(
         name = "get",
-        description = "Read the records that are there, of a whole stream or of one shard.",
+        description = "Read the existing records of a stream or of one shard.",
         footer = {
             "",
-            "Records of a shard come in order; shards come as they answer.",
+            "The records of each shard are printed in order. Records of different shards are "
+                    + "interleaved as they arrive.",
             "",
             "Examples:",
             "  millrace get orders --limit 10",
@@ -51,10 +52,10 @@ public final class GetCommand implements Callable<Integer> {
             paramLabel = "START",
             converter = Start.Converter.class,
             defaultValue = "TRIM_HORIZON",
-            description = Start.Converter.FORMS + "; default ${DEFAULT-VALUE}.")
+            description = "Start position: " + Start.Converter.FORMS + " (default: ${DEFAULT-VALUE}).")
     private Start start = now -> StartPosition.trimHorizon();
 
-    @Option(names = "--shard", paramLabel = "SHARD", description = "Only this shard, by number or whole id.")
+    @Option(names = "--shard", paramLabel = "SHARD", description = "Read only this shard, given by number or full ID.")
     private @Nullable String shard;
 
     @Option(
@@ -67,7 +68,8 @@ public final class GetCommand implements Callable<Integer> {
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             defaultValue = "table",
-            description = "table, json (an object per line) or raw (the data, a line each); default ${DEFAULT-VALUE}.")
+            description = "Output format: table, json (one object per line) or raw (the data of one record per "
+                    + "line). The default is ${DEFAULT-VALUE}.")
     private RecordFormat format = RecordFormat.TABLE;
 
     GetCommand(CommandContext context) {

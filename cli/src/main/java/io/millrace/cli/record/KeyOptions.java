@@ -15,22 +15,23 @@ final class KeyOptions {
     @Option(
             names = {"-k", "--key"},
             paramLabel = "VALUE",
-            description = "The same key for all records: they go to one shard, in order.")
+            description = "Use this partition key for all records, so that they go to one shard in order.")
     private @Nullable String key;
 
     @Option(
             names = "--key-field",
             paramLabel = "N",
-            description =
-                    "The N-th field of the line, from 1, between --delimiter; quoted fields may hold it. Spaces around"
-                            + " it do not count.")
+            description = "Use the Nth field of each line as the partition key, counting from 1. Fields are "
+                    + "separated by --delimiter, which quoted fields can contain. Surrounding spaces are "
+                    + "ignored.")
     private @Nullable Integer field;
 
     @Option(
             names = "--key-regex",
             paramLabel = "REGEX",
             converter = RegexConverter.class,
-            description = "The first group of the first match in the line, or the whole match.")
+            description = "Use the first match in each line as the partition key: its first capture group, or the "
+                    + "whole match if there is no group.")
     private @Nullable Pattern regex;
 
     /** Whether keys are fields of a table. */

@@ -33,11 +33,12 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace put}. */
 @Command(
         name = "put",
-        description = "Put records: the arguments, or else each line of a file or of standard input.",
+        description = "Write records to a stream, from the arguments or from the lines of a file or standard input.",
         footer = {
             "",
-            "Without a key option every record gets a random key, which spreads them.",
-            "Each record is stored once, also when a server is lost meanwhile.",
+            "Without a key option, each record gets a random partition key, which spreads the records"
+                    + " across the shards. Each record is stored exactly once, even if a server fails during "
+                    + "the upload.",
             "",
             "Examples:",
             "  millrace put orders '{\"id\":7}' --key customer-7",
@@ -62,13 +63,13 @@ public final class PutCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "STREAM", description = "Name of the stream.")
     private String stream = "";
 
-    @Parameters(index = "1..*", arity = "0..*", paramLabel = "RECORD", description = "Records, as text.")
+    @Parameters(index = "1..*", arity = "0..*", paramLabel = "RECORD", description = "Records to write, as text.")
     private List<String> records = List.of();
 
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description = "Put each line of this file; - is standard input.")
+            description = "Write each line of this file as a record. Use - for standard input.")
     private @Nullable Path file;
 
     @ArgGroup
@@ -77,15 +78,15 @@ public final class PutCommand implements Callable<Integer> {
     @Option(
             names = {"-d", "--delimiter"},
             paramLabel = "TEXT",
-            description = "What separates fields for --key-field, \\t for a tab; default ','.")
+            description = "Field separator for --key-field. Use \\t for a tab (default: ',').")
     private @Nullable String delimiter;
 
     @Option(
             names = "--encoding",
             paramLabel = "NAME",
             converter = EncodingConverter.class,
-            description =
-                    "What lines are written in, such as windows-1252; they are put as UTF-8. UTF-16 is found without it.")
+            description = "Character encoding of the input, such as windows-1252. Lines are stored as UTF-8. UTF-16"
+                    + " is detected automatically.")
     private @Nullable Charset encoding;
 
     @Option(

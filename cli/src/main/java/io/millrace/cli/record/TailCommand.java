@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace tail}. */
 @Command(
         name = "tail",
-        description = "Show the last records of a stream, and with -f those that come.",
+        description = "Show the last records of a stream and, with -f, new records as they arrive.",
         footer = {
             "",
             "Examples:",
@@ -46,14 +46,14 @@ public final class TailCommand implements Callable<Integer> {
 
     @Option(
             names = {"-f", "--follow"},
-            description = "Go on with new records until Ctrl-C.")
+            description = "Keep printing new records until Ctrl-C.")
     private boolean follow;
 
     @Option(
             names = {"-n", "--lines"},
             paramLabel = "N",
             defaultValue = "10",
-            description = "How many of the present records to show; default ${DEFAULT-VALUE}.")
+            description = "Number of existing records to show (default: ${DEFAULT-VALUE}).")
     private int lines;
 
     @Option(
@@ -61,23 +61,24 @@ public final class TailCommand implements Callable<Integer> {
             paramLabel = "AGE",
             converter = DurationConverter.class,
             defaultValue = "10m",
-            description = "Look for them among records of this age; default ${DEFAULT-VALUE}.")
+            description = "Maximum age of the existing records to show (default: ${DEFAULT-VALUE}).")
     private Duration since = Duration.ZERO;
 
-    @Option(names = "--shard", paramLabel = "SHARD", description = "Only this shard, by number or whole id.")
+    @Option(names = "--shard", paramLabel = "SHARD", description = "Read only this shard, given by number or full ID.")
     private @Nullable String shard;
 
     @Option(
             names = "--consumer",
             paramLabel = "NAME",
-            description = "Read as this registered consumer, with its own 2 MB/s per shard.")
+            description = "Read as this registered consumer, with its dedicated 2 MB/s per shard.")
     private @Nullable String consumer;
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             defaultValue = "table",
-            description = "table, json (an object per line) or raw (the data, a line each); default ${DEFAULT-VALUE}.")
+            description = "Output format: table, json (one object per line) or raw (the data of one record per "
+                    + "line). The default is ${DEFAULT-VALUE}.")
     private RecordFormat format = RecordFormat.TABLE;
 
     TailCommand(CommandContext context) {

@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
 /** {@code millrace config}: what can be set, and whether a file is right. */
 @Command(
         name = "config",
-        description = "Lists the settings of a server, or checks a file.",
+        description = "List the server settings, or validate a settings file.",
         mixinStandardHelpOptions = true)
 public final class ConfigCommand implements Runnable {
 
@@ -27,7 +27,7 @@ public final class ConfigCommand implements Runnable {
         throw new ParameterException(spec.commandLine(), "Missing command: docs or check.");
     }
 
-    @Command(name = "docs", description = "Prints all settings as Markdown.", mixinStandardHelpOptions = true)
+    @Command(name = "docs", description = "Print all settings as Markdown.", mixinStandardHelpOptions = true)
     void docs() {
         spec.commandLine().getOut().print(ConfigDocs.markdown());
         spec.commandLine().getOut().flush();
@@ -35,10 +35,14 @@ public final class ConfigCommand implements Runnable {
 
     @Command(
             name = "check",
-            description = "Checks a settings file together with the environment.",
+            description = "Validate a settings file together with the environment variables.",
             mixinStandardHelpOptions = true)
     void check(
-            @Option(names = "--config", required = true, paramLabel = "FILE", description = "The settings file.")
+            @Option(
+                            names = "--config",
+                            required = true,
+                            paramLabel = "FILE",
+                            description = "Settings file to validate.")
                     Path file) {
         Map<String, String> environment = System.getenv();
         ServerConfig config = ConfigLoader.load(file, environment);

@@ -29,8 +29,8 @@ import picocli.CommandLine.Spec;
 /** {@code millrace dev}: a cluster to develop against, in this one process. */
 @Command(
         name = "dev",
-        description =
-                "Runs a cluster in this one process until Ctrl-C: three servers with real replicas over loopback.",
+        description = "Run a development cluster in this process until Ctrl-C: three servers that replicate "
+                + "over the loopback interface.",
         mixinStandardHelpOptions = true,
         footer = {
             "",
@@ -57,60 +57,63 @@ public final class DevCommand implements Callable<Integer> {
             names = "--replicas",
             paramLabel = "N",
             defaultValue = "3",
-            description = "Servers and replicas: 3, or 1 for a light cluster; default ${DEFAULT-VALUE}.")
+            description =
+                    "Number of servers and replicas: 3, or 1 for a lightweight cluster (default: ${DEFAULT-VALUE}).")
     private int replicas;
 
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "Keep the data in this directory; without it, in a temporary one that is deleted at the end.")
+            description = "Keep the data in this directory (default: a temporary directory that is deleted on exit).")
     private @Nullable Path data;
 
     @Option(
             names = "--port",
             paramLabel = "PORT",
             defaultValue = "7400",
-            description = "gRPC port of the first server; the others follow in steps of 10; default ${DEFAULT-VALUE}.")
+            description =
+                    "gRPC port of the first server. The other servers follow in steps of 10 (default: ${DEFAULT-VALUE}).")
     private int port;
 
     @Option(
             names = "--kinesis-port",
             paramLabel = "PORT",
             defaultValue = "4567",
-            description = "Kinesis port of the first server, HTTPS one above; the others follow in steps of 10;"
-                    + " default ${DEFAULT-VALUE}.")
+            description = "Kinesis port of the first server; HTTPS uses the next port. The other servers follow in "
+                    + "steps of 10 (default: ${DEFAULT-VALUE}).")
     private int kinesisPort;
 
     @Option(
             names = "--console-port",
             paramLabel = "PORT",
-            description = "Port of the console, the cluster in a browser; 0 for none; default 5 above --port.")
+            description = "Port of the web console, or 0 to disable it (default: --port plus 5).")
     private @Nullable Integer consolePort;
 
     @Option(
             names = "--access-key",
             paramLabel = "ID:SECRET",
-            description = "Serve only Kinesis calls that this key has signed; without it, any credentials do.")
+            description =
+                    "Accept only Kinesis requests signed with this key. By default, any credentials are accepted.")
     private @Nullable String accessKey;
 
     @Option(
             names = "--allow-origin",
             paramLabel = "ORIGIN",
-            description =
-                    "Let web pages of this origin call the Kinesis port, such as http://localhost:3000; may be repeated.")
+            description = "Allow web pages from this origin, such as http://localhost:3000, to call the Kinesis "
+                    + "port. Can be repeated.")
     private List<String> origins = List.of();
 
     @Option(
             names = "--function",
             paramLabel = "NAME=URL",
-            description = "A function that delivery streams can call by that name; may be repeated.")
+            description = "Define a function that delivery streams can call by name. Can be repeated.")
     private List<String> functions = List.of();
 
     @Option(
             names = "--profile",
             paramLabel = "NAME",
             defaultValue = "aws-2026",
-            description = "Limit profile: aws-2026, classic or unlimited; default ${DEFAULT-VALUE}.")
+            description = "Limit profile: aws-2026, classic or unlimited (default: ${DEFAULT-VALUE}).")
     private String profile = "";
 
     /** Three servers begin at once, and Ratis warns of each timer that is late and of each leader that another one outran. */

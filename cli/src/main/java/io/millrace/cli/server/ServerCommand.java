@@ -14,14 +14,14 @@ import picocli.CommandLine.Option;
 /** {@code millrace server}: one server of a cluster, until it is told to stop. */
 @Command(
         name = "server",
-        description = "Runs a server until it gets SIGTERM or SIGINT.",
+        description = "Run a server until it receives SIGTERM or SIGINT.",
         mixinStandardHelpOptions = true)
 public final class ServerCommand implements Callable<Integer> {
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "Settings file; without it, settings come from the environment alone.")
+            description = "Settings file. Without it, settings come only from environment variables.")
     private @Nullable Path file;
 
     @Override

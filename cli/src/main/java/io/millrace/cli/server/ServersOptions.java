@@ -21,9 +21,8 @@ public final class ServersOptions {
             paramLabel = "HOST:PORT",
             converter = EndpointConverter.class,
             defaultValue = "${env:MILLRACE_ENDPOINT}",
-            description =
-                    "Any server of the cluster, or several with commas; else MILLRACE_ENDPOINT, else the controllers that"
-                            + " the settings name.")
+            description = "Address of any server in the cluster, or a comma-separated list (default: "
+                    + "MILLRACE_ENDPOINT, or else the controllers in the settings).")
     private List<Endpoint> endpoints = List.of();
 
     /** Loads the settings. */

@@ -14,12 +14,12 @@ public final class SettingsOptions {
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "Settings file of a server; without it, settings come from the environment alone.")
+            description = "Settings file of a server. Without it, settings come only from environment variables.")
     private @Nullable Path file;
 
     @Option(
             names = {"-q", "--quiet"},
-            description = "No progress and no remarks, only the result.")
+            description = "Print only the result, without progress or notices.")
     private boolean quiet;
 
     @Option(names = "--verbose", description = "Show the stack trace of a failure.")

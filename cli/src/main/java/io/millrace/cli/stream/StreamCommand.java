@@ -57,7 +57,7 @@ public final class StreamCommand {
 
     @Command(
             name = "describe",
-            description = "Show a stream, how its shards divide the hash keys, and which shards and keys are hot.",
+            description = "Show a stream, how its shards divide the hash key space, and which shards and keys are hot.",
             footer = {"", "Examples:", "  millrace stream describe orders", "  millrace stream describe orders -o json"
             })
     int describe(@Mixin ConnectionOptions connection, @Mixin OutputOption output, @Mixin StreamArgument stream)
@@ -78,7 +78,7 @@ public final class StreamCommand {
 
     @Command(
             name = "shards",
-            description = "List a stream's shards with their hash keys and lineage.",
+            description = "List a stream's shards with their hash key ranges and lineage.",
             footer = {
                 "",
                 "Examples:",
@@ -90,8 +90,8 @@ public final class StreamCommand {
             @Mixin ConnectionOptions connection,
             @Mixin OutputOption output,
             @Mixin StreamArgument stream,
-            @Option(names = "--open", description = "Only shards that take records.") boolean open,
-            @Option(names = "--tree", description = "Draw which shards came from which, closed ones included.")
+            @Option(names = "--open", description = "List only open shards, which accept records.") boolean open,
+            @Option(names = "--tree", description = "Show the shard lineage as a tree, including closed shards.")
                     boolean tree)
             throws IOException {
         if (open && tree) {

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace stream create}. */
 @Command(
         name = "create",
-        description = "Create a stream and wait until it takes records.",
+        description = "Create a stream and wait until it accepts records.",
         footer = {
             "",
             "Examples:",
@@ -43,13 +43,14 @@ final class StreamCreateCommand implements Callable<Integer> {
     @Mixin
     private final WaitOptions wait;
 
-    @Parameters(paramLabel = "STREAM", description = "Name: 1 to 128 letters, digits, '_', '.' or '-'.")
+    @Parameters(paramLabel = "STREAM", description = "Name of the stream: 1 to 128 letters, digits, '_', '.' or '-'.")
     private String stream = "";
 
     @Option(
             names = {"-s", "--shards"},
             paramLabel = "N",
-            description = "Number of shards to begin with, each for 1 MB/s and 1000 records/s; default 1, on-demand 4.")
+            description = "Initial number of shards. Each accepts 1 MB/s and 1000 records/s (default: 1, or 4 in "
+                    + "on-demand mode).")
     private @Nullable Integer shards;
 
     @Option(
@@ -57,8 +58,8 @@ final class StreamCreateCommand implements Callable<Integer> {
             paramLabel = "MODE",
             converter = StreamModeConverter.class,
             defaultValue = "provisioned",
-            description = "provisioned: you set the number of shards; on-demand: it follows the load; default"
-                    + " ${DEFAULT-VALUE}.")
+            description = "Capacity mode: provisioned (you set the number of shards) or on-demand (it follows the "
+                    + "load). The default is ${DEFAULT-VALUE}.")
     private StreamMode mode = StreamMode.PROVISIONED;
 
     @Option(
@@ -66,17 +67,17 @@ final class StreamCreateCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = DurationConverter.class,
             defaultValue = "24h",
-            description = "How long records are kept, such as 36h or 7d; default ${DEFAULT-VALUE}.")
+            description = "Retention period, such as 36h or 7d (default: ${DEFAULT-VALUE}).")
     private Duration retention = Duration.ZERO;
 
     @Option(
             names = "--max-record",
             paramLabel = "KIB",
             defaultValue = "1024",
-            description = "Largest record, key and data, in KiB, up to 10240; default ${DEFAULT-VALUE}.")
+            description = "Maximum record size in KiB, including the key, up to 10240 (default: ${DEFAULT-VALUE}).")
     private int maxRecordKib;
 
-    @Option(names = "--tag", paramLabel = "KEY=VALUE", description = "A tag; may be repeated.")
+    @Option(names = "--tag", paramLabel = "KEY=VALUE", description = "Tag to add. Can be repeated.")
     private Map<String, String> tags = Map.of();
 
     StreamCreateCommand(CommandContext context) {

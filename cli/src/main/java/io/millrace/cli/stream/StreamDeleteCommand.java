@@ -21,10 +21,10 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace stream delete}. */
 @Command(
         name = "delete",
-        description = "Delete a stream with all its records and wait until it is gone.",
+        description = "Delete a stream and all of its records, and wait for the deletion to finish.",
         footer = {
             "",
-            "Asks first when a person types; --yes answers.",
+            "In an interactive terminal, the command asks for confirmation unless --yes is given.",
             "",
             "Examples:",
             "  millrace stream delete orders",
@@ -44,12 +44,12 @@ final class StreamDeleteCommand implements Callable<Integer> {
     @Parameters(paramLabel = "STREAM", description = "Name of the stream.")
     private String stream = "";
 
-    @Option(names = "--with-consumers", description = "Also if consumers are registered.")
+    @Option(names = "--with-consumers", description = "Delete the stream even if it has registered consumers.")
     private boolean withConsumers;
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Do not ask.")
+            description = "Do not ask for confirmation.")
     private boolean yes;
 
     StreamDeleteCommand(CommandContext context) {

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace stream merge}. */
 @Command(
         name = "merge",
-        description = "Merge two open shards whose hash keys are adjacent.",
+        description = "Merge two open shards whose hash key ranges are adjacent.",
         footer = {"", "Examples:", "  millrace stream merge orders 2 3"})
 final class StreamMergeCommand implements Callable<Integer> {
 
@@ -23,10 +23,10 @@ final class StreamMergeCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "STREAM", description = "Name of the stream.")
     private String stream = "";
 
-    @Parameters(index = "1", paramLabel = "SHARD", description = "One shard, by number or whole id.")
+    @Parameters(index = "1", paramLabel = "SHARD", description = "First shard, given by number or full ID.")
     private String first = "";
 
-    @Parameters(index = "2", paramLabel = "ADJACENT", description = "The other one.")
+    @Parameters(index = "2", paramLabel = "ADJACENT", description = "The shard adjacent to it.")
     private String second = "";
 
     StreamMergeCommand(CommandContext context) {

@@ -10,11 +10,12 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace stream mode}. */
 @Command(
         name = "mode",
-        description = "Show or change who decides about a stream's number of shards.",
+        description = "Show or change a stream's capacity mode.",
         footer = {
             "",
-            "on-demand: the cluster splits and merges by the load; split, merge and scale are refused.",
-            "provisioned: split, merge and scale do. The default limits allow two changes a day.",
+            "In on-demand mode, the cluster splits and merges shards according to the load, and the "
+                    + "split, merge and scale commands are rejected. In provisioned mode, you set the number of"
+                    + " shards with those commands. The default limits allow two mode changes per day.",
             "",
             "Examples:",
             "  millrace stream mode orders",
@@ -27,7 +28,7 @@ final class StreamModeCommand extends StreamSettingCommand {
             arity = "0..1",
             paramLabel = "MODE",
             converter = StreamModeConverter.class,
-            description = "on-demand or provisioned; without it the present mode is shown.")
+            description = "New mode: on-demand or provisioned. Omit it to show the current mode.")
     private @Nullable StreamMode mode;
 
     StreamModeCommand(CommandContext context) {

@@ -11,10 +11,10 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace stream retention}. */
 @Command(
         name = "retention",
-        description = "Show or change how long a stream keeps records.",
+        description = "Show or change a stream's retention period.",
         footer = {
             "",
-            "A shorter time makes older records unreadable at once.",
+            "Shortening the period makes older records unreadable immediately.",
             "",
             "Examples:",
             "  millrace stream retention orders",
@@ -27,7 +27,7 @@ final class StreamRetentionCommand extends StreamSettingCommand {
             arity = "0..1",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "The new time, such as 36h or 7d; without it the present one is shown.")
+            description = "New retention period, such as 36h or 7d. Omit it to show the current period.")
     private @Nullable Duration retention;
 
     StreamRetentionCommand(CommandContext context) {

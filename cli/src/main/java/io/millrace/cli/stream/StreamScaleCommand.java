@@ -11,10 +11,11 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace stream scale}. */
 @Command(
         name = "scale",
-        description = "Split and merge towards a number of even shards.",
+        description = "Split and merge shards to reach a given number of equally sized shards.",
         footer = {
             "",
-            "The default limits allow from half to double the open shards, ten times a day.",
+            "The default limits allow scaling to between half and double the number of open shards, "
+                    + "ten times per day.",
             "",
             "Examples:",
             "  millrace stream scale orders 8"
@@ -27,7 +28,7 @@ final class StreamScaleCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "STREAM", description = "Name of the stream.")
     private String stream = "";
 
-    @Parameters(index = "1", paramLabel = "SHARDS", description = "Wanted number of open shards.")
+    @Parameters(index = "1", paramLabel = "SHARDS", description = "Target number of open shards.")
     private int shards;
 
     StreamScaleCommand(CommandContext context) {

@@ -30,13 +30,13 @@ final class StreamSplitCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "STREAM", description = "Name of the stream.")
     private String stream = "";
 
-    @Parameters(index = "1", paramLabel = "SHARD", description = "The shard, by number or whole id.")
+    @Parameters(index = "1", paramLabel = "SHARD", description = "Shard to split, given by number or full ID.")
     private String shard = "";
 
     @Option(
             names = "--at",
             paramLabel = "HASHKEY",
-            description = "First hash key of the upper half, decimal; default: the middle.")
+            description = "First hash key of the upper shard, in decimal (default: the middle of the range).")
     private @Nullable String at;
 
     StreamSplitCommand(CommandContext context) {

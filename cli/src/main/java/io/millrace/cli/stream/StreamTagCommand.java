@@ -28,13 +28,17 @@ final class StreamTagCommand {
 
     @Command(
             name = "add",
-            description = "Add tags, or give present ones another value.",
+            description = "Add tags, or change the values of existing tags.",
             footer = {"", "Examples:", "  millrace stream tag add orders team=shop env=prod"})
     int add(
             @Mixin ConnectionOptions connection,
             @Mixin OutputOption output,
             @Mixin StreamArgument stream,
-            @Parameters(index = "1..*", arity = "1..*", paramLabel = "KEY=VALUE", description = "The tags.")
+            @Parameters(
+                            index = "1..*",
+                            arity = "1..*",
+                            paramLabel = "KEY=VALUE",
+                            description = "Tags to add or change.")
                     Map<String, String> tags)
             throws IOException {
         return connection.runOn(stream.name(), cluster -> {
@@ -51,7 +55,7 @@ final class StreamTagCommand {
             @Mixin ConnectionOptions connection,
             @Mixin OutputOption output,
             @Mixin StreamArgument stream,
-            @Parameters(index = "1..*", arity = "1..*", paramLabel = "KEY", description = "The tags' keys.")
+            @Parameters(index = "1..*", arity = "1..*", paramLabel = "KEY", description = "Keys of the tags to remove.")
                     List<String> keys)
             throws IOException {
         return connection.runOn(stream.name(), cluster -> {

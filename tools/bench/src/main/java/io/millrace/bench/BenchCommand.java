@@ -9,7 +9,7 @@ import picocli.CommandLine.Spec;
 /** {@code millrace bench}: measures a cluster of its own or a given one. */
 @Command(
         name = "bench",
-        description = "Measure throughput, latency, CPU time and memory of a cluster.",
+        description = "Measure the throughput, latency, CPU time and memory use of a cluster.",
         subcommands = {
             PutBench.class,
             GetBench.class,
@@ -26,8 +26,9 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "Without --endpoint three servers are started on this machine, each in its own JVM, on free",
-            "ports, with data in a temporary directory; limits are lifted (--profile unlimited).",
+            "Without --endpoint, the benchmark starts a local cluster: three servers on free ports of"
+                    + " this machine, each in its own JVM, with their data in a temporary directory and no "
+                    + "limits (--profile unlimited).",
             "",
             "Examples:",
             "  millrace bench put --shards 4 --seconds 20 --warmup 60",

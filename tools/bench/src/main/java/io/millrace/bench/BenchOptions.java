@@ -9,20 +9,29 @@ final class BenchOptions {
     @Mixin
     ClusterOptions cluster = new ClusterOptions();
 
-    @Option(names = "--shards", defaultValue = "4", description = "Shards of the stream; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--shards",
+            defaultValue = "4",
+            description = "Number of shards in the stream (default: ${DEFAULT-VALUE}).")
     int shards;
 
-    @Option(names = "--record-size", defaultValue = "1024", description = "Bytes of a record's data; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--record-size",
+            defaultValue = "1024",
+            description = "Size of each record's data in bytes (default: ${DEFAULT-VALUE}).")
     int recordSize;
 
-    @Option(names = "--seconds", defaultValue = "20", description = "Time that is measured; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--seconds",
+            defaultValue = "20",
+            description = "Duration of the measurement in seconds (default: ${DEFAULT-VALUE}).")
     int seconds;
 
     @Option(
             names = "--warmup",
             defaultValue = "30",
-            description = "Seconds under load before; ${DEFAULT-VALUE}. On two cores compilation takes a quarter to a"
-                    + " third of the CPU for the first minutes.")
+            description = "Seconds under load before the measurement (default: ${DEFAULT-VALUE}). On two cores, JIT"
+                    + " compilation uses a quarter to a third of the CPU for the first few minutes.")
     int warmup;
 
     /** Records carry their intended send time. */

@@ -17,37 +17,49 @@ final class ClusterOptions {
             names = "--endpoint",
             paramLabel = "HOST:PORT",
             split = ",",
-            description = "Measure this cluster instead of starting one.")
+            description = "Measure this cluster instead of starting a local one.")
     List<String> endpoints = List.of();
 
     @Option(
             names = "--profile",
             defaultValue = "unlimited",
-            description = "Limits of the own cluster; ${DEFAULT-VALUE}.")
+            description = "Limit profile of the local cluster (default: ${DEFAULT-VALUE}).")
     String profile = "unlimited";
 
-    @Option(names = "--servers", defaultValue = "3", description = "Servers of the own cluster; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--servers",
+            defaultValue = "3",
+            description = "Number of servers in the local cluster (default: ${DEFAULT-VALUE}).")
     int servers;
 
     @Option(
             names = "--groups",
             defaultValue = "1",
-            description = "Replica groups of the own cluster; ${DEFAULT-VALUE}.")
+            description = "Number of replica groups in the local cluster (default: ${DEFAULT-VALUE}).")
     int groups;
 
-    @Option(names = "--server-jvm", paramLabel = "OPTION", description = "JVM option of the own servers; repeatable.")
+    @Option(
+            names = "--server-jvm",
+            paramLabel = "OPTION",
+            description = "JVM option for the local servers. Can be repeated.")
     List<String> serverJvm = List.of();
 
     @Option(
             names = "--server-setting",
             paramLabel = "KEY=VALUE",
-            description = "Setting of the own servers; repeatable.")
+            description = "Setting for the local servers. Can be repeated.")
     List<String> serverSettings = List.of();
 
-    @Option(names = "--data-dir", paramLabel = "DIR", description = "Keep data and logs of the own servers here.")
+    @Option(
+            names = "--data-dir",
+            paramLabel = "DIR",
+            description = "Keep the data and logs of the local servers in this directory.")
     @Nullable
     Path dataDir;
 
-    @Option(names = "--output", defaultValue = "text", description = "text or json (one line); ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--output",
+            defaultValue = "text",
+            description = "Output format: text, or json on one line (default: ${DEFAULT-VALUE}).")
     Output output = Output.TEXT;
 }

@@ -11,24 +11,32 @@ import picocli.CommandLine.Option;
 /** {@code millrace bench console}: pages of a large cluster. */
 @Command(
         name = "console",
-        description =
-                "Ask for the console's pages on an own cluster with many shards and consumer groups: how long each takes, the"
-                        + " first time and after that, and how large it is before compression.")
+        description = "Measure the console's pages on a local cluster with many shards and consumer groups: the"
+                + " response time of the first and of later requests, and the uncompressed size.")
 final class ConsoleBench implements Callable<Integer> {
 
-    @Option(names = "--shards", defaultValue = "1000", description = "Shards of the stream; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--shards",
+            defaultValue = "1000",
+            description = "Number of shards in the stream (default: ${DEFAULT-VALUE}).")
     private int shards;
 
     @Option(
             names = "--consumer-groups",
             defaultValue = "100",
-            description = "Groups that read the stream; ${DEFAULT-VALUE}.")
+            description = "Number of consumer groups that read the stream (default: ${DEFAULT-VALUE}).")
     private int groups;
 
-    @Option(names = "--calls", defaultValue = "21", description = "Calls of each page; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--calls",
+            defaultValue = "21",
+            description = "Number of requests for each page (default: ${DEFAULT-VALUE}).")
     private int calls;
 
-    @Option(names = "--output", defaultValue = "text", description = "text or json (one line); ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--output",
+            defaultValue = "text",
+            description = "Output format: text, or json on one line (default: ${DEFAULT-VALUE}).")
     private ClusterOptions.Output output = ClusterOptions.Output.TEXT;
 
     @Override

@@ -35,8 +35,8 @@ import picocli.CommandLine.Option;
 /** {@code millrace bench delivery}: how fast a stream becomes files, beside how fast it came in and what gzip alone makes of it. */
 @Command(
         name = "delivery",
-        description =
-                "Fill a stream with JSON, and let the servers write it to files: as lines, compressed, and as Parquet.")
+        description = "Fill a stream with JSON, and measure its delivery to files as plain lines, compressed "
+                + "lines and Parquet.")
 final class DeliveryBench implements Callable<Integer> {
 
     private static final String STREAM = "orders";
@@ -56,16 +56,23 @@ final class DeliveryBench implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
-    @Option(names = "--shards", defaultValue = "4", description = "Shards of the stream; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--shards",
+            defaultValue = "4",
+            description = "Number of shards in the stream (default: ${DEFAULT-VALUE}).")
     private int shards;
 
-    @Option(names = "--megabytes", defaultValue = "500", description = "How much JSON; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--megabytes",
+            defaultValue = "500",
+            description = "Megabytes of JSON to deliver (default: ${DEFAULT-VALUE}).")
     private int megabytes;
 
     @Option(
             names = "--turns",
             defaultValue = "3",
-            description = "How often everything is delivered in each form; the last time counts; ${DEFAULT-VALUE}.")
+            description = "Number of times that the data is delivered in each format. Only the last run is reported"
+                    + " (default: ${DEFAULT-VALUE}).")
     private int turns;
 
     /** What becomes of the records. */

@@ -13,8 +13,8 @@ import picocli.CommandLine.Option;
 /** {@code millrace bench e2e}: latency from the intended send to the delivery to a reader. */
 @Command(
         name = "e2e",
-        description = "Put records and read them at the tip; latency from the intended send to the delivery. Each"
-                + " consumer reads the whole stream.")
+        description = "Write records while reading them at the tip of the stream, and measure the latency from "
+                + "the scheduled send time to receipt. Each consumer reads the whole stream.")
 final class EndToEndBench implements Callable<Integer> {
 
     @Mixin
@@ -23,16 +23,23 @@ final class EndToEndBench implements Callable<Integer> {
     @Mixin
     private PutOptions put = new PutOptions();
 
-    @Option(names = "--consumers", defaultValue = "1", description = "Readers of the whole stream; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--consumers",
+            defaultValue = "1",
+            description = "Number of consumers that each read the whole stream (default: ${DEFAULT-VALUE}).")
     private int consumers;
 
-    @Option(names = "--mode", defaultValue = "subscribed", description = "subscribed or polling; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--mode",
+            defaultValue = "subscribed",
+            description = "Read mode: subscribed or polling (default: ${DEFAULT-VALUE}).")
     private Mode mode = Mode.SUBSCRIBED;
 
     @Option(
             names = "--stuck-subscribers",
             defaultValue = "0",
-            description = "Subscribers besides that read nothing of what they are sent; ${DEFAULT-VALUE}.")
+            description =
+                    "Number of additional subscribers that never read what they are sent (default: ${DEFAULT-VALUE}).")
     private int stuckSubscribers;
 
     @Override

@@ -7,16 +7,22 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code millrace bench get}: catch-up reading. */
-@Command(name = "get", description = "Read a filled stream from its beginning by long poll, again and again.")
+@Command(name = "get", description = "Fill a stream, and read it repeatedly from the beginning with long polling.")
 final class GetBench implements Callable<Integer> {
 
     @Mixin
     private BenchOptions options = new BenchOptions();
 
-    @Option(names = "--consumers", defaultValue = "1", description = "Readers of the whole stream; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--consumers",
+            defaultValue = "1",
+            description = "Number of consumers that each read the whole stream (default: ${DEFAULT-VALUE}).")
     private int consumers;
 
-    @Option(names = "--fill-mb", defaultValue = "256", description = "Megabytes to read; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--fill-mb",
+            defaultValue = "256",
+            description = "Megabytes to fill the stream with (default: ${DEFAULT-VALUE}).")
     private int fillMegabytes;
 
     @Override

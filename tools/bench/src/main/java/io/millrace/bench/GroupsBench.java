@@ -10,25 +10,33 @@ import picocli.CommandLine.Option;
 @Command(
         name = "groups",
         description = {
-            "Let the workers of one consumer group hold the leases of a stream with many shards on an own cluster, and do nothing for"
-                    + " a while: entries in the metadata log and CPU of the servers, beside the same cluster without workers;"
-                    + " and how long it takes until all leases are held, and until one more worker has its share."
+            "Measure the cost of an idle consumer group that holds the leases of many shards on a local cluster.",
+            "",
+            "Reports metadata log entries and server CPU time, compared with the same cluster without"
+                    + " workers. Also reports the time until all leases are held, and until an added worker has"
+                    + " its share."
         })
 final class GroupsBench implements Callable<Integer> {
 
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
-    @Option(names = "--leases", defaultValue = "10000", description = "Shards of the stream; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--leases",
+            defaultValue = "10000",
+            description = "Number of shards in the stream (default: ${DEFAULT-VALUE}).")
     private int leases;
 
-    @Option(names = "--workers", defaultValue = "10", description = "Workers of the group; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--workers",
+            defaultValue = "10",
+            description = "Number of workers in the group (default: ${DEFAULT-VALUE}).")
     private int workers;
 
     @Option(
             names = "--idle",
             defaultValue = "60",
-            description = "Seconds of idling that are measured; ${DEFAULT-VALUE}.")
+            description = "Duration of the idle measurement in seconds (default: ${DEFAULT-VALUE}).")
     private int idleSeconds;
 
     @Override

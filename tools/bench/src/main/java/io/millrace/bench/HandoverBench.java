@@ -11,13 +11,19 @@ import picocli.CommandLine.Option;
 @Command(
         name = "handover",
         description = {
-            "Let the workers of a consumer group process a stream under load, and replace one after the other, as a deployment"
-                    + " does: close one, wait until the others have its shards, start another, wait until it has its share."
-                    + " Timed is every hand-over of a shard, none is left out: unowned, from the last call of the worker that"
-                    + " gives the shard back to the first call of the one that gets it; silent, from the same moment to the"
-                    + " first record that is given to the one that gets it. leave and join: from closing or starting a worker"
-                    + " until every shard is held and evenly spread. Every record's number is checked: repeated,"
-                    + " out of order, missing."
+            "Measure shard handovers while the workers of a consumer group are replaced one at a time"
+                    + " under load, as in a rolling deployment.",
+            "",
+            "Each round closes a worker, waits until the others hold its shards, starts a new worker,"
+                    + " and waits until it has its share.",
+            "",
+            "Every handover is timed. 'unowned' is the time from the last call of the worker that "
+                    + "releases a shard to the first call of the worker that acquires it. 'silent' is the time "
+                    + "from the same moment until the new worker receives its first record. 'leave' and 'join' "
+                    + "are the times from closing or starting a worker until all shards are held and evenly "
+                    + "distributed.",
+            "",
+            "Every record is checked for duplicates, reordering and loss."
         })
 final class HandoverBench implements Callable<Integer> {
 
@@ -27,13 +33,22 @@ final class HandoverBench implements Callable<Integer> {
     @Mixin
     private KeyedOptions load = new KeyedOptions(Mode.POLLING, 20);
 
-    @Option(names = "--shards", defaultValue = "16", description = "Shards of the stream; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--shards",
+            defaultValue = "16",
+            description = "Number of shards in the stream (default: ${DEFAULT-VALUE}).")
     private int shards;
 
-    @Option(names = "--workers", defaultValue = "4", description = "Workers of the group; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--workers",
+            defaultValue = "4",
+            description = "Number of workers in the group (default: ${DEFAULT-VALUE}).")
     private int workers;
 
-    @Option(names = "--rounds", defaultValue = "10", description = "Workers that are replaced; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--rounds",
+            defaultValue = "10",
+            description = "Number of workers to replace (default: ${DEFAULT-VALUE}).")
     private int rounds;
 
     @Override

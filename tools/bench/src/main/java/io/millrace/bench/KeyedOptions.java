@@ -13,19 +13,23 @@ final class KeyedOptions {
     @Option(
             names = "--keys",
             description =
-                    "Keys that are written, even in hash key space; one for each shard, at least " + FEWEST_KEYS + ".")
+                    "Number of partition keys, spread evenly over the hash key space (default: one per shard, and at least "
+                            + FEWEST_KEYS + ").")
     private @Nullable Integer keys;
 
-    @Option(names = "--rate", defaultValue = "1000", description = "Records per second; ${DEFAULT-VALUE}.")
+    @Option(names = "--rate", defaultValue = "1000", description = "Records per second (default: ${DEFAULT-VALUE}).")
     private int rate;
 
-    @Option(names = "--record-size", defaultValue = "100", description = "Bytes of a record's data; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--record-size",
+            defaultValue = "100",
+            description = "Size of each record's data in bytes (default: ${DEFAULT-VALUE}).")
     private int recordSize;
 
-    @Option(names = "--mode", description = "How records are read: subscribed or polling; ${DEFAULT-VALUE}.")
+    @Option(names = "--mode", description = "Read mode: subscribed or polling (default: ${DEFAULT-VALUE}).")
     private Mode mode;
 
-    @Option(names = "--warmup", description = "Seconds under load before; ${DEFAULT-VALUE}.")
+    @Option(names = "--warmup", description = "Seconds under load before the measurement (default: ${DEFAULT-VALUE}).")
     private int warmup;
 
     /** With these defaults. */

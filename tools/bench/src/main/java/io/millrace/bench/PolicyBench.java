@@ -21,10 +21,9 @@ import picocli.CommandLine.Option;
 /** {@code millrace bench policy}: what it costs to decide whether a call is allowed. */
 @Command(
         name = "policy",
-        description = {
-            "Decide by policies whether a call is allowed, in this process: as remembered from before, by all statements, and"
-                    + " with conditions, which are looked at in each call. One thread; no servers are started."
-        })
+        description = "Measure policy evaluation: with a cached decision, with all statements evaluated, and "
+                + "with conditions, which are evaluated on every call. Runs on one thread of this process "
+                + "and starts no servers.")
 final class PolicyBench implements Callable<Integer> {
 
     private static final Principal CALLER = Principal.of("123456789012", "user/alice");
@@ -35,16 +34,26 @@ final class PolicyBench implements Callable<Integer> {
     @Option(
             names = "--statements",
             defaultValue = "20",
-            description = "Statements of the caller's policy, of which the last one allows; ${DEFAULT-VALUE}.")
+            description = "Number of statements in the caller's policy. The last one allows the call (default: "
+                    + "${DEFAULT-VALUE}).")
     private int statements;
 
-    @Option(names = "--seconds", defaultValue = "5", description = "Time of each measurement; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--seconds",
+            defaultValue = "5",
+            description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
-    @Option(names = "--warmup", defaultValue = "5", description = "Seconds before each; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--warmup",
+            defaultValue = "5",
+            description = "Seconds of warm-up before each measurement (default: ${DEFAULT-VALUE}).")
     private int warmup;
 
-    @Option(names = "--output", defaultValue = "text", description = "text or json (one line); ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--output",
+            defaultValue = "text",
+            description = "Output format: text, or json on one line (default: ${DEFAULT-VALUE}).")
     private ClusterOptions.Output output = ClusterOptions.Output.TEXT;
 
     @Override

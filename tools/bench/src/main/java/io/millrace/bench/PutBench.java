@@ -5,7 +5,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code millrace bench put}: latency from the intended send to the acknowledgement. */
-@Command(name = "put", description = "Put records; latency from the intended send to the acknowledgement.")
+@Command(
+        name = "put",
+        description = "Write records, and measure the latency from the scheduled send time to the acknowledgment.")
 final class PutBench implements Callable<Integer> {
 
     @Mixin

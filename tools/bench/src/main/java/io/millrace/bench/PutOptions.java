@@ -13,43 +13,54 @@ final class PutOptions {
             names = "--rate",
             defaultValue = "max",
             converter = Rate.Converter.class,
-            description =
-                    "max, records per second, or megabytes per second (5MB), over all producers; ${DEFAULT-VALUE}.")
+            description = "Total rate of all producers: max, records per second, or megabytes per second such as "
+                    + "5MB (default: ${DEFAULT-VALUE}).")
     Rate rate = new Rate(0, 0);
 
-    @Option(names = "--producers", defaultValue = "1", description = "Producers, each with a thread; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--producers",
+            defaultValue = "1",
+            description = "Number of producers, each with its own thread (default: ${DEFAULT-VALUE}).")
     int producers;
 
-    @Option(names = "--buffer-mb", defaultValue = "32", description = "Buffer of a producer; ${DEFAULT-VALUE} MB.")
+    @Option(
+            names = "--buffer-mb",
+            defaultValue = "32",
+            description = "Buffer size of each producer in MB (default: ${DEFAULT-VALUE}).")
     int bufferMegabytes;
 
-    @Option(names = "--block-kb", defaultValue = "256", description = "Most KiB of a block; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--block-kb",
+            defaultValue = "256",
+            description = "Maximum block size in KiB (default: ${DEFAULT-VALUE}).")
     int blockKib;
 
-    @Option(names = "--block-records", defaultValue = "500", description = "Most records of a block; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--block-records",
+            defaultValue = "500",
+            description = "Maximum number of records in a block (default: ${DEFAULT-VALUE}).")
     int blockRecords;
 
     @Option(
             names = "--blocks-in-flight",
             defaultValue = "4",
-            description = "Most blocks of one shard in flight, 1..5; ${DEFAULT-VALUE}.")
+            description = "Maximum number of blocks in flight per shard, from 1 to 5 (default: ${DEFAULT-VALUE}).")
     int blocksInFlight;
 
     @Option(
             names = "--requests-in-flight",
             defaultValue = "4",
-            description = "Most calls in flight to one server and group; ${DEFAULT-VALUE}.")
+            description =
+                    "Maximum number of requests in flight per server and replica group (default: ${DEFAULT-VALUE}).")
     int requestsInFlight;
 
-    @Option(
-            names = "--aggregate",
-            description = "Pack records into aggregates of the Kinesis Producer Library's format.")
+    @Option(names = "--aggregate", description = "Aggregate records in the format of the Kinesis Producer Library.")
     boolean aggregate;
 
     @Option(
             names = "--compression",
             defaultValue = "NONE",
-            description = "How blocks are compressed: ${COMPLETION-CANDIDATES}; ${DEFAULT-VALUE}.")
+            description = "Block compression: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
     Compression compression = Compression.NONE;
 
     ProducerOptions producerOptions() {

@@ -11,22 +11,33 @@ import picocli.CommandLine.Option;
 @Command(
         name = "reshard",
         description = {
-            "Change the number of shards of a stream and back, several times, while records are put to all of its shards;"
-                    + " then read everything and check each key's order.",
-            "medianMs, worstMs: from the call to ACTIVE. writableMs…: until a record is stored in each new shard; measured"
-                    + " in changes of their own, after the others, for so many records at once are a load."
-                    + " writePauseP99Ms: 99th percentile over the keys of the longest wait of a record of the key, from when it"
-                    + " was due to its acknowledgement, from the call to a second after the change, in the worst of all changes"
-                    + " (writePauseP99RunsMs: in each, there and back in turn; undisturbedP99Ms: in two seconds without a"
-                    + " change).",
-            "undisturbedCores: CPU of the servers and of this program without a change; extraCpu…: milliseconds of CPU that a change"
-                    + " takes beyond that, until a second after ACTIVE.",
-            "The first of runsMs and of writePauseP99RunsMs is the first change of a fresh cluster, which is what people see. Later"
-                    + " ones are quicker, for the JVMs know the code by then. With --warmup-runs those before are not in these figures"
-                    + " but in their own, cold….",
-            "Keys are written in turn, so one is heard of every KEYS/RATE seconds: pauseKeys of them had a record in the"
-                    + " change that had the fewest. A rate that fills the machine measures its queues, not the change; see"
-                    + " undisturbedP99Ms."
+            "Scale a stream to another number of shards and back several times while writing to all "
+                    + "of its shards. Then read all records and verify the order of each key.",
+            "",
+            "medianMs and worstMs are the time from the request until the stream is ACTIVE. The "
+                    + "writableMs figures are the time until each new shard has stored a record. They are "
+                    + "measured in separate changes at the end, because writing that many records at once adds "
+                    + "load.",
+            "",
+            "writePauseP99Ms is the 99th percentile, across keys, of each key's longest wait from a "
+                    + "record's scheduled send time to its acknowledgment. It covers the time from the request "
+                    + "until one second after the change, and is reported for the worst change. "
+                    + "writePauseP99RunsMs lists it for every change, alternating between the two directions. "
+                    + "undisturbedP99Ms is the same figure for two seconds without a change.",
+            "",
+            "undisturbedCores is the CPU use of the servers and this program without a change. The "
+                    + "extraCpu figures are the additional milliseconds of CPU time that a change uses, until "
+                    + "one second after the stream is ACTIVE.",
+            "",
+            "The first values of runsMs and writePauseP99RunsMs are for the first change on a fresh "
+                    + "cluster, which is what users typically see. Later changes are faster because the JVMs "
+                    + "have compiled the code. Changes made for --warmup-runs are reported separately, in the "
+                    + "figures whose names start with 'cold'.",
+            "",
+            "Keys are written in rotation, so each key gets a record every KEYS/RATE seconds. "
+                    + "pauseKeys is the smallest number of keys that got a record during any one change. A rate"
+                    + " that saturates the machine measures queueing instead of resharding; check "
+                    + "undisturbedP99Ms."
         })
 final class ReshardBench implements Callable<Integer> {
 
@@ -36,25 +47,31 @@ final class ReshardBench implements Callable<Integer> {
     @Mixin
     private KeyedOptions load = new KeyedOptions(Mode.SUBSCRIBED, 10);
 
-    @Option(names = "--from", defaultValue = "1000", description = "Shards before; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--from",
+            defaultValue = "1000",
+            description = "Initial number of shards (default: ${DEFAULT-VALUE}).")
     private int from;
 
-    @Option(names = "--to", defaultValue = "2000", description = "Shards after; ${DEFAULT-VALUE}.")
+    @Option(names = "--to", defaultValue = "2000", description = "Target number of shards (default: ${DEFAULT-VALUE}).")
     private int to;
 
-    @Option(names = "--runs", defaultValue = "5", description = "How often there and back; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--runs",
+            defaultValue = "5",
+            description = "Number of round trips between the two sizes (default: ${DEFAULT-VALUE}).")
     private int runs;
 
     @Option(
             names = "--by-doubling",
-            description = "Take several calls, each to at most twice and at least half of the shards.")
+            description = "Scale in several requests, each of which at most doubles or halves the number of shards.")
     private boolean byDoubling;
 
     @Option(
             names = "--warmup-runs",
             defaultValue = "0",
-            description =
-                    "How often there and back before; reported apart (cold…) but checked as well; ${DEFAULT-VALUE}.")
+            description = "Number of warm-up round trips, which are also verified but are reported separately as "
+                    + "'cold' (default: ${DEFAULT-VALUE}).")
     private int warmupRuns;
 
     @Override

@@ -9,29 +9,36 @@ import picocli.CommandLine.Option;
 @Command(
         name = "shards",
         description = {
-            "Create streams with many open shards on an own cluster and measure what they cost: idle CPU, heap per shard, one"
-                    + " page of ListShards, one split, and the time from a restart of all servers until every shard has stored"
-                    + " a record.",
-            "Compare two sizes: --streams 1 and --streams 20."
+            "Measure the cost of many open shards on a local cluster: idle CPU use, heap per shard, "
+                    + "the time for one page of ListShards and for one split, and the time from a restart of "
+                    + "all servers until every shard has stored a record.",
+            "",
+            "Compare two sizes, such as --streams 1 and --streams 20."
         })
 final class ShardsBench implements Callable<Integer> {
 
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
-    @Option(names = "--streams", defaultValue = "20", description = "Streams; ${DEFAULT-VALUE}.")
+    @Option(names = "--streams", defaultValue = "20", description = "Number of streams (default: ${DEFAULT-VALUE}).")
     private int streams;
 
-    @Option(names = "--shards", defaultValue = "1000", description = "Open shards of each; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--shards",
+            defaultValue = "1000",
+            description = "Number of open shards per stream (default: ${DEFAULT-VALUE}).")
     private int shards;
 
     @Option(
             names = "--idle",
             defaultValue = "20",
-            description = "Seconds of idling that are measured; ${DEFAULT-VALUE}.")
+            description = "Duration of the idle measurement in seconds (default: ${DEFAULT-VALUE}).")
     private int idleSeconds;
 
-    @Option(names = "--calls", defaultValue = "21", description = "Calls whose median is taken; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--calls",
+            defaultValue = "21",
+            description = "Number of requests from which the median is taken (default: ${DEFAULT-VALUE}).")
     private int calls;
 
     @Override

@@ -24,16 +24,16 @@ import picocli.CommandLine.TypeConversionException;
 /** {@code millrace example NAME}: runs an example against a server of its own or a given one; lists them without a name. */
 @Command(
         name = "example",
-        description = "Run a small application of the client library.",
+        description = "Run a sample application that uses the client SDK.",
         footer = {
             "",
-            "  clickstream    counts the pages of a web server's access log, with two workers of one group",
-            "  orders         lets the servers write a shop's orders to JSON and Parquet files, and adds up each day",
-            "  order-history  gathers what each customer of a shop has bought, checkpointing batch by batch",
-            "  rate-alarm     watches the rate of transactions per country and raises alarms in a second stream",
+            "  clickstream    counts page views in an access log, with two group workers",
+            "  orders         delivers orders to JSON and Parquet files, and totals each day",
+            "  order-history  collects each customer's purchases, checkpointing every batch",
+            "  rate-alarm     monitors sales per country, writing alarms to a second stream",
             "",
-            "Without --endpoint a server is started on this machine, on free ports, with data in a temporary",
-            "directory. Sources: tools/examples/src/main/java/io/millrace/examples.",
+            "Without --endpoint, a server is started on free ports of this machine, with its data in a temporary"
+                    + " directory. The source code is in tools/examples/src/main/java/io/millrace/examples.",
             "",
             "Example:",
             "  millrace example clickstream"
@@ -75,21 +75,22 @@ public final class ExampleCommand implements Callable<Integer> {
             paramLabel = "NAME",
             arity = "0..1",
             converter = NameConverter.class,
-            description = "clickstream, orders, order-history or rate-alarm; without it, what each of them does.")
+            description =
+                    "Example to run: clickstream, orders, order-history or rate-alarm. Omit it to list the examples.")
     private @Nullable Name name;
 
     @Option(
             names = {"-e", "--endpoint"},
             paramLabel = "HOST:PORT",
-            description = "A server of a running cluster; without it one is started.")
+            description = "Address of a server in a running cluster. Without it, a local server is started.")
     private @Nullable String endpoint;
 
     @Option(
             names = "--directory",
             paramLabel = "DIR",
-            description =
-                    "Of orders: where the files are to be. With --endpoint that is the place of the servers' buckets;"
-                            + " otherwise any, and without it a temporary one that stays.")
+            description = "Output directory of the orders example. With --endpoint, it must be the directory that "
+                    + "holds the servers' buckets. Otherwise it can be any directory (default: a temporary "
+                    + "directory that is kept).")
     private Optional<Path> directory = Optional.empty();
 
     @Spec

@@ -9,8 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of real servers on this machine, each in its own JVM, on loopback. {@link #close} ends them all, and so
- * does the end of this JVM. Directories that the cluster made itself are then deleted.
+ * A cluster of real servers on this machine. Each server runs in its own JVM and listens on the loopback interface.
+ * All servers are terminated when {@link #close} is called or this JVM exits. Temporary directories that the cluster
+ * created are then deleted.
  *
  * <pre>{@code
  * try (LocalCluster cluster = LocalCluster.builder().servers(3).profile("unlimited").start()) {
@@ -37,7 +38,7 @@ public final class LocalCluster implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(cleanUpAtExit);
     }
 
-    /** Three servers, the default profile, a temporary directory. */
+    /** Returns a builder whose defaults are three servers, the default limit profile and a temporary directory. */
     public static LocalClusterBuilder builder() {
         return new LocalClusterBuilder();
     }
@@ -46,32 +47,32 @@ public final class LocalCluster implements AutoCloseable {
         return servers;
     }
 
-    /** A server by its place, from 0. */
+    /** Returns the server with the given zero-based index. */
     public LocalServer server(int index) {
         return servers.get(index);
     }
 
-    /** {@code host:port} of the gRPC API of each server. */
+    /** Returns the gRPC endpoint of each server as {@code host:port}. */
     public List<String> endpoints() {
         return servers.stream().map(LocalServer::endpoint).toList();
     }
 
-    /** Starts all servers at once and waits until each is ready. */
+    /** Starts all servers concurrently and waits until each is ready. */
     void startAll() {
         servers.forEach(LocalServer::launch);
         servers.forEach(LocalServer::awaitReady);
     }
 
     /**
-     * Kills what runs and deletes the directory if it is a temporary one. The first server ends in order when there is no
-     * {@link ClassArchive} yet, which takes it some seconds.
+     * Kills the running servers and deletes the data directory if it is temporary. If there is no {@link ClassArchive}
+     * yet, the first server is shut down gracefully so that it writes one, which takes a few seconds.
      */
     @Override
     public void close() {
         try {
             Runtime.getRuntime().removeShutdownHook(cleanUpAtExit);
         } catch (IllegalStateException exiting) {
-            return; // the hook runs, or has run
+            return; // The shutdown hook is running or has already run.
         }
         if (archive.isMissing() && !servers.isEmpty() && servers.get(0).isAlive()) {
             servers.get(0).stop();
@@ -94,7 +95,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Deletes a directory with all it holds; does nothing when there is none. */
+    /** Deletes a directory recursively. Does nothing if it does not exist. */
     public static void deleteTree(Path directory) throws IOException {
         FileTree.delete(directory);
     }
