@@ -4,6 +4,7 @@ import io.millrace.agent.config.FlowConfig;
 import io.millrace.agent.config.FlowConfig.Start;
 import io.millrace.agent.record.RecordCutter.Ending;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.error.ExponentialBackoff;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -120,8 +121,10 @@ public final class Follower implements AutoCloseable {
         long before = file.size;
         file.look(now);
         long minPause = config.pollMillis() * 1_000_000;
+        ExponentialBackoff backoff = new ExponentialBackoff(
+                Duration.ofNanos(minPause), Duration.ofNanos(Math.max(MAX_PAUSE_NANOS, minPause)));
         file.pauseNanos = file.size == before
-                ? Math.min(Math.max(2 * file.pauseNanos, minPause), Math.max(MAX_PAUSE_NANOS, minPause))
+                ? backoff.next(Duration.ofNanos(file.pauseNanos)).toNanos()
                 : minPause;
         file.lookNanos = now + file.pauseNanos;
         Ending ending = endingOf(file, now);
