@@ -24,18 +24,20 @@ import picocli.CommandLine.Option;
 /** {@code millrace cluster backup}. */
 @Command(
         name = "backup",
-        description = "Copy the whole cluster, metadata and records, to a directory or an S3 store while it runs.",
+        description = "Back up the metadata and records of a running cluster to a directory or an S3 store.",
         footer = {
             "",
-            "Everything that was acknowledged before the command began is in the back-up. Each one is a folder of its own",
-            "in PLACE, named by its time; what did not change since the newest one there is linked (in a directory) or",
-            "copied inside of the store, not sent again, and back-ups may be deleted in any order. It holds the cluster's",
-            "secrets: keep it as you keep them.",
+            "The backup contains everything that was acknowledged before the command started. Each "
+                    + "backup is a separate folder in PLACE, named after its time. Files that have not changed "
+                    + "since the latest backup in PLACE are hard-linked (in a directory) or copied within the "
+                    + "store instead of being transferred again. Backups can be deleted in any order. A backup "
+                    + "contains the cluster's secrets, so protect it accordingly.",
             "",
-            "Credentials for s3:// are those of every AWS tool: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, AWS_PROFILE, or",
-            "the role of the machine or pod.",
+            "Credentials for s3:// come from the standard AWS sources: AWS_ACCESS_KEY_ID and "
+                    + "AWS_SECRET_ACCESS_KEY, AWS_PROFILE, or the role of the machine or pod.",
             "",
-            "Needs the settings of any server of the cluster, for the controllers' addresses, cluster.secret and TLS.",
+            "The command needs the settings of any server in the cluster, for the controller "
+                    + "addresses, cluster.secret and TLS.",
             "",
             "Examples:",
             "  millrace cluster backup --config /etc/millrace/millrace.yaml --to /backups/orders",
@@ -52,7 +54,8 @@ public final class BackupCommand implements Callable<Integer> {
             names = "--to",
             paramLabel = "PLACE",
             required = true,
-            description = "Directory of back-ups, made when missing; or s3://BUCKET/PREFIX, whose bucket is there.")
+            description =
+                    "Backup directory, which is created if necessary, or s3://BUCKET/PREFIX in an existing bucket.")
     private String to = "";
 
     @Mixin
@@ -61,9 +64,9 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(
             names = "--scratch",
             paramLabel = "DIR",
-            description =
-                    "Where files on their way to s3:// wait, with room for the largest group; else data.dir on a server, and"
-                            + " the directory for temporary files elsewhere.")
+            description = "Directory in which files are staged for upload to s3://. It must have room for the "
+                    + "largest replica group (default: data.dir on a server, otherwise the system's temporary "
+                    + "directory).")
     private @Nullable Path scratch;
 
     /** The command, with what it needs from the outside. */

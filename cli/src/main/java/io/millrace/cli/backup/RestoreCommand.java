@@ -17,12 +17,13 @@ import picocli.CommandLine.Option;
 /** {@code millrace cluster restore}. */
 @Command(
         name = "restore",
-        description = "Fill this server's empty data directory from a back-up, before its first start.",
+        description = "Restore a backup into this server's empty data directory, before the server first starts.",
         footer = {
             "",
-            "Run it on every server of the new cluster, with the same --node-map, then start them all: a group begins",
-            "when all its servers are there. Servers may have other addresses than before, and other names with",
-            "--node-map. Files and shards are compared with the hashes of the back-up.",
+            "Run this command on every server of the new cluster with the same --node-map, and then "
+                    + "start all servers. A replica group starts once all of its servers are running. The "
+                    + "servers can have new addresses and, with --node-map, new names. Files and shards are "
+                    + "verified against the hashes in the backup.",
             "",
             "Examples:",
             "  millrace cluster restore --config /etc/millrace/millrace.yaml --from /backups/orders",
@@ -40,7 +41,7 @@ public final class RestoreCommand implements Callable<Integer> {
             names = "--from",
             paramLabel = "PLACE",
             required = true,
-            description = "A back-up, or a directory or s3://BUCKET/PREFIX of back-ups for the newest one.")
+            description = "A backup, or a directory or s3://BUCKET/PREFIX of backups, of which the latest is used.")
     private String from = "";
 
     @Mixin
@@ -50,7 +51,8 @@ public final class RestoreCommand implements Callable<Integer> {
             names = "--node-map",
             paramLabel = "OLD=NEW",
             split = ",",
-            description = "Server NEW takes the place of node OLD; others keep their names. The same on all servers.")
+            description =
+                    "Server NEW replaces node OLD; other nodes keep their names. Use the same mapping on all servers.")
     private Map<String, String> nodeMap = new TreeMap<>();
 
     /** The command, with what it needs from the outside. */

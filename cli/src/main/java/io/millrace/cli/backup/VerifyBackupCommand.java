@@ -19,10 +19,11 @@ import picocli.CommandLine.Option;
 /** {@code millrace cluster verify-backup}. */
 @Command(
         name = "verify-backup",
-        description = "Read a whole back-up and compare every file with its hash.",
+        description = "Read an entire backup and verify the hash of every file.",
         footer = {
             "",
-            "Ends with 1 and names the file when one is damaged or missing. Needs no cluster.",
+            "If a file is corrupt or missing, the command names it and exits with 1. It does not need"
+                    + " a running cluster.",
             "",
             "Examples:",
             "  millrace cluster verify-backup --from /backups/orders",
@@ -36,7 +37,7 @@ public final class VerifyBackupCommand implements Callable<Integer> {
             names = "--from",
             paramLabel = "PLACE",
             required = true,
-            description = "A back-up, or a directory or s3://BUCKET/PREFIX of back-ups for the newest one.")
+            description = "A backup, or a directory or s3://BUCKET/PREFIX of backups, of which the latest is used.")
     private String from = "";
 
     @Mixin

@@ -41,24 +41,26 @@ import picocli.CommandLine.TypeConversionException;
 /** {@code millrace delivery}. */
 @Command(
         name = "delivery",
-        description = "Deliver the records of streams to buckets, directories and search indexes, each record once.",
+        description = "Deliver the records of streams to buckets, directories and search indexes, exactly once.",
         synopsisSubcommandLabel = "COMMAND")
 public final class DeliveryCommand {
 
     /** What is delivered, and where to. */
     static final class Wanted {
 
-        @Parameters(paramLabel = "NAME", description = "Name: 1 to 64 letters, digits, '_', '.' or '-'.")
+        @Parameters(
+                paramLabel = "NAME",
+                description = "Name of the delivery: 1 to 64 letters, digits, '_', '.' or '-'.")
         private String name = "";
 
-        @Option(names = "--stream", required = true, paramLabel = "STREAM", description = "Stream to read.")
+        @Option(names = "--stream", required = true, paramLabel = "STREAM", description = "Source stream.")
         private String stream = "";
 
         @Option(
                 names = "--bucket",
                 required = true,
                 paramLabel = "BUCKET",
-                description = "Where to; the servers' setting delivery.places says where it is.")
+                description = "Destination bucket. The server setting delivery.places defines its location.")
         private String bucket = "";
 
         @Option(
@@ -66,32 +68,30 @@ public final class DeliveryCommand {
                 paramLabel = "START",
                 converter = Start.Converter.class,
                 defaultValue = "LATEST",
-                description =
-                        "Where to start: TRIM_HORIZON (oldest), LATEST, a time like 2026-05-17T10:05:00Z, or an age"
-                                + " like 15m; default ${DEFAULT-VALUE}.")
+                description = "Start position: TRIM_HORIZON (oldest), LATEST, a time such as 2026-05-17T10:05:00Z, or "
+                        + "an age such as 15m (default: ${DEFAULT-VALUE}).")
         private Start start = now -> StartPosition.latest();
 
         @Option(
                 names = "--format",
                 paramLabel = "FORMAT",
                 converter = FormatConverter.class,
-                description =
-                        "json and text: each record ends with a line feed; bytes: as they are; parquet: a table with"
-                                + " the columns of a schema; default json.")
+                description = "Output format. json and text end each record with a line feed, bytes writes records "
+                        + "unchanged, and parquet writes a table with the columns of a schema (default: json).")
         private Optional<DeliveryFormat> format = Optional.empty();
 
         @Option(
                 names = "--schema",
                 paramLabel = "SCHEMA",
                 defaultValue = "",
-                description = "Columns of Parquet files; `millrace schema put` stores them.")
+                description = "Schema that defines the columns of Parquet files. Create it with `millrace schema put`.")
         private String schema = "";
 
         @Option(
                 names = "--compression",
                 paramLabel = "KIND",
-                description = "none, gzip, zstd, zip, snappy or hadoop_snappy; default none, and snappy inside Parquet"
-                        + " files.")
+                description = "Compression: none, gzip, zstd, zip, snappy or hadoop_snappy (default: none, or snappy "
+                        + "within Parquet files).")
         private Optional<ObjectCompression> compression = Optional.empty();
 
         @Option(
@@ -99,25 +99,25 @@ public final class DeliveryCommand {
                 paramLabel = "TIME",
                 converter = DurationConverter.class,
                 defaultValue = "5m",
-                description = "An object is written at the latest so long after its first record, 1s to 15m; default"
-                        + " ${DEFAULT-VALUE}.")
+                description = "Maximum time from an object's first record until the object is written, from 1s to 15m "
+                        + "(default: ${DEFAULT-VALUE}).")
         private Duration freshness = Duration.ZERO;
 
         @Option(
                 names = "--key",
                 paramLabel = "TEMPLATE",
                 defaultValue = "",
-                description = "Names of objects, with variables such as !{stream-name} and !{yyyy}.")
+                description = "Template for object names, with variables such as !{stream-name} and !{yyyy}.")
         private String key = "";
 
         @Option(
                 names = "--error-prefix",
                 paramLabel = "PREFIX",
                 defaultValue = "",
-                description = "Where records go that cannot be delivered; default kinesis-channel-errors/NAME.")
+                description = "Prefix for records that cannot be delivered (default: kinesis-channel-errors/NAME).")
         private String errorPrefix = "";
 
-        @Option(names = "--tag", paramLabel = "KEY=VALUE", description = "A tag; may be repeated.")
+        @Option(names = "--tag", paramLabel = "KEY=VALUE", description = "Tag to add. Can be repeated.")
         private Map<String, String> tags = Map.of();
 
         @Mixin
@@ -173,7 +173,7 @@ public final class DeliveryCommand {
 
     @Command(
             name = "create",
-            description = "Begin to deliver a stream, and wait until a server has looked at the bucket.",
+            description = "Start delivering a stream, and wait until a server has checked the bucket.",
             footer = {
                 "",
                 "Examples:",
@@ -236,7 +236,7 @@ public final class DeliveryCommand {
 
     @Command(
             name = "describe",
-            description = "Show a delivery, and how to see how far it is.",
+            description = "Show a delivery, and how to check its progress.",
             footer = {"", "Examples:", "  millrace delivery describe archive"})
     int describe(@Mixin ConnectionOptions connection, @Mixin OutputOption output, @Mixin Named named)
             throws IOException {
@@ -249,32 +249,33 @@ public final class DeliveryCommand {
     /** What an update changes; what is left out stays. */
     static final class Changes {
 
-        @Option(names = "--bucket", paramLabel = "BUCKET", description = "Where to from now on.")
+        @Option(names = "--bucket", paramLabel = "BUCKET", description = "New destination bucket.")
         private Optional<String> bucket = Optional.empty();
 
         @Option(
                 names = "--compression",
                 paramLabel = "KIND",
-                description = "none, gzip, zstd, zip, snappy or hadoop_snappy.")
+                description = "Compression: none, gzip, zstd, zip, snappy or hadoop_snappy.")
         private Optional<ObjectCompression> compression = Optional.empty();
 
         @Option(
                 names = "--freshness",
                 paramLabel = "TIME",
                 converter = DurationConverter.class,
-                description = "An object is written at the latest so long after its first record, 1s to 15m.")
+                description = "Maximum time from an object's first record until the object is written, from 1s to 15m.")
         private Optional<Duration> freshness = Optional.empty();
 
         @Option(
                 names = "--key",
                 paramLabel = "TEMPLATE",
-                description = "Names of objects; the prefix of one that was made over the Firehose API.")
+                description =
+                        "Template for object names, or the prefix if the delivery was created through the Firehose API.")
         private Optional<String> key = Optional.empty();
 
         @Option(
                 names = "--error-prefix",
                 paramLabel = "PREFIX",
-                description = "Where records go that cannot be delivered.")
+                description = "Prefix for records that cannot be delivered.")
         private Optional<String> errorPrefix = Optional.empty();
 
         @Mixin
@@ -308,7 +309,7 @@ public final class DeliveryCommand {
 
     @Command(
             name = "update",
-            description = "Change where a delivery writes, and how, from the next object on.",
+            description = "Change where and how a delivery writes, starting with the next object.",
             footer = {"", "Examples:", "  millrace delivery update archive --freshness 30s --compression gzip"})
     int update(
             @Mixin ConnectionOptions connection,
@@ -332,7 +333,7 @@ public final class DeliveryCommand {
 
     @Command(
             name = "pause",
-            description = "Stop a delivery; it keeps its place in the stream.",
+            description = "Pause a delivery. It keeps its position in the stream.",
             footer = {"", "Examples:", "  millrace delivery pause archive"})
     int pause(@Mixin ConnectionOptions connection, @Mixin OutputOption output, @Mixin Named named) throws IOException {
         return connection.run(cluster -> {
@@ -343,7 +344,7 @@ public final class DeliveryCommand {
 
     @Command(
             name = "resume",
-            description = "Let a paused or failed delivery go on where it was.",
+            description = "Resume a paused or failed delivery from where it stopped.",
             footer = {"", "Examples:", "  millrace delivery resume archive"})
     int resume(
             @Mixin ConnectionOptions connection,
@@ -357,8 +358,8 @@ public final class DeliveryCommand {
 
     @Command(
             name = "retry-errors",
-            description = "Deliver again what stands among the errors of a delivery, as it is defined now. What still"
-                    + " cannot be delivered stays there.",
+            description = "Retry the records in a delivery's error output, using its current definition. Records "
+                    + "that fail again remain there.",
             footer = {"", "Examples:", "  millrace delivery retry-errors archive"})
     int retryErrors(@Mixin ConnectionOptions connection, @Mixin OutputOption output, @Mixin Named named)
             throws IOException {
@@ -401,7 +402,8 @@ public final class DeliveryCommand {
 
     @Command(
             name = "delete",
-            description = "End a delivery and wait until its workers have stopped. What it has written stays.",
+            description =
+                    "Delete a delivery and wait until its workers have stopped. Data that it has written is kept.",
             footer = {"", "Examples:", "  millrace delivery delete archive"})
     int delete(
             @Mixin ConnectionOptions connection,

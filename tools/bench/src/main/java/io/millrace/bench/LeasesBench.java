@@ -25,9 +25,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "leases",
         description = {
-            "Read the empty shards of an application of the Kinesis Client Library on an own cluster, by the calls of"
-                    + " its workers, and in turns renew its leases or not: CPU of the servers with and without renewals,"
-                    + " entries in the metadata log a second, and how long a renewal takes."
+            "Measure the cost of Kinesis Client Library leases on a local cluster.",
+            "Simulated workers read empty shards, alternately with and without lease renewals. "
+                    + "Reports server CPU time for both cases, metadata log entries per second, and the latency"
+                    + " of a renewal."
         })
 final class LeasesBench implements Callable<Integer> {
 
@@ -45,33 +46,39 @@ final class LeasesBench implements Callable<Integer> {
     @Option(
             names = "--leases",
             defaultValue = "1000",
-            description = "Shards, and leases, of the application; ${DEFAULT-VALUE}.")
+            description = "Number of shards, and therefore of leases (default: ${DEFAULT-VALUE}).")
     private int leases;
 
-    @Option(names = "--workers", defaultValue = "10", description = "Workers that share them; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--workers",
+            defaultValue = "10",
+            description = "Number of workers that share the leases (default: ${DEFAULT-VALUE}).")
     private int workers;
 
     @Option(
             names = "--failover",
             defaultValue = "10",
-            description = "Seconds after which a lease ends that nobody renews, the library's failoverTimeMillis;"
-                    + " ${DEFAULT-VALUE}.")
+            description = "Seconds after which a lease expires unless it is renewed; the library's "
+                    + "failoverTimeMillis (default: ${DEFAULT-VALUE}).")
     private int failover;
 
     /** Workers scan the table once in two failover times: only a multiple of that has the true share of scans. */
-    @Option(names = "--seconds", defaultValue = "20", description = "Time of each measurement; ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--seconds",
+            defaultValue = "20",
+            description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
     @Option(
             names = "--turns",
             defaultValue = "2",
-            description = "Measurements with renewals, and as many without; ${DEFAULT-VALUE}.")
+            description = "Number of measurements with renewals, and also without them (default: ${DEFAULT-VALUE}).")
     private int turns;
 
     @Option(
             names = "--warmup",
             defaultValue = "25",
-            description = "Seconds of renewals without a pause before; ${DEFAULT-VALUE}.")
+            description = "Seconds of continuous renewals before the measurements (default: ${DEFAULT-VALUE}).")
     private int warmup;
 
     @Override
