@@ -133,11 +133,7 @@ final class KinesisService implements HttpService {
     private CompletionStage<HttpResponse> call(Exchange exchange, Call call) {
         connections.answering(exchange.context());
         RequestContext context = new RequestContext(
-                exchange.requestId(),
-                settings.accountId(),
-                settings.region(),
-                caller(exchange, call),
-                exchange.context().eventLoop());
+                exchange.requestId(), settings.accountId(), settings.region(), caller(exchange, call));
         StreamingOperation streaming = operations.streaming(call.model());
         if (streaming != null) {
             return CompletableFuture.completedFuture(stream(exchange, call, context, streaming));

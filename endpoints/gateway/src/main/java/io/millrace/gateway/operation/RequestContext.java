@@ -2,7 +2,6 @@ package io.millrace.gateway.operation;
 
 import io.millrace.common.auth.Callers;
 import io.millrace.proto.api.v1.Caller;
-import java.util.concurrent.Executor;
 
 /**
  * What a request is besides its members.
@@ -11,9 +10,8 @@ import java.util.concurrent.Executor;
  * @param accountId twelve digits; the owner of every resource of this cluster
  * @param region as in ARNs, for example {@code us-east-1}
  * @param caller who makes it
- * @param connections the thread that serves the caller's connection, and others: what it runs must be short and not wait
  */
-public record RequestContext(String requestId, String accountId, String region, Caller caller, Executor connections) {
+public record RequestContext(String requestId, String accountId, String region, Caller caller) {
 
     /** For what the gateway itself has to know before it can make the caller's call: the caller needs no right to that. */
     public RequestContext ofTheGateway() {
@@ -24,7 +22,6 @@ public record RequestContext(String requestId, String accountId, String region, 
                 caller.toBuilder()
                         .setPrincipal(Callers.SERVER)
                         .clearAccessKeyId()
-                        .build(),
-                connections);
+                        .build());
     }
 }

@@ -37,7 +37,7 @@ class ChannelOperationsTest {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final RequestContext CONTEXT =
-            new RequestContext("id", "123456789012", "eu-west-1", Callers.ANONYMOUS, Runnable::run);
+            new RequestContext("id", "123456789012", "eu-west-1", Callers.ANONYMOUS);
     private static final String ARNS = "arn:aws:kinesis:eu-west-1:123456789012:";
     private static final String CREATE = """
             {"ChannelName": "c",

@@ -42,7 +42,7 @@ class FirehoseOperationsTest {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final RequestContext CONTEXT =
-            new RequestContext("id", "123456789012", "eu-west-1", Callers.ANONYMOUS, Runnable::run);
+            new RequestContext("id", "123456789012", "eu-west-1", Callers.ANONYMOUS);
     private static final String S3 =
             "\"RoleARN\": \"arn:aws:iam::123456789012:role/f\", \"BucketARN\": \"arn:aws:s3:::lake\"";
 

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OperationInputsTest {
 
     private static final RequestContext CONTEXT =
-            new RequestContext("id", "123456789012", "eu-west-1", Callers.ANONYMOUS, Runnable::run);
+            new RequestContext("id", "123456789012", "eu-west-1", Callers.ANONYMOUS);
     private static final String ARN = "arn:aws:kinesis:eu-west-1:123456789012:stream/";
 
     private final SimulatedEnvironment env = new SimulatedEnvironment(1);

@@ -31,18 +31,9 @@ public final class Backend {
 
     /** Calls a method with one answer; fails with a {@link io.millrace.gateway.operation.AwsException}. */
     public <Q, A> CompletableFuture<A> call(RequestContext context, MethodDescriptor<Q, A> method, Q request) {
-        return call(context, method, request, CallOptions.DEFAULT);
-    }
 
-    /** As {@link #call}, of a method with short answers that is called often: they take no other thread on their way to the caller. */
-    public <Q, A> CompletableFuture<A> callForLittle(RequestContext context, MethodDescriptor<Q, A> method, Q request) {
-        return call(context, method, request, CallOptions.DEFAULT.withExecutor(context.connections()));
-    }
-
-    private <Q, A> CompletableFuture<A> call(
-            RequestContext context, MethodDescriptor<Q, A> method, Q request, CallOptions how) {
         Answer<A> answer = new Answer<>(context);
-        CallOptions options = how.withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         ClientCalls.asyncUnaryCall(
                 Callers.callFor(context.caller(), channel).newCall(method, options), request, answer);
         return answer.future;

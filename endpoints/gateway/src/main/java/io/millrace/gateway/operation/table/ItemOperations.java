@@ -102,7 +102,7 @@ final class ItemOperations {
                 .setTableName(TableNames.of(input))
                 .addWrites(write)
                 .build();
-        return backend.callForLittle(context, TableServiceGrpc.getWriteItemsMethod(), request)
+        return backend.call(context, TableServiceGrpc.getWriteItemsMethod(), request)
                 .thenApply(response -> written(response.getResults(0), input, context));
     }
 

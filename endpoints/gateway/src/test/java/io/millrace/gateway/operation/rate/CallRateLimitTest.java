@@ -24,8 +24,7 @@ class CallRateLimitTest {
 
     private static final String ACCOUNT = "123456789012";
     private static final String ARN = "arn:aws:kinesis:us-east-1:" + ACCOUNT + ":stream/";
-    private static final RequestContext CONTEXT =
-            new RequestContext("id", ACCOUNT, "us-east-1", Callers.ANONYMOUS, Runnable::run);
+    private static final RequestContext CONTEXT = new RequestContext("id", ACCOUNT, "us-east-1", Callers.ANONYMOUS);
 
     private final SimulatedEnvironment env = new SimulatedEnvironment(1);
     private final CallRateLimit limit = new CallRateLimit(() -> CallRates.AWS_2026, env.time());

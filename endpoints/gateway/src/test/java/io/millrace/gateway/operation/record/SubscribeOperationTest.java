@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SubscribeOperationTest {
 
     private static final RequestContext CONTEXT =
-            new RequestContext("id", "123456789012", "eu-west-1", Callers.ANONYMOUS, Runnable::run);
+            new RequestContext("id", "123456789012", "eu-west-1", Callers.ANONYMOUS);
     private static final String CONSUMER = "arn:aws:kinesis:eu-west-1:123456789012:stream/s/consumer/c:7";
 
     private final SimulatedEnvironment env = new SimulatedEnvironment(1);
