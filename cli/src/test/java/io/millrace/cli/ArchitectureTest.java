@@ -136,6 +136,14 @@ class ArchitectureTest {
             .because("a raw clock or random cannot be simulated");
 
     @ArchTest
+    static final ArchRule workersKnowNoDeliveries = noClasses()
+            .that()
+            .resideInAPackage("io.millrace.workers..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.millrace.delivery..", "io.millrace.common.delivery..");
+
+    @ArchTest
     static final ArchRule commonKnowsNobody = noClasses()
             .that()
             .resideInAPackage("io.millrace.common..")
