@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A cluster is backed up while it is written, resharded and read; then all its directories are gone. Other servers, at other
- * addresses and in other places, are filled from the back-up: every record that was acknowledged before the back-up began is
- * where it was, consumers go on where they were. With {@code -Dbackup.store=true} the same back-up goes to an S3 store, from which
+ * addresses and in other places, are filled from the backup: every record that was acknowledged before the backup began is
+ * where it was, consumers go on where they were. With {@code -Dbackup.store=true} the same backup goes to an S3 store, from which
  * a server is filled too.
  */
 @Needs(Tool.NODE)
@@ -111,7 +111,7 @@ class RestoredClusterIT {
                 .sum();
     }
 
-    /** Two back-ups, the second while the stream is resharded without pause. */
+    /** Two backups, the second while the stream is resharded without pause. */
     private Map<Long, PutResult> backUpUnderLoad(ClusterUnderTest cluster, NumberedWriter writer) throws IOException {
         try (ConsumerGroup polling = polling(cluster.client(), polled);
                 ConsumerGroup pushing = pushing(cluster.client(), pushed)) {
@@ -136,7 +136,7 @@ class RestoredClusterIT {
             Map<Long, PutResult> before = Map.copyOf(writer.acknowledged());
             int reshards = resharding.done();
             steps.done(backUp(cluster));
-            steps.done(resharding.done() - reshards + " reshards during the back-up");
+            steps.done(resharding.done() - reshards + " reshards during the backup");
             writer.finish();
             assertThat(writer.refused()).isEmpty();
             return before;

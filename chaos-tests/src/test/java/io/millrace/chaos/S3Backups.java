@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Back-ups of a cluster in an S3 store, by the command line. */
+/** Backups of a cluster in an S3 store, by the command line. */
 final class S3Backups implements AutoCloseable {
 
     private static final String PREFIX = "prod/orders";
@@ -36,7 +36,7 @@ final class S3Backups implements AutoCloseable {
         return new S3Backups(S3Server.start(directory), directory);
     }
 
-    /** Two back-ups that are verified; for the second one only what is new is sent. */
+    /** Two backups that are verified; for the second one only what is new is sent. */
     String backUpTwice(String config) {
         String first = backUp(config);
         assertThat(uploaded(first)).isEqualTo(whole(first));
@@ -83,7 +83,7 @@ final class S3Backups implements AutoCloseable {
         assertThat(mended.exitCode()).as(mended.output()).isZero();
     }
 
-    /** Of the newest back-up. */
+    /** Of the newest backup. */
     private String largestObject() {
         String end = "._S3rver_object";
         Path bucket = directory.resolve(S3Server.BUCKET);

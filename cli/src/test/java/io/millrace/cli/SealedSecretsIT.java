@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whoever finds a disk or a back-up of a cluster finds no secret of an access key in it. */
+/** Whoever finds a disk or a backup of a cluster finds no secret of an access key in it. */
 class SealedSecretsIT {
 
     private static final String CLUSTER_SECRET = "of-the-first-cluster";
@@ -73,8 +73,7 @@ class SealedSecretsIT {
         restore(config, "of-another-cluster", backups, directory.resolve("other"));
         assertThat(cli.out)
                 .contains("and the metadata")
-                .contains(
-                        "cannot open 1 access key of the back-up: " + key.key().id())
+                .contains("cannot open 1 access key of the backup: " + key.key().id())
                 .contains("security.sealing-keys");
     }
 

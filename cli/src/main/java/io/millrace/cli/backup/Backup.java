@@ -23,19 +23,19 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A complete back-up in a place. Every file is checked against its hash as it is read.
+ * A complete backup in a place. Every file is checked against its hash as it is read.
  *
  * @param place where it is
  * @param folder its folder there, empty when it is the place
  * @param manifest what is in it
- * @param manifestHash hash of the manifest in hex, which stands for the whole back-up
+ * @param manifestHash hash of the manifest in hex, which stands for the whole backup
  */
 record Backup(BackupPlace place, String folder, BackupManifest manifest, String manifestHash) {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /**
-     * Opens a back-up, or the newest one of a place of back-ups.
+     * Opens a backup, or the newest one of a place of backups.
      *
      * @throws CommandFailure when there is none, it is damaged, or of a newer format
      */
@@ -44,22 +44,22 @@ record Backup(BackupPlace place, String folder, BackupManifest manifest, String 
         return itself.isPresent()
                 ? itself.get()
                 : newest(place)
-                        .orElseThrow(() -> CommandFailure.refused("there is no complete back-up in " + place.locate("")
+                        .orElseThrow(() -> CommandFailure.refused("there is no complete backup in " + place.locate("")
                                 + ": no " + BackupManifest.FILE + " in it or in a folder of it"));
     }
 
     /**
-     * Opens one back-up of a place.
+     * Opens one backup of a place.
      *
      * @throws CommandFailure when it is not there, is damaged, or of a newer format
      */
     static Backup open(BackupPlace place, String folder) throws IOException {
         return read(place, folder)
                 .orElseThrow(() -> CommandFailure.refused(
-                        place.locate(folder) + " is no complete back-up: it has no " + BackupManifest.FILE));
+                        place.locate(folder) + " is no complete backup: it has no " + BackupManifest.FILE));
     }
 
-    /** The newest complete back-up of a place; their names sort by time. */
+    /** The newest complete backup of a place; their names sort by time. */
     static Optional<Backup> newest(BackupPlace place) throws IOException {
         List<String> folders = new ArrayList<>(place.folders());
         Collections.reverse(folders);
@@ -73,7 +73,7 @@ record Backup(BackupPlace place, String folder, BackupManifest manifest, String 
     }
 
     /**
-     * The newest complete back-up of a place that can be read now, for the next one to build on. One that its store has archived would take
+     * The newest complete backup of a place that can be read now, for the next one to build on. One that its store has archived would take
      * hours to come back.
      *
      * @param passedOver hears a sentence for each one that is archived
@@ -104,7 +104,7 @@ record Backup(BackupPlace place, String folder, BackupManifest manifest, String 
         String hash = hash(bytes);
         byte[] hashFile = bytes(place, in(folder, BackupManifest.HASH_FILE)).orElse(new byte[0]);
         if (!new String(hashFile, StandardCharsets.UTF_8).startsWith(hash + " ")) {
-            throw CommandFailure.refused("the back-up is damaged: " + place.locate(file) + " does not have the hash in "
+            throw CommandFailure.refused("the backup is damaged: " + place.locate(file) + " does not have the hash in "
                     + BackupManifest.HASH_FILE);
         }
         BackupManifest manifest;
@@ -138,7 +138,7 @@ record Backup(BackupPlace place, String folder, BackupManifest manifest, String 
         return HexFormat.of().formatHex(MessageDigests.sha256().digest(bytes));
     }
 
-    /** Writes the manifest, which makes the draft a back-up. */
+    /** Writes the manifest, which makes the draft a backup. */
     static void finish(BackupDraft draft, BackupManifest manifest) throws IOException {
         byte[] bytes = JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(manifest);
         draft.write(
@@ -168,7 +168,7 @@ record Backup(BackupPlace place, String folder, BackupManifest manifest, String 
                 .toList();
     }
 
-    /** What the next back-up need not bring again. */
+    /** What the next backup need not bring again. */
     KeptFiles kept() {
         return new KeptFiles(folder, files());
     }
@@ -190,14 +190,13 @@ record Backup(BackupPlace place, String folder, BackupManifest manifest, String 
         long bytes;
         String hash;
         try (InputStream in = place.read(in(folder, file.name()))
-                        .orElseThrow(
-                                () -> CommandFailure.refused("the back-up is damaged: " + source + " is missing"));
+                        .orElseThrow(() -> CommandFailure.refused("the backup is damaged: " + source + " is missing"));
                 DigestInputStream hashing = new DigestInputStream(in, MessageDigests.sha256())) {
             bytes = hashing.transferTo(to);
             hash = HexFormat.of().formatHex(hashing.getMessageDigest().digest());
         }
         if (bytes != file.bytes() || !hash.equals(file.sha256())) {
-            throw CommandFailure.refused("the back-up is damaged: " + source + " has " + bytes + " bytes and SHA-256 "
+            throw CommandFailure.refused("the backup is damaged: " + source + " has " + bytes + " bytes and SHA-256 "
                     + hash + " instead of " + file.bytes() + " and " + file.sha256());
         }
     }

@@ -115,7 +115,7 @@ final class BackupJob {
         String there = before.manifest().clusterId();
         String here = image.cluster().clusterId();
         if (!there.equals(here)) {
-            throw CommandFailure.refused(before.place().locate("") + " has back-ups of another cluster, "
+            throw CommandFailure.refused(before.place().locate("") + " has backups of another cluster, "
                     + before.manifest().clusterName() + " with the id " + there + "; this one's is " + here
                     + " (a restored cluster has a new one). Take another directory or prefix");
         }

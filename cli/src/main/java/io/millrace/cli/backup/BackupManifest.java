@@ -5,7 +5,7 @@ import io.millrace.cli.backup.place.StoredFile;
 import java.util.List;
 
 /**
- * What is in a back-up; written last, so a back-up without it is none. As JSON in the file {@value #FILE}, whose own hash is in
+ * What is in a backup; written last, so a backup without it is none. As JSON in the file {@value #FILE}, whose own hash is in
  * {@value #HASH_FILE} in the form of {@code sha256sum}.
  *
  * @param format version of the layout; grows when an older program could no longer restore it

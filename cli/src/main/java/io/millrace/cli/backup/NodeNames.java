@@ -22,8 +22,8 @@ record NodeNames(Map<NodeId, NodeId> renamed) {
     /**
      * Takes the pairs of a command line.
      *
-     * @param held nodes that hold replicas in the back-up
-     * @throws CommandFailure when a name is not in the back-up, or two nodes would get the same one
+     * @param held nodes that hold replicas in the backup
+     * @throws CommandFailure when a name is not in the backup, or two nodes would get the same one
      */
     static NodeNames of(Map<String, String> pairs, Set<NodeId> held) {
         Map<NodeId, NodeId> renamed = new TreeMap<>();
@@ -31,13 +31,13 @@ record NodeNames(Map<NodeId, NodeId> renamed) {
         for (NodeId before : renamed.keySet()) {
             if (!held.contains(before)) {
                 throw CommandFailure.usage(
-                        "--node-map names " + before + ", but the back-up's replicas are on " + new TreeSet<>(held));
+                        "--node-map names " + before + ", but the backup's replicas are on " + new TreeSet<>(held));
             }
         }
         Set<NodeId> taken = new HashSet<>();
         for (NodeId node : held) {
             if (!taken.add(renamed.getOrDefault(node, node))) {
-                throw CommandFailure.usage("two nodes of the back-up would become " + renamed.getOrDefault(node, node)
+                throw CommandFailure.usage("two nodes of the backup would become " + renamed.getOrDefault(node, node)
                         + "; give each its own server with --node-map OLD=NEW");
             }
         }

@@ -83,7 +83,7 @@ final class RestoreJob {
                 .filter(file -> file.name().startsWith(directory + "/"))
                 .findFirst()
                 .orElseThrow(() -> CommandFailure.refused(
-                        "the back-up is damaged: no file of " + directory + " in " + backup.manifestLocation()));
+                        "the backup is damaged: no file of " + directory + " in " + backup.manifestLocation()));
     }
 
     private Set<NodeId> holders() {
@@ -139,7 +139,7 @@ final class RestoreJob {
                 .map(AccessKeyInfo::id)
                 .toList();
         if (!closed.isEmpty()) {
-            narrator.result("this server cannot open " + Human.count(closed.size(), "access key") + " of the back-up: "
+            narrator.result("this server cannot open " + Human.count(closed.size(), "access key") + " of the backup: "
                     + String.join(", ", closed)
                     + ". Calls signed with them will be refused. Give what the lost cluster had in"
                     + " security.sealing-keys, or as cluster.secret, in security.sealing-keys of all servers, or make new"
@@ -166,13 +166,13 @@ final class RestoreJob {
 
     private void check(List<BackupManifest.Group> mine) throws IOException {
         if (backup.manifest().featureLevel() > FeatureLevels.KNOWN) {
-            throw CommandFailure.refused("the back-up is of a cluster at feature level "
+            throw CommandFailure.refused("the backup is of a cluster at feature level "
                     + backup.manifest().featureLevel() + ", this version knows " + FeatureLevels.KNOWN
                     + "; restore it with a newer version");
         }
         Set<NodeId> places = holders().stream().map(names::after).collect(Collectors.toCollection(TreeSet::new));
         if (!places.contains(self) && config.has(Role.NODE)) {
-            throw CommandFailure.refused("no replica of the back-up belongs to node " + self + " but to " + places
+            throw CommandFailure.refused("no replica of the backup belongs to node " + self + " but to " + places
                     + "; say whose place it takes with --node-map OLD=" + self
                     + " on all servers, or start it empty when the others run");
         }
@@ -235,7 +235,7 @@ final class RestoreJob {
     private static String words(ShardCorrections corrections) {
         return corrections.isEmpty()
                 ? ""
-                : "; of changes during the back-up, "
+                : "; of changes during the backup, "
                         + Human.count(corrections.drop().size(), "new shard")
                         + " left out, " + corrections.reopen().size() + " opened again, "
                         + corrections.missing().size() + " made empty";
@@ -248,7 +248,7 @@ final class RestoreJob {
             for (StoredFile file : group.files()) {
                 Path target = to.resolve(file.name().substring(prefix.length())).normalize();
                 if (!file.name().startsWith(prefix) || !target.startsWith(to)) {
-                    throw CommandFailure.refused("the back-up is damaged: '" + file.name() + "' in "
+                    throw CommandFailure.refused("the backup is damaged: '" + file.name() + "' in "
                             + backup.manifestLocation() + " is not a name of a file");
                 }
                 Files.createDirectories(target.resolveSibling("."));
@@ -269,7 +269,7 @@ final class RestoreJob {
                     .map(shard -> String.valueOf(shard.uid()))
                     .collect(Collectors.joining(", "));
             throw CommandFailure.refused("group " + group.group() + ": shards " + different
-                    + " do not have the hashes that they had when the back-up was made");
+                    + " do not have the hashes that they had when the backup was made");
         }
     }
 }

@@ -1,4 +1,4 @@
-/** Back-up of a whole cluster, and restore into new servers (ADR 0028). */
+/** Backup of a whole cluster, and restore into new servers (ADR 0028). */
 @NullMarked
 package io.millrace.cli.backup;
 

@@ -49,7 +49,7 @@ class BackupTest {
                 .isEqualTo(directory.resolve(FIRST).toString());
     }
 
-    /** A rule of the bucket moves old ones there; the next back-up must not wait for them. */
+    /** A rule of the bucket moves old ones there; the next backup must not wait for them. */
     @Test
     void anArchivedOneIsNothingToBuildOn() throws IOException {
         make(FIRST, 1);
@@ -93,9 +93,9 @@ class BackupTest {
     void aPlaceWithoutOneIsRefused() throws IOException {
         assertThatThrownBy(() -> Backup.open(place))
                 .isInstanceOf(CommandFailure.class)
-                .hasMessageContaining("no complete back-up in " + directory);
+                .hasMessageContaining("no complete backup in " + directory);
         Files.delete(make(FIRST, 1).resolve(BackupManifest.FILE));
-        assertThatThrownBy(() -> Backup.open(place, FIRST)).hasMessageContaining("no complete back-up");
+        assertThatThrownBy(() -> Backup.open(place, FIRST)).hasMessageContaining("no complete backup");
     }
 
     @Test

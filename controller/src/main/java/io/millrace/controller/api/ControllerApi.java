@@ -82,7 +82,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
             fail(
                     caller,
                     ErrorCode.INVALID_ARGUMENT,
-                    "node " + request.getNodeId() + " is to hold replicas of a restored back-up, but its data directory"
+                    "node " + request.getNodeId() + " is to hold replicas of a restored backup, but its data directory"
                             + " is new; fill it with 'millrace cluster restore' first");
         } else if (FeatureLevels.reported(request.getFeatureLevel())
                 < backend.image().cluster().featureLevel()) {

@@ -22,9 +22,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The metadata with which a restored cluster begins (ADR 0028). A back-up holds the metadata twice: as they were before its
+ * The metadata with which a restored cluster begins (ADR 0028). A backup holds the metadata twice: as they were before its
  * data was copied (the cut), and after (later). Restored is the cut, without what was deleted in between, whose data may be
- * gone. Everybody who restores the same back-up with the same names gets the same bytes.
+ * gone. Everybody who restores the same backup with the same names gets the same bytes.
  */
 public final class RestoredMetadata {
 
@@ -37,7 +37,7 @@ public final class RestoredMetadata {
     }
 
     /**
-     * Reads a back-up's two snapshots.
+     * Reads a backup's two snapshots.
      *
      * @throws IllegalArgumentException when one of them is damaged or of a newer format
      */

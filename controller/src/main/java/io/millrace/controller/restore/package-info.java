@@ -1,4 +1,4 @@
-/** Metadata of a back-up, made fit for a new cluster (ADR 0028). */
+/** Metadata of a backup, made fit for a new cluster (ADR 0028). */
 @NullMarked
 package io.millrace.controller.restore;
 

@@ -79,7 +79,7 @@ final class GroupStarter {
         LogFiles files = LogFiles.list(group.progress().directory());
         LogCheck check = LogCheck.of(group.progress().directory(), files);
         LogPosition state = open(group, files, check);
-        // All members of a restored group begin with the state of the back-up: nobody has forgotten anything.
+        // All members of a restored group begin with the state of the backup: nobody has forgotten anything.
         boolean remembers =
                 Files.isDirectory(group.progress().directory()) || restored.contains(group.group(), state.index());
         if (!remembers && state.index() >= 0) {
@@ -149,7 +149,7 @@ final class GroupStarter {
         if (!hasOthers(group)) {
             throw new IOException(
                     group.group() + ": " + damage + ". There is no other replica to copy it from. Nothing was moved"
-                            + " or deleted: keep the files of this server, and restore the last back-up into an empty directory"
+                            + " or deleted: keep the files of this server, and restore the last backup into an empty directory"
                             + " (`millrace cluster restore`)");
         }
     }

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Groups whose state was put on this disk from a back-up and that have not run here yet: that they have no log is no loss.
+ * Groups whose state was put on this disk from a backup and that have not run here yet: that they have no log is no loss.
  * One small file each, from the restore until the group's first start.
  */
 public final class RestoredGroups {
@@ -26,7 +26,7 @@ public final class RestoredGroups {
         DurableFiles.replace(dir.resolve(name(group)), String.valueOf(index).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** True for a state that came from a back-up and was not run with since. */
+    /** True for a state that came from a backup and was not run with since. */
     boolean contains(GroupId group, long index) throws IOException {
         Path file = dir.resolve(name(group));
         return Files.exists(file) && Files.readString(file).strip().equals(String.valueOf(index));

@@ -87,7 +87,7 @@ class OnlyReplicaIT {
                     .isInstanceOf(UncheckedIOException.class)
                     .hasMessageContaining(what)
                     .hasMessageContaining("There is no other replica to copy it from")
-                    .hasMessageContaining("keep the files of this server, and restore the last back-up");
+                    .hasMessageContaining("keep the files of this server, and restore the last backup");
             assertThat(files()).isEqualTo(before);
             cluster.crash(only);
         }

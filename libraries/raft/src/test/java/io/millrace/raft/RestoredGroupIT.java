@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Groups whose members begin with a state from a back-up and without a log (ADR 0028). */
+/** Groups whose members begin with a state from a backup and without a log (ADR 0028). */
 class RestoredGroupIT {
 
     @TempDir
@@ -69,7 +69,7 @@ class RestoredGroupIT {
         assertThat(cluster.machine(nodes.get(2)).installs()).isEqualTo(1);
     }
 
-    /** Stops all when each has applied everything, so that each has the state of the back-up. */
+    /** Stops all when each has applied everything, so that each has the state of the backup. */
     private void stopLevel(int commands) {
         cluster.await(
                 "all have applied everything",
@@ -78,7 +78,7 @@ class RestoredGroupIT {
         cluster.nodes().forEach(cluster::stop);
     }
 
-    /** Takes away what a back-up does not have: the logs and who the members were. */
+    /** Takes away what a backup does not have: the logs and who the members were. */
     private long restoredIndex(List<NodeId> nodes) throws IOException {
         long index = nodes.stream()
                 .mapToLong(node -> cluster.machine(node).position().index())

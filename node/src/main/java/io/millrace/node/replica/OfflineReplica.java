@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A replica's files while no server runs on them: of a back-up, to be hashed, or of a server that is being restored. One
+ * A replica's files while no server runs on them: of a backup, to be hashed, or of a server that is being restored. One
  * thread. A {@link io.millrace.node.store.StorageFailedException} says that the files cannot be used.
  */
 public final class OfflineReplica {

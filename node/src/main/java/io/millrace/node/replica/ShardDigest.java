@@ -37,7 +37,7 @@ public final class ShardDigest {
         update(view.toString());
         Shard.Correction correction = shard.progress().correction();
         if (!correction.equals(Shard.Correction.NONE)) {
-            // Only where there is one: back-ups of earlier versions have the hashes of shards without.
+            // Only where there is one: backups of earlier versions have the hashes of shards without.
             update(correction.toString());
         }
         Map<ProducerId, ProducerMemory> sorted = new TreeMap<>(shard.producerMemories());

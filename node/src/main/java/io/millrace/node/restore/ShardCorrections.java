@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What to change in a group of a back-up so that its shards are those of the metadata, which were cut before the group was.
+ * What to change in a group of a backup so that its shards are those of the metadata, which were cut before the group was.
  * Pure, so every replica gets the same. Shards that a process of the metadata is about to open or to drop are left to it: it
  * goes on in the restored cluster, and its steps may be repeated.
  *

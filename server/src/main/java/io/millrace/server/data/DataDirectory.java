@@ -23,7 +23,7 @@ public final class DataDirectory implements AutoCloseable {
     private static final String LABEL = "millrace.properties";
     private static final String LOCK = "millrace.lock";
 
-    /** Exists while a back-up is being restored into the directory. */
+    /** Exists while a backup is being restored into the directory. */
     private static final String UNFINISHED = "restore-unfinished";
 
     private final Path path;
@@ -108,7 +108,7 @@ public final class DataDirectory implements AutoCloseable {
     private static void checkComplete(Path path) {
         if (Files.exists(path.resolve(UNFINISHED))) {
             throw new DataDirectoryException("data.dir " + path
-                    + " holds part of a back-up whose restore did not end; empty the directory and restore again");
+                    + " holds part of a backup whose restore did not end; empty the directory and restore again");
         }
     }
 

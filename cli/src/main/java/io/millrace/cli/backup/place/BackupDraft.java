@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * A back-up that is being made. It becomes one with its last file, in one step: until then nobody takes it for one, and when it is
+ * A backup that is being made. It becomes one with its last file, in one step: until then nobody takes it for one, and when it is
  * closed before, nothing of it stays. One thread.
  */
 public interface BackupDraft extends AutoCloseable {
@@ -38,7 +38,7 @@ public interface BackupDraft extends AutoCloseable {
     /** Adds a file. */
     void write(String file, byte[] bytes) throws IOException;
 
-    /** Adds the last file, which makes it a back-up. */
+    /** Adds the last file, which makes it a backup. */
     void finish(String file, byte[] bytes) throws IOException;
 
     /** Removes all of it unless it was finished. */

@@ -51,7 +51,7 @@ final class DirectoryDraft implements BackupDraft {
         return name + " " + bytes;
     }
 
-    /** Most of the files may be linked from the back-up before, so how much room they take is not known. */
+    /** Most of the files may be linked from the backup before, so how much room they take is not known. */
     @Override
     public void checkRoom(long bytes) {
         // Nothing can be said.

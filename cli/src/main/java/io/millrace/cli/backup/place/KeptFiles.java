@@ -3,9 +3,9 @@ package io.millrace.cli.backup.place;
 import java.util.List;
 
 /**
- * What the newest back-up of a place has, so that the next one need not bring it again.
+ * What the newest backup of a place has, so that the next one need not bring it again.
  *
- * @param folder name of the back-up
+ * @param folder name of the backup
  * @param files its files
  */
 public record KeptFiles(String folder, List<StoredFile> files) {

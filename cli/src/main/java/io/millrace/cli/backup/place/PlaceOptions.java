@@ -4,7 +4,7 @@ import io.millrace.objectstore.S3Connection;
 import java.nio.file.Path;
 import picocli.CommandLine.Mixin;
 
-/** The options of commands that use a place of back-ups. */
+/** The options of commands that use a place of backups. */
 public final class PlaceOptions {
 
     @Mixin

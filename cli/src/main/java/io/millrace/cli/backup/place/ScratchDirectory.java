@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A directory for the files of one back-up, for their owner only. It is locked while it is in use, so that what a killed command left can be
+ * A directory for the files of one backup, for their owner only. It is locked while it is in use, so that what a killed command left can be
  * told apart, and deleted by the next one.
  */
 final class ScratchDirectory implements AutoCloseable {

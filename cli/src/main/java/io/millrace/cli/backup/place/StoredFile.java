@@ -1,9 +1,9 @@
 package io.millrace.cli.backup.place;
 
 /**
- * A file of a back-up.
+ * A file of a backup.
  *
- * @param name relative to the back-up, with '/'
+ * @param name relative to the backup, with '/'
  * @param bytes size
  * @param sha256 hash in hex
  */

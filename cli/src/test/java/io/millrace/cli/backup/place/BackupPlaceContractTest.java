@@ -17,7 +17,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** What every place of back-ups does. */
+/** What every place of backups does. */
 abstract class BackupPlaceContractTest {
 
     private static final String FIRST = "20260101T000000Z";
@@ -28,7 +28,7 @@ abstract class BackupPlaceContractTest {
     /** An empty place; the same one at each call of a test. */
     abstract BackupPlace place();
 
-    /** Deletes a back-up as a person would, with other tools. */
+    /** Deletes a backup as a person would, with other tools. */
     abstract void delete(String folder) throws IOException;
 
     @Test

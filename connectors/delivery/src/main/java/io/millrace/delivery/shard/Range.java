@@ -193,7 +193,7 @@ final class Range {
         return deadLetters;
     }
 
-    /** All records as they came in; empty unless the plan has a back-up. */
+    /** All records as they came in; empty unless the plan has a backup. */
     ObjectBytes originals() {
         return originals;
     }

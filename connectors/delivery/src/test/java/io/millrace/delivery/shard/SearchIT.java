@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Records that go into a real OpenSearch: wherever a worker dies, there are as many documents as records. */
 class SearchIT {
 
-    /** Before and after each call: prepare, the request, prepare, the object with the refused record, the back-up, the checkpoint. */
+    /** Before and after each call: prepare, the request, prepare, the object with the refused record, the backup, the checkpoint. */
     private static final int STEPS = 12;
 
     @TempDir
@@ -93,7 +93,7 @@ class SearchIT {
         assertThat(shard.store.objects.keySet().stream().filter(key -> key.startsWith("data/")))
                 .hasSize(1);
         assertThat(shard.store.lines())
-                .as("the document that was refused, and all in the back-up")
+                .as("the document that was refused, and all in the backup")
                 .hasSize(31)
                 .filteredOn(line -> line.contains("failed to parse field [n]"))
                 .hasSize(1);

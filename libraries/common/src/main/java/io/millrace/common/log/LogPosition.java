@@ -12,7 +12,7 @@ public record LogPosition(long term, long index) implements Comparable<LogPositi
     public static final LogPosition NONE = new LogPosition(0, -1);
 
     /**
-     * Term of a state that was restored from a back-up (ADR 0028): not above that of the first entry behind it. Nor 0: Raft
+     * Term of a state that was restored from a backup (ADR 0028): not above that of the first entry behind it. Nor 0: Raft
      * takes the vote of a replica at term 0 for that of one that has lost everything.
      */
     public static final long RESTORED_TERM = 1;

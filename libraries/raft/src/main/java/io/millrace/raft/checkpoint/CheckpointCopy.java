@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Copies a checkpoint of a group from its leader into a directory: for back-ups. The checkpoint holds everything that was
- * acknowledged before the call. Files that an earlier back-up has already are not sent again. Blocks; one thread.
+ * Copies a checkpoint of a group from its leader into a directory: for backups. The checkpoint holds everything that was
+ * acknowledged before the call. Files that an earlier backup has already are not sent again. Blocks; one thread.
  */
 public final class CheckpointCopy {
 
@@ -42,7 +42,7 @@ public final class CheckpointCopy {
     private final Earlier earlier;
     private final Progress progress;
 
-    /** What an earlier back-up has. */
+    /** What an earlier backup has. */
     public interface Earlier {
 
         /** Nothing. */
@@ -66,7 +66,7 @@ public final class CheckpointCopy {
     }
 
     /**
-     * A file of an earlier back-up.
+     * A file of an earlier backup.
      *
      * @param path where it is
      * @param sha256 its hash in hex
@@ -158,15 +158,15 @@ public final class CheckpointCopy {
         return new Copied(new LogPosition(opened.getTerm(), opened.getIndex()), copied, sent);
     }
 
-    /** What was adopted is hashed too: the earlier back-up may have been damaged since. */
+    /** What was adopted is hashed too: the earlier backup may have been damaged since. */
     private CopiedFile hashed(CheckpointFile file, Optional<KnownFile> known) throws IOException {
         Path path = dir.resolve(file.getName());
         String sha256 = HexFormat.of().formatHex(FileHash.of(path));
         if (known.isPresent() && !known.get().sha256().equals(sha256)) {
             throw new MillraceException(
                     ErrorCode.CORRUPT,
-                    "the earlier back-up is damaged: " + known.get().path() + " does not have the hash that its"
-                            + " manifest says; delete that back-up");
+                    "the earlier backup is damaged: " + known.get().path() + " does not have the hash that its"
+                            + " manifest says; delete that backup");
         }
         return new CopiedFile(file.getName(), file.getSize(), sha256);
     }

@@ -100,7 +100,7 @@ final class HttpEndpoints {
         return tree.put(BACKUP, http.getAllRecords() ? "AllData" : "FailedDataOnly");
     }
 
-    /** What all endpoints have, but for the words of their back-up mode. */
+    /** What all endpoints have, but for the words of their backup mode. */
     static void showShared(ObjectNode tree, DeliverySpec spec) {
         HttpDestination http = spec.getHttp();
         tree.putObject("BufferingHints")
