@@ -39,18 +39,15 @@ final class TlsOptions {
         return enabled;
     }
 
-    @Nullable
-    Path authorities() {
+    @Nullable Path authorities() {
         return authorities;
     }
 
-    @Nullable
-    Path certificate() {
+    @Nullable Path certificate() {
         return certificate;
     }
 
-    @Nullable
-    Path key() {
+    @Nullable Path key() {
         return key;
     }
 }

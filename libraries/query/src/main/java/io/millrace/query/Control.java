@@ -145,8 +145,7 @@ final class Control {
     private static final class State {
         Object value;
 
-        @Nullable
-        Path path;
+        @Nullable Path path;
 
         State(Object value, @Nullable Path path) {
             this.value = value;

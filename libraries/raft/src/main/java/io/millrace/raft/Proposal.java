@@ -39,8 +39,7 @@ final class Proposal<R> implements Message {
         committed = value;
     }
 
-    @Nullable
-    Committed<R> committed() {
+    @Nullable Committed<R> committed() {
         return committed;
     }
 }

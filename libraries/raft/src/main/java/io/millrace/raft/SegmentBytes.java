@@ -57,14 +57,12 @@ final class SegmentBytes {
     }
 
     /** Returns the intact entry that starts at a position, or null. */
-    @Nullable
-    Entry entryAt(int position) {
+    @Nullable Entry entryAt(int position) {
         return entryWithin(position, 0, Long.MAX_VALUE);
     }
 
     /** Searches from a position for the first intact entry whose index could follow {@code lastIndex}. */
-    @Nullable
-    Entry search(int from, long lastIndex, long maxIndex) {
+    @Nullable Entry search(int from, long lastIndex, long maxIndex) {
         for (int position = from; position < size(); position++) {
             Entry entry = entryWithin(position, lastIndex + 1, maxIndex);
             if (entry != null) {

@@ -59,8 +59,7 @@ final class EntryBlock {
     }
 
     /** The producer's bytes, or null when the block is made of the owners' records. */
-    @Nullable
-    ByteBuffer encoded() {
+    @Nullable ByteBuffer encoded() {
         return given == null ? null : given.bytes();
     }
 

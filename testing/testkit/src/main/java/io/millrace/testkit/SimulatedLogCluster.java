@@ -167,8 +167,7 @@ public final class SimulatedLogCluster<R> {
         return leader != null && leader.node().equals(node);
     }
 
-    @Nullable
-    NodeId leaderOf() {
+    @Nullable NodeId leaderOf() {
         return leader == null ? null : leader.node();
     }
 
@@ -185,8 +184,7 @@ public final class SimulatedLogCluster<R> {
     }
 
     /** Somebody to take a checkpoint from. */
-    @Nullable
-    SimulatedReplica<R> source() {
+    @Nullable SimulatedReplica<R> source() {
         return leader;
     }
 

@@ -54,8 +54,7 @@ final class ClusterOptions {
             names = "--data-dir",
             paramLabel = "DIR",
             description = "Keep the data and logs of the local servers in this directory.")
-    @Nullable
-    Path dataDir;
+    @Nullable Path dataDir;
 
     @Option(
             names = "--output",

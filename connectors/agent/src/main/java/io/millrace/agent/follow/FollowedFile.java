@@ -30,11 +30,9 @@ final class FollowedFile {
     /** The position after the last chunk that had records. */
     long lastRecordEnd = -1;
     /** Null until it is first read. */
-    @Nullable
-    TextLayout layout;
+    @Nullable TextLayout layout;
     /** Why the last poll failed, or null. */
-    @Nullable
-    String failure;
+    @Nullable String failure;
 
     /** The CRC32C of its first {@link #digestLength} bytes. */
     int digest;
@@ -51,12 +49,10 @@ final class FollowedFile {
     /** It will not change any more. */
     boolean isFinal;
     /** The file that this one is a copy of, so far: it is not read. */
-    @Nullable
-    FollowedFile origin;
+    @Nullable FollowedFile origin;
 
     /** Has what this file has: a later process reads on there when this one is gone. */
-    @Nullable
-    FoundFile archive;
+    @Nullable FoundFile archive;
 
     /** The time of the scan that found it. */
     long addedNanos;

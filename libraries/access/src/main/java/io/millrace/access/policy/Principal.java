@@ -45,8 +45,7 @@ public record Principal(String arn, String account, String userName, List<String
     }
 
     /** Values of a condition key that says something of the principal; null: it is not one of those. */
-    @Nullable
-    List<String> valuesOf(String key) {
+    @Nullable List<String> valuesOf(String key) {
         return switch (key) {
             case "aws:principalarn" -> List.of(arn);
             case "aws:principalaccount" -> List.of(account);
