@@ -112,6 +112,7 @@ public final class MemoryReplica implements GroupReplica {
 
     private GroupResult apply(GroupCommand command, Set<Long> changed) {
         switch (command.getCommandCase()) {
+            case SKIP_RECORDS -> throw new IllegalArgumentException("a replica in memory loses no records");
             case APPEND -> {
                 return append(command.getAppend(), changed);
             }
