@@ -18,7 +18,7 @@ const ENDS = {
   ALL: 'That is all.',
   ENOUGH: '',
   BUDGET: 'There may be more.',
-  BUSY: 'Others read a shard as fast as it allows. Go on in a moment.',
+  BUSY: 'Others read a shard as fast as it allows. Continue in a moment.',
 };
 
 /** What the form says, as the address has it: so it can be sent to somebody. */
@@ -336,7 +336,7 @@ export function Records({ stream, parameters }) {
           <>
             {plural(found.lookedAt, 'record')} looked at
             {found.reachedMillis > 0 && `, up to ${timeOfRecord(found.reachedMillis)}`}. {ENDS[found.end]}{' '}
-            {found.end !== 'ALL' && <button onClick={() => search(found.wanted, found)}>Go on</button>}
+            {found.end !== 'ALL' && <button onClick={() => search(found.wanted, found)}>Continue</button>}
           </>
         )}
       </div>

@@ -197,7 +197,7 @@ async function readsRecords(page) {
     await go(page, `/streams/${stream}/records`);
     await rows().nth(99).waitFor();
     await accessible(page, 'the page of the records');
-    await button(page, 'Go on').click();
+    await button(page, 'Continue').click();
     await rows().nth(199).waitFor();
   });
 
