@@ -241,6 +241,18 @@ tests:
         alertname: MillraceAuditUndecided
         exp_alerts: []
       - eval_time: 20m
+        alertname: MillraceDeliveryStalled
+        exp_alerts: []
+      - eval_time: 60m
+        alertname: MillraceDeliveryStalled
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: MillraceRecordsLost
+        exp_alerts: []
+      - eval_time: 60m
+        alertname: MillraceRecordsLost
+        exp_alerts: []
+      - eval_time: 20m
         alertname: MillraceBlocksDamaged
         exp_alerts: []
       - eval_time: 60m

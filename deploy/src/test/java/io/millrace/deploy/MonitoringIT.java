@@ -47,7 +47,7 @@ class MonitoringIT {
         try (LocalCluster cluster = LocalCluster.builder()
                 .servers(1)
                 .shortLived()
-                .setting("roles", "[controller, node, gateway]")
+                .setting("roles", "[controller, node, gateway, delivery]")
                 .setting("gateway.tls-port", String.valueOf(TestPorts.next()))
                 .setting("gateway.certificate", "'" + files.certificate() + "'")
                 .setting("gateway.private-key", "'" + files.privateKey() + "'")

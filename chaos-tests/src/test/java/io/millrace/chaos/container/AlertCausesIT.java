@@ -52,6 +52,12 @@ class AlertCausesIT {
     private static final Set<String> GROUPS =
             Set.of("MillraceDeliveryBehind", "MillraceGroupBehind", "MillraceGroupLosesRecords");
 
+    /** Ten real minutes without progress: {@code DeliveryStreamsIT} has the cause and reads the metric. */
+    private static final String DELIVERY_STALLED = "MillraceDeliveryStalled";
+
+    /** Lost records stay lost, so the cluster would not be whole for the next cause: {@code RepairIT} has it. */
+    private static final String RECORDS_LOST = "MillraceRecordsLost";
+
     private final List<String> table = new ArrayList<>();
 
     /** Also without Docker: who adds an alert adds its cause, or says here why not. */
@@ -60,6 +66,8 @@ class AlertCausesIT {
         Set<String> caused = new TreeSet<>();
         caused.add(SLOW_CONSUMER);
         caused.add(CLOCK_FOLLOWED);
+        caused.add(DELIVERY_STALLED);
+        caused.add(RECORDS_LOST);
         caused.addAll(CERTIFICATES);
         caused.addAll(GROUPS);
         EnumSet.allOf(AlertCause.class).forEach(cause -> caused.addAll(cause.alerts()));
