@@ -122,7 +122,12 @@ final class ServerClasses {
             client.admin().awaitActive("any", Duration.ofSeconds(60));
             client.put("any", "key", new byte[1]);
             LocalServer server = cluster.server(0);
-            server.stop();
+            // The JVM writes the archive as it exits. On a busy machine, stop() would kill it before it has finished.
+            ProcessHandle.of(server.pid()).orElseThrow().destroy();
+            assertThat(server.awaitExit(Duration.ofMinutes(5)))
+                    .as("the server writes its class archive and exits")
+                    .isTrue();
+
             Files.createDirectories(archive().getParent());
             Files.move(server.logFile().resolveSibling("classes.jsa"), archive(), StandardCopyOption.REPLACE_EXISTING);
             for (int i = 1; i < 3; i++) {
