@@ -81,6 +81,8 @@
     <jackson.version>2.22.4</jackson.version>
     <!-- 2 goes with Jackson 3. -->
     <jackson-jq.version>1.6.2</jackson-jq.version>
+    <!-- The agent's MQTT client. It works with Netty 4.2 since 1.3.16. -->
+    <hivemq-mqtt-client.version>1.4.2</hivemq-mqtt-client.version>
     <jspecify.version>1.0.1</jspecify.version>
     <logback.version>1.6.6</logback.version>
     <micrometer.version>1.15.12</micrometer.version>
@@ -500,6 +502,22 @@
           <exclusion>
             <groupId>*</groupId>
             <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.hivemq</groupId>
+        <artifactId>hivemq-mqtt-client</artifactId>
+        <version>${hivemq-mqtt-client.version}</version>
+        <exclusions>
+          <!-- In Netty 4.2, this is a bundle of codecs that MQTT does not use. -->
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-codec</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.jetbrains</groupId>
+            <artifactId>annotations</artifactId>
           </exclusion>
         </exclusions>
       </dependency>

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Installs or upgrades the agent; run it as root in the unpacked distribution.
 #   /usr/bin/millrace-agent, /usr/share/millrace-agent   the program; replaced
-#   /usr/share/doc/millrace-agent                        its page
+#   /usr/share/doc/millrace-agent                        its manual
 #   /etc/millrace-agent/agent.json                       the configuration; kept when it is there
 #   /etc/default/millrace-agent                          the service's environment, for its access key; kept when it is there
 #   /var/lib/millrace-agent                              positions; kept
@@ -26,6 +26,7 @@ rm -rf "$root/usr/share/millrace-agent/lib"
 cp -R "$here/lib" "$root/usr/share/millrace-agent/lib"
 install -m 0755 "$here/bin/millrace-agent" "$root/usr/bin/millrace-agent"
 install -m 0644 "$here/agent.md" "$root/usr/share/doc/millrace-agent/agent.md"
+install -m 0644 "$here/mqtt.md" "$root/usr/share/doc/millrace-agent/mqtt.md"
 install -m 0644 "$here/systemd/millrace-agent.service" "$root/lib/systemd/system/millrace-agent.service"
 [ -e "$root/etc/millrace-agent/agent.json" ] || install -m 0640 "$here/etc/agent.json" "$root/etc/millrace-agent/agent.json"
 [ -e "$root/etc/default/millrace-agent" ] || install -m 0600 "$here/etc/millrace-agent.default" "$root/etc/default/millrace-agent"

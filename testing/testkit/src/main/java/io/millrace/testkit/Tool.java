@@ -26,6 +26,8 @@ public enum Tool {
     /** Debian's is often too old for the fields that deploy/k8s uses. */
     KUBECTL("kubectl 1.27 or newer", "", 27, List.of("kubectl", "version", "--client")),
     LOGROTATE("logrotate", "logrotate", 0, List.of("logrotate", "--version")),
+    /** The broker itself has no option that prints its version and succeeds. */
+    MOSQUITTO("Mosquitto", "mosquitto", 0, List.of("sh", "-c", "command -v mosquitto && command -v mosquitto_passwd")),
     NODE("Node.js and npm", "nodejs npm", 0, List.of("node", "--version"), List.of("npm", "--version")),
     OPENSSL("OpenSSL", "openssl", 0, List.of("openssl", "version")),
     PROMETHEUS(
