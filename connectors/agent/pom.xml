@@ -10,7 +10,7 @@
 
   <artifactId>millrace-agent</artifactId>
   <name>Millrace :: Agent</name>
-  <description>Follows log files and puts their lines into streams.</description>
+  <description>Sends the lines of log files and the messages of MQTT brokers to streams.</description>
 
   <dependencies>
     <dependency>
@@ -24,6 +24,10 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.hivemq</groupId>
+      <artifactId>hivemq-mqtt-client</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

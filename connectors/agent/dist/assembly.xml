@@ -46,6 +46,9 @@
       <source>../../docs/agent.md</source>
     </file>
     <file>
+      <source>../../docs/mqtt.md</source>
+    </file>
+    <file>
       <source>../../LICENSE</source>
     </file>
     <file>

@@ -4,10 +4,14 @@ import io.millrace.agent.config.AgentConfig;
 import io.millrace.agent.config.AgentConfig.Store;
 import io.millrace.agent.config.AgentConfig.Tls;
 import io.millrace.agent.config.FlowConfig;
+import io.millrace.agent.config.MqttConfig;
 import io.millrace.agent.disk.DiskFiles;
 import io.millrace.agent.disk.DiskJournal;
 import io.millrace.agent.flow.Flow;
 import io.millrace.agent.flow.FlowStats;
+import io.millrace.agent.mqtt.MqttFlow;
+import io.millrace.agent.mqtt.NetworkBroker;
+import io.millrace.agent.mqtt.SessionFile;
 import io.millrace.agent.path.FileNames;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.MillraceClientBuilder;
@@ -57,6 +61,9 @@ public final class Agent implements AutoCloseable {
             for (FlowConfig flow : config.flows()) {
                 flows.add(runner(flow));
             }
+            for (MqttConfig flow : config.mqttFlows()) {
+                flows.add(runner(flow));
+            }
             metrics = config.metrics().isPresent()
                     ? MetricsPage.start(config.metrics().get(), flows, environment.time())
                     : null;
@@ -91,20 +98,44 @@ public final class Agent implements AutoCloseable {
                 environment,
                 config.checkpointDays(),
                 stats);
-        monitors.add(new FlowMonitor(flow, stats, journal(config, flow)));
-        return new FlowRunner(flow, new Flow(flow, parts), stats, environment.time(), config.shutdownMillis());
+        monitors.add(new FlowMonitor(flow.route(), stats, journal(config, flow)));
+        return new FlowRunner(flow.route(), new Flow(flow, parts), stats, environment.time(), config.shutdownMillis());
+    }
+
+    private FlowRunner runner(MqttConfig flow) throws IOException {
+        FlowStats stats = new FlowStats();
+        Path file = sessionFile(config, flow);
+        SessionFile session = SessionFile.open(file);
+        MqttFlow.Parts parts = new MqttFlow.Parts(
+                new NetworkBroker(flow, environment.time()),
+                new LateProducer(client, flow.stream(), connecting, stats::connectionFailure),
+                session,
+                environment.time(),
+                stats);
+        monitors.add(new FlowMonitor(flow.route(), stats, file));
+        return new FlowRunner(
+                flow.route(), new MqttFlow(flow, parts), stats, environment.time(), config.shutdownMillis());
     }
 
     /** Returns the path of a flow's journal. */
     static Path journal(AgentConfig config, FlowConfig flow) {
+        return stateFile(config, flow.stream(), flow.id(), "journal");
+    }
+
+    /** Returns the path of the file that describes a flow's session at its broker. */
+    static Path sessionFile(AgentConfig config, MqttConfig flow) {
+        return stateFile(config, "mqtt", flow.sessionId(), "session");
+    }
+
+    private static Path stateFile(AgentConfig config, String prefix, String id, String extension) {
         Path directory = config.checkpoints();
         if (Files.isRegularFile(directory)) {
             // Amazon's agent has a database there, which is left untouched.
             directory = FileNames.path(FileNames.text(directory) + ".millrace");
         }
         CRC32C crc = new CRC32C();
-        crc.update(flow.id().getBytes(StandardCharsets.UTF_8));
-        return directory.resolve(String.format("%s-%08x.journal", flow.stream(), crc.getValue()));
+        crc.update(id.getBytes(StandardCharsets.UTF_8));
+        return directory.resolve(String.format("%s-%08x.%s", prefix, crc.getValue(), extension));
     }
 
     private static MillraceClient client(Store store, SystemEnvironment environment) {
@@ -150,8 +181,8 @@ public final class Agent implements AutoCloseable {
             for (FlowRunner flow : flows) {
                 LOG.info(
                         "{} to {}: {} records parsed, {} sent, {} bytes behind",
-                        flow.config().filePattern(),
-                        flow.config().stream(),
+                        flow.route().source(),
+                        flow.route().stream(),
                         flow.stats().parsedRecords.get(),
                         flow.stats().sentRecords.get(),
                         flow.stats().lag().bytes());

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 /** {@code millrace agent}, and the program {@code millrace-agent}. */
 @Command(
         name = "agent",
-        description = "Send the lines of log files to streams, each line exactly once.",
+        description = "Send the lines of log files to streams exactly once, and MQTT messages at least once.",
         subcommands = {CheckCommand.class, StatusCommand.class},
         footer = {
             "",
@@ -53,10 +53,10 @@ public final class AgentCommand implements Callable<Integer> {
         Agent agent = Agent.start(wanted);
         Thread end = new Thread(agent::close, "millrace-agent-end");
         Runtime.getRuntime().addShutdownHook(end);
-        wanted.flows()
+        wanted.routes()
                 .forEach(flow -> LOG.info(
                         "{} goes to {} at {}",
-                        flow.filePattern(),
+                        flow.source(),
                         flow.stream(),
                         wanted.store().endpoint()));
         try {

@@ -84,6 +84,9 @@ final class AgentLog {
         // A machine without a MAC address is no problem: Netty uses a random one.
         context.getLogger("io.grpc.netty.shaded.io.netty.util.internal.MacAddressUtil")
                 .setLevel(Level.ERROR);
+        // The MQTT client logs an error for each message that it rejects; the flow reports the cause once.
+        context.getLogger("com.hivemq.client.internal.mqtt.handler.publish.incoming.MqttIncomingQosHandler")
+                .setLevel(Level.OFF);
         context.getLogger("io.millrace").setLevel(level);
     }
 

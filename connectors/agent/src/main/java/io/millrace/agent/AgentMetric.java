@@ -6,8 +6,11 @@ import java.util.function.ToDoubleFunction;
 
 /** The metrics of each flow. Names must not change, because dashboards use them. */
 public enum AgentMetric {
-    RECORDS_PARSED("records_parsed_total", "Records read from files.", stats -> stats.parsedRecords.get()),
-    BYTES_PARSED("parsed_bytes_total", "Bytes of those records in the files.", stats -> stats.parsedBytes.get()),
+    RECORDS_PARSED(
+            "records_parsed_total",
+            "Records read from files or received from a broker.",
+            stats -> stats.parsedRecords.get()),
+    BYTES_PARSED("parsed_bytes_total", "Bytes of those records at their source.", stats -> stats.parsedBytes.get()),
     RECORDS_SENT("records_sent_total", "Records that are stored.", stats -> stats.sentRecords.get()),
     RECORDS_IN_DOUBT(
             "records_in_doubt_total",
@@ -26,14 +29,22 @@ public enum AgentMetric {
             "Files that were deleted or truncated before they were read to their end.",
             stats -> stats.lostFiles.get()),
     BYTES_LOST("lost_bytes_total", "Bytes in those files that are known to be lost.", stats -> stats.lostBytes.get()),
+    BROKER_FAILURES(
+            "broker_failures_total",
+            "Connections to an MQTT broker that failed or were lost.",
+            stats -> stats.brokerFailures.get()),
+    BROKER_SESSIONS_LOST(
+            "broker_sessions_lost_total",
+            "Times that an MQTT broker had discarded the flow's session, including its queued messages.",
+            stats -> stats.lostSessions.get()),
     FILES("files", "Files that are followed.", stats -> stats.lag().files()),
     LAG_BYTES(
             "lag_bytes",
-            "Bytes in files that are not stored yet.",
+            "Bytes in files or in received messages that are not stored yet.",
             stats -> stats.lag().bytes()),
     LAG_SECONDS(
             "lag_seconds",
-            "The longest time since any file was last sent completely.",
+            "The longest time since any file was last sent completely, or the age of the oldest waiting message.",
             stats -> stats.lag().seconds());
 
     private final String name;

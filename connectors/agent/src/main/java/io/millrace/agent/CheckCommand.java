@@ -4,9 +4,11 @@ import io.millrace.agent.config.AgentConfig;
 import io.millrace.agent.config.AgentConfigException;
 import io.millrace.agent.config.AgentConfigReader;
 import io.millrace.agent.config.FlowConfig;
+import io.millrace.agent.config.MqttConfig;
 import io.millrace.agent.disk.DiskFiles;
 import io.millrace.agent.follow.FoundFile;
 import io.millrace.agent.follow.OpenLog;
+import io.millrace.agent.mqtt.Credentials;
 import io.millrace.agent.record.BoundedPattern;
 import io.millrace.agent.record.Cut;
 import io.millrace.agent.record.CutState;
@@ -63,10 +65,33 @@ final class CheckCommand implements Callable<Integer> {
             for (FlowConfig flow : config.flows()) {
                 show(flow, config, environment.time(), out);
             }
+            for (MqttConfig flow : config.mqttFlows()) {
+                show(flow, config, environment.time(), out);
+            }
         }
         config.remarks().forEach(out::println);
         out.flush();
         return 0;
+    }
+
+    /** Does not connect, because a broker may answer a second connection by discarding the agent's session. */
+    private static void show(MqttConfig flow, AgentConfig config, TimeSource time, PrintWriter out) {
+        out.println(flow.route().source() + " to " + flow.stream() + " at "
+                + config.store().endpoint());
+        out.println("  MQTT " + flow.version().label() + " at QoS 1, client ID " + flow.clientId()
+                + flow.login().map(login -> ", user " + login.username()).orElse(""));
+        out.println("  " + (flow.tls().enabled() ? "TLS" : "not encrypted")
+                + flow.tls()
+                        .certificate()
+                        .map(file -> ", client certificate " + file)
+                        .orElse(""));
+        try {
+            var unused = Credentials.load(flow, time);
+        } catch (IOException e) {
+            out.println("  The flow cannot connect: " + e.getMessage());
+        }
+        out.println("  The broker was not contacted; 'agent status' shows whether the running agent is connected.");
+        out.println();
     }
 
     private static void show(FlowConfig flow, AgentConfig config, TimeSource time, PrintWriter out) throws IOException {

@@ -2,7 +2,7 @@ package io.millrace.agent;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.millrace.agent.config.FlowConfig;
+import io.millrace.agent.config.Route;
 import io.millrace.agent.flow.FlowStats;
 import io.millrace.agent.flow.Stall;
 import io.millrace.agent.path.FileNames;
@@ -28,19 +28,20 @@ final class FlowMonitor {
     private static final long REMINDER_MILLIS = 60_000;
     private static final long HEARTBEAT_MILLIS = 10_000;
 
-    private final FlowConfig config;
+    private final Route route;
     private final FlowStats stats;
     private final Path file;
     private List<Stall> reported = List.of();
+    private String summary = "";
     private long loggedMillis;
     private long writtenMillis;
     private boolean isClosed;
 
     /** The content of the status file. */
-    record Status(long writtenMillis, List<Stall> stalls) {}
+    record Status(long writtenMillis, List<Stall> stalls, String summary) {}
 
-    FlowMonitor(FlowConfig config, FlowStats stats, Path journal) {
-        this.config = config;
+    FlowMonitor(Route route, FlowStats stats, Path journal) {
+        this.route = route;
         this.stats = stats;
         file = statusFile(journal);
     }
@@ -49,13 +50,11 @@ final class FlowMonitor {
         return journal.resolveSibling(FileNames.name(journal) + ".status");
     }
 
-    /** Returns the stalls that a running agent has reported, or nothing if no agent is running the flow. */
-    static Optional<List<Stall>> read(Path journal, long nowMillis) {
+    /** Returns what a running agent has reported, or nothing if no agent is running the flow. */
+    static Optional<Status> read(Path journal, long nowMillis) {
         try {
             Status status = JSON.readValue(Files.readAllBytes(statusFile(journal)), Status.class);
-            return nowMillis - status.writtenMillis() > 3 * HEARTBEAT_MILLIS
-                    ? Optional.empty()
-                    : Optional.of(status.stalls());
+            return nowMillis - status.writtenMillis() > 3 * HEARTBEAT_MILLIS ? Optional.empty() : Optional.of(status);
         } catch (IOException e) {
             return Optional.empty();
         }
@@ -70,16 +69,19 @@ final class FlowMonitor {
         boolean isNew = !causes(stalls).equals(causes(reported));
         if (isNew || nowMillis - loggedMillis >= REMINDER_MILLIS) {
             loggedMillis = nowMillis;
-            stalls.forEach(
-                    stall -> LOG.warn("{} to {} is {}", config.filePattern(), config.stream(), stall.describe()));
+            stalls.forEach(stall -> LOG.warn("{} to {} is {}", route.source(), route.stream(), stall.describe()));
             if (isNew && stalls.isEmpty()) {
-                LOG.info("{} to {} is no longer stalled", config.filePattern(), config.stream());
+                LOG.info("{} to {} is no longer stalled", route.source(), route.stream());
             }
         }
-        if (!stalls.equals(reported) || Math.abs(nowMillis - writtenMillis) >= HEARTBEAT_MILLIS) {
-            write(new Status(nowMillis, stalls));
+        String current = stats.summary();
+        if (!stalls.equals(reported)
+                || !current.equals(summary)
+                || Math.abs(nowMillis - writtenMillis) >= HEARTBEAT_MILLIS) {
+            write(new Status(nowMillis, stalls, current));
         }
         reported = stalls;
+        summary = current;
     }
 
     private static List<Stall.Cause> causes(List<Stall> stalls) {

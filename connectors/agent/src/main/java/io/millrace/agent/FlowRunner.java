@@ -1,8 +1,8 @@
 package io.millrace.agent;
 
-import io.millrace.agent.config.FlowConfig;
-import io.millrace.agent.flow.Flow;
+import io.millrace.agent.config.Route;
 import io.millrace.agent.flow.FlowStats;
+import io.millrace.agent.flow.SteppedFlow;
 import io.millrace.agent.record.BoundedPattern;
 import io.millrace.common.env.TimeSource;
 import java.io.IOException;
@@ -17,8 +17,8 @@ final class FlowRunner {
 
     private static final Logger LOG = LoggerFactory.getLogger(FlowRunner.class);
 
-    private final FlowConfig config;
-    private final Flow flow;
+    private final Route route;
+    private final SteppedFlow flow;
     private final FlowStats stats;
     private final TimeSource time;
     private final long shutdownNanos;
@@ -27,16 +27,16 @@ final class FlowRunner {
     private volatile boolean stopping;
 
     /** @param shutdownMillis how long a shutdown waits for the batch in flight */
-    FlowRunner(FlowConfig config, Flow flow, FlowStats stats, TimeSource time, long shutdownMillis) {
-        this.config = config;
+    FlowRunner(Route route, SteppedFlow flow, FlowStats stats, TimeSource time, long shutdownMillis) {
+        this.route = route;
         this.flow = flow;
         this.stats = stats;
         this.time = time;
         shutdownNanos = TimeUnit.MILLISECONDS.toNanos(shutdownMillis);
     }
 
-    FlowConfig config() {
-        return config;
+    Route route() {
+        return route;
     }
 
     FlowStats stats() {
@@ -62,6 +62,7 @@ final class FlowRunner {
 
     private void run() {
         try (flow) {
+            flow.wakeWith(news::release);
             CompletableFuture<?> heard = CompletableFuture.completedFuture(null);
             while (!stopping) {
                 long wait = flow.step();
@@ -79,7 +80,7 @@ final class FlowRunner {
             ended.complete(null);
         } catch (IOException | RuntimeException | Error e) {
             // An Error ends the agent too: a flow must never die while the process looks healthy.
-            LOG.error("The flow from {} to {} has ended: {}", config.filePattern(), config.stream(), e.toString(), e);
+            LOG.error("The flow from {} to {} has ended: {}", route.source(), route.stream(), e.toString(), e);
             ended.completeExceptionally(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -92,8 +92,8 @@ final class MetricsPage implements AutoCloseable {
     private static void sample(StringBuilder text, String name, FlowRunner flow, String moreLabels, double value) {
         String number =
                 value == Math.rint(value) ? String.valueOf((long) value) : String.format(Locale.ROOT, "%.3f", value);
-        text.append(name + "{stream=\"" + flow.config().stream() + "\",pattern=\""
-                + escaped(flow.config().filePattern()) + "\"" + moreLabels + "} " + number + "\n");
+        text.append(name + "{stream=\"" + flow.route().stream() + "\",pattern=\""
+                + escaped(flow.route().source()) + "\"" + moreLabels + "} " + number + "\n");
     }
 
     private static String escaped(String value) {

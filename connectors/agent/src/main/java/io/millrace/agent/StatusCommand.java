@@ -3,6 +3,7 @@ package io.millrace.agent;
 import io.millrace.agent.config.AgentConfig;
 import io.millrace.agent.config.AgentConfigException;
 import io.millrace.agent.config.FlowConfig;
+import io.millrace.agent.config.MqttConfig;
 import io.millrace.agent.disk.DiskFiles;
 import io.millrace.agent.disk.DiskJournal;
 import io.millrace.agent.flow.Journal.Kept;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** {@code millrace agent status}. It reads the agent's files, so it works whether or not the agent is running. */
-@Command(name = "status", description = "Show how much of each file has been sent, and why a flow is stalled.")
+@Command(name = "status", description = "Show how much each flow has sent, and why a flow is stalled.")
 final class StatusCommand implements Callable<Integer> {
 
     @Spec
@@ -58,9 +59,21 @@ final class StatusCommand implements Callable<Integer> {
                                     Agent.journal(wanted, flow),
                                     environment.time().wallMillis())
                             .ifPresentOrElse(
-                                    stalls -> stalls.forEach(stall -> out.println("  " + stall.describe())),
+                                    status -> status.stalls().forEach(stall -> out.println("  " + stall.describe())),
                                     () -> out.println("  the agent is not running"));
                 }
+            }
+            for (MqttConfig flow : wanted.mqttFlows()) {
+                out.println(flow.route().source() + " to " + flow.stream());
+                FlowMonitor.read(
+                                Agent.sessionFile(wanted, flow),
+                                environment.time().wallMillis())
+                        .ifPresentOrElse(
+                                status -> {
+                                    out.println("  " + status.summary());
+                                    status.stalls().forEach(stall -> out.println("  " + stall.describe()));
+                                },
+                                () -> out.println("  the agent is not running"));
             }
         }
         out.flush();

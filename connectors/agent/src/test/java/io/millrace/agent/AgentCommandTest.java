@@ -65,6 +65,22 @@ class AgentCommandTest {
     }
 
     @Test
+    void checkAndStatusShowMqttFlows() throws IOException {
+        Files.writeString(config, """
+                {"checkpointFile": "%1$s/positions", "flows": [
+                  {"mqttBroker": "mqtts://hub", "topicFilter": "a/#", "kinesisStream": "app", "clientId": "c",
+                   "username": "ada", "password": "hunter2", "tls.ca": "%1$s/missing.pem"}]}
+                """.formatted(directory));
+        assertThat(run("check", config.toString())).isZero();
+        assertThat(printed)
+                .contains("mqtts://hub:8883/a/# to app", "client ID c, user ada")
+                .containsPattern("cannot connect: .*missing.pem")
+                .doesNotContain("hunter2");
+        assertThat(run("status", "--config", config.toString())).isZero();
+        assertThat(printed).contains("mqtts://hub:8883/a/# to app", "the agent is not running");
+    }
+
+    @Test
     void aMistakeIsOneSentence() throws IOException {
         Files.writeString(config, "{\"flows\": [{\"filePattern\": \"/a\", \"kinesisStream\": \"b c\"}]}");
         for (List<String> arguments : List.of(

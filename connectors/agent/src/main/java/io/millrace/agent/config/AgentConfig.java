@@ -3,11 +3,13 @@ package io.millrace.agent.config;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What an agent does.
  *
- * @param flows at least one
+ * @param flows the flows that read files
+ * @param mqttFlows the flows that subscribe to brokers; the two lists are not both empty
  * @param store how to reach the servers
  * @param checkpoints directory of the flows' positions
  * @param checkpointDays how long the position of a file that is gone is kept
@@ -20,6 +22,7 @@ import java.util.Optional;
  */
 public record AgentConfig(
         List<FlowConfig> flows,
+        List<MqttConfig> mqttFlows,
         Store store,
         Path checkpoints,
         int checkpointDays,
@@ -32,7 +35,16 @@ public record AgentConfig(
 
     public AgentConfig {
         flows = List.copyOf(flows);
+        mqttFlows = List.copyOf(mqttFlows);
         remarks = List.copyOf(remarks);
+    }
+
+    /** The routes of the flows of both kinds. */
+    public List<Route> routes() {
+        return Stream.concat(
+                        flows.stream().map(FlowConfig::route),
+                        mqttFlows.stream().map(MqttConfig::route))
+                .toList();
     }
 
     /**

@@ -149,7 +149,12 @@ public final class AgentConfigReader {
                     "has to name at least one flow: [{\"filePattern\": \"/var/log/app.log*\", \"kinesisStream\": \"app\"}]");
         }
         Map<String, FlowConfig> byId = new LinkedHashMap<>();
+        List<MqttConfig> mqttFlows = new ArrayList<>();
         for (Members flow : flows) {
+            if (MqttReader.isMqtt(flow)) {
+                mqttFlows.add(new MqttReader(flow).read(mqttFlows));
+                continue;
+            }
             FlowConfig config = new FlowReader(flow, remarks).read();
             if (byId.putIfAbsent(config.id(), config) != null) {
                 throw flow.wrong(
@@ -158,6 +163,7 @@ public final class AgentConfigReader {
         }
         AgentConfig config = new AgentConfig(
                 List.copyOf(byId.values()),
+                mqttFlows,
                 store,
                 FileNames.path(members.text("checkpointFile").orElse(CHECKPOINTS)),
                 (int) members.number("checkpointTimeToLiveDays", 7, 1, 36_500),
@@ -178,6 +184,7 @@ public final class AgentConfigReader {
         remarks.add(remark);
         return new AgentConfig(
                 config.flows(),
+                config.mqttFlows(),
                 config.store(),
                 config.checkpoints(),
                 config.checkpointDays(),

@@ -51,10 +51,18 @@ final class ConfigJson {
                     ? ""
                     : " in line " + e.getLocation().getLineNr() + ", column "
                             + e.getLocation().getColumnNr();
-            throw new AgentConfigException(name + " is not valid JSON: " + e.getOriginalMessage() + where);
+            throw new AgentConfigException(name + " is not valid JSON: " + problem(e, text) + where);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** The parser quotes the text that it did not expect, which may be a password that lacks its quotes. */
+    private static String problem(JsonProcessingException e, String text) {
+        String problem = String.valueOf(e.getOriginalMessage());
+        return Members.mayHoldSecret(text)
+                ? problem.replaceFirst("^(Unrecognized|Non-standard) token '[^']*'", "$1 token")
+                : problem;
     }
 
     private static boolean hasMore(JsonParser parser) throws IOException {

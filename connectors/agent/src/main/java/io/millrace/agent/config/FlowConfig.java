@@ -44,6 +44,10 @@ public record FlowConfig(
         conversions = List.copyOf(conversions);
     }
 
+    public Route route() {
+        return new Route(filePattern, stream);
+    }
+
     /** How partition keys are made. */
     public enum Keys {
         /** Another one for each record. */

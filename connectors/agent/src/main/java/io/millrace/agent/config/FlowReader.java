@@ -52,7 +52,7 @@ final class FlowReader {
                     "filePattern", "names a directory; add what its files are called, such as " + pattern + "*.log");
         }
         checkWildcards(pattern);
-        String stream = stream();
+        String stream = stream(members);
         ignored();
         List<Conversion> conversions = new ArrayList<>();
         Optional<JsonFormat> cri = readOptions(conversions);
@@ -81,10 +81,11 @@ final class FlowReader {
                 (int) members.number("maxFiles", 1_000, 1, 1_000_000));
     }
 
-    private String stream() {
+    /** Reads the destination of a flow of any kind. */
+    static String stream(Members members) {
         Optional<String> delivery = members.text("deliveryStream");
         if (delivery.isPresent()) {
-            return ownStream(delivery.get());
+            return ownStream(members, delivery.get());
         }
         String stream = members.text("kinesisStream")
                 .orElseThrow(() -> members.wrong(
@@ -98,7 +99,7 @@ final class FlowReader {
     }
 
     /** What is put into a delivery stream is kept in a stream of its own until it is delivered. */
-    private String ownStream(String delivery) {
+    private static String ownStream(Members members, String delivery) {
         if (members.text("kinesisStream").isPresent()) {
             throw members.wrong("deliveryStream", "stands beside kinesisStream; a flow goes to one of them");
         }

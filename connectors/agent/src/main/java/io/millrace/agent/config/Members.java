@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Members {
 
+    private static final Pattern SECRET = Pattern.compile("(?i)password|secret|@");
+
     private final String place;
     private final JsonNode object;
     private final Set<String> asked = new LinkedHashSet<>();
@@ -53,7 +55,7 @@ final class Members {
             return Optional.empty();
         }
         if (!value.isValueNode()) {
-            throw wrong(member, "is a text, not " + value);
+            throw wrong(member, "is a text, not " + shown(value));
         }
         return Optional.of(value.asText()).filter(text -> !text.isEmpty());
     }
@@ -132,7 +134,7 @@ final class Members {
         List<String> texts = new ArrayList<>();
         if (value != null) {
             if (!value.isArray()) {
-                throw wrong(member, "is a list of texts, such as [\"a\", \"b\"], not " + value);
+                throw wrong(member, "is a list of texts, such as [\"a\", \"b\"], not " + shown(value));
             }
             value.forEach(text -> texts.add(text.asText()));
         }
@@ -145,17 +147,36 @@ final class Members {
         List<Members> objects = new ArrayList<>();
         if (value != null) {
             if (!value.isArray()) {
-                throw wrong(member, "is a list, [ … ], not " + value);
+                throw wrong(member, "is a list, [ … ], not " + shown(value));
             }
             for (int i = 0; i < value.size(); i++) {
                 String name = name(member) + "[" + i + "]";
                 if (!value.get(i).isObject()) {
-                    throw new AgentConfigException(name + " is an object, { … }, not " + value.get(i));
+                    throw new AgentConfigException(name + " is an object, { … }, not " + shown(value.get(i)));
                 }
                 objects.add(new Members(name + ".", value.get(i)));
             }
         }
         return objects;
+    }
+
+    /** Like {@link #text}, but an error never shows the value. */
+    Optional<String> secret(String member) {
+        JsonNode value = node(member);
+        if (value != null && !value.isTextual()) {
+            throw wrong(member, "must be a text in double quotes");
+        }
+        return text(member);
+    }
+
+    /** Whether a piece of a configuration may hold a password or a key, and must therefore not appear in a message. */
+    static boolean mayHoldSecret(String text) {
+        return SECRET.matcher(text).find();
+    }
+
+    private static String shown(JsonNode value) {
+        String text = value.toString();
+        return mayHoldSecret(text) ? "a JSON " + value.getNodeType().name().toLowerCase(Locale.ROOT) : text;
     }
 
     /** Members that nobody has asked for. */

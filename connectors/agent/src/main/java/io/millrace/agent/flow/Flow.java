@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * <p>No record can stop a flow: one that cannot be converted is sent unchanged. Whatever does delay the flow is published
  * as a {@link Stall} in its {@link FlowStats}.
  */
-public final class Flow implements AutoCloseable {
+public final class Flow implements SteppedFlow {
 
     private static final Logger LOG = LoggerFactory.getLogger(Flow.class);
 
@@ -143,12 +143,7 @@ public final class Flow implements AutoCloseable {
         pausedUntil = time.monotonicNanos();
     }
 
-    /**
-     * Does whatever can be done without waiting.
-     *
-     * @return the nanoseconds until the next step is due; the response to a batch makes it due earlier
-     * @throws IOException if the journal cannot be written, in which case nothing may be sent
-     */
+    @Override
     public long step() throws IOException {
         stats.delayed(
                 Stall.Cause.BLOCKED,
@@ -417,13 +412,13 @@ public final class Flow implements AutoCloseable {
         return isStarted && batch == null && rest.isEmpty() && ahead.isEmpty();
     }
 
-    /** Completes when the batch in flight has a response. Without such a batch, it is always the same completed future. */
+    @Override
     public CompletableFuture<?> inFlight() {
         CompletableFuture<BatchResult> answer = sent;
         return answer == null ? NOTHING : answer;
     }
 
-    /** Records the outcome of the last batch before the flow is closed. */
+    @Override
     public void end() throws IOException {
         settle();
         if (batch == null && rest.isEmpty()) {

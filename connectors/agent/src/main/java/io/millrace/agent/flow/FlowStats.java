@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Numbers of a flow. Written by its thread, read by any. */
 public final class FlowStats {
 
-    /** Records cut out of files. */
+    /** Records cut out of files, or messages received. */
     public final AtomicLong parsedRecords = new AtomicLong();
     /** Their bytes in the files. */
     public final AtomicLong parsedBytes = new AtomicLong();
@@ -27,9 +27,14 @@ public final class FlowStats {
     public final AtomicLong lostFiles = new AtomicLong();
     /** Bytes in them that are known to be lost. */
     public final AtomicLong lostBytes = new AtomicLong();
+    /** Connections to an MQTT broker that failed or were lost. */
+    public final AtomicLong brokerFailures = new AtomicLong();
+    /** Times that an MQTT broker had discarded the flow's session. */
+    public final AtomicLong lostSessions = new AtomicLong();
 
     private final Map<Stall.Cause, Stall> delays = new ConcurrentHashMap<>();
     private volatile Optional<String> connectionFailure = Optional.empty();
+    private volatile String summary = "";
     private volatile Follower.Lag lag = new Follower.Lag(0, 0, 0);
 
     /** Returns what has been keeping the flow from making progress for longer than is normal. */
@@ -42,14 +47,14 @@ public final class FlowStats {
     }
 
     /** Starts a delay, or updates the reason of one that has started. */
-    void delayed(Stall.Cause cause, String reason, long nowMillis) {
+    public void delayed(Stall.Cause cause, String reason, long nowMillis) {
         delays.merge(
                 cause,
                 new Stall(cause, reason, nowMillis),
                 (old, fresh) -> new Stall(cause, reason, old.sinceMillis()));
     }
 
-    void resumed(Stall.Cause cause) {
+    public void resumed(Stall.Cause cause) {
         delays.remove(cause);
     }
 
@@ -58,11 +63,20 @@ public final class FlowStats {
         connectionFailure = reason;
     }
 
-    Optional<String> connectionFailure() {
+    public Optional<String> connectionFailure() {
         return connectionFailure;
     }
 
-    void lag(Follower.Lag now) {
+    public void summary(String text) {
+        summary = text;
+    }
+
+    /** A line for {@code agent status}. It is empty for flows whose progress is in a journal. */
+    public String summary() {
+        return summary;
+    }
+
+    public void lag(Follower.Lag now) {
         lag = now;
     }
 

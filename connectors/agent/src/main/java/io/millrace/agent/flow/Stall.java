@@ -17,6 +17,8 @@ public record Stall(Cause cause, String reason, long sinceMillis) {
         DESTINATION(Duration.ofSeconds(10)),
         /** A file or directory cannot be read. The other files are not affected. */
         FILE(Duration.ZERO),
+        /** The flow has no working connection to its MQTT broker. */
+        BROKER(Duration.ofSeconds(10)),
         /** The flow's thread has not returned from a step. */
         BLOCKED(Duration.ofSeconds(30));
 
