@@ -98,6 +98,7 @@
     <!-- As old as the Spring Boot lines in use have it: an application's newer one fits. -->
     <prometheus-metrics.version>1.3.10</prometheus-metrics.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <reactive-streams.version>1.0.4</reactive-streams.version>
     <!-- The generator. Its code runs with this version of protobuf-java and newer ones of the same major version, so the client goes with
          what an application has. It is the oldest without known holes. -->
     <protobuf-codegen.version>4.27.5</protobuf-codegen.version>
@@ -520,6 +521,12 @@
             <artifactId>annotations</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <!-- The MQTT client and its RxJava ask for different versions. -->
+      <dependency>
+        <groupId>org.reactivestreams</groupId>
+        <artifactId>reactive-streams</artifactId>
+        <version>${reactive-streams.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
