@@ -70,7 +70,7 @@ class AgentMqttIT {
     @Test
     @Tag("long")
     void aHundredThousandMessagesSurviveKills() throws IOException {
-        survivesKills("long", 70_000, 10_000, 10_000, 10_000);
+        survivesKills("long", 90_000, 10_000); // the first backlog exceeds the 65,535 packet identifiers
     }
 
     /** In each round, the agent and then the broker are killed while the agent works through a backlog. */
@@ -86,25 +86,35 @@ class AgentMqttIT {
             BitSet seen = new BitSet();
             for (int backlog : backlogs) {
                 int first = seen.length();
+                int middle = first + backlog * 3 / 4;
+                int last = first + backlog - 1;
                 agent.kill();
-                try (MqttDevice device = new MqttDevice(broker.port())) {
-                    for (int n = first; n < first + backlog; n++) {
-                        device.publish("sensors/" + n % TOPICS, String.valueOf(n));
-                    }
-                }
+                publish(broker, first, middle);
                 agent.start();
-                readInOrder(reader, seen, first + backlog / 10, logs);
+                readInOrder(reader, seen, first + 1, logs);
                 agent.kill();
+
+                publish(broker, middle, last);
                 broker.save();
                 agent.start();
-                readInOrder(reader, seen, first + backlog / 2, logs);
+                readInOrder(reader, seen, middle + 1, logs);
                 broker.kill();
+
                 broker.start();
-                readInOrder(reader, seen, first + backlog, logs);
+                publish(broker, last, last + 1); // only a new connection can deliver this one
+                readInOrder(reader, seen, last + 1, logs);
             }
             System.out.println(seen.cardinality() + " messages, " + records.size() + " records");
             assertThat(seen.nextClearBit(0)).isEqualTo(Arrays.stream(backlogs).sum());
             assertThat(agent.output()).contains("No connection to").doesNotContain("no longer has the session");
+        }
+    }
+
+    private static void publish(Mosquitto broker, int from, int to) throws IOException {
+        try (MqttDevice device = new MqttDevice(broker.port())) {
+            for (int n = from; n < to; n++) {
+                device.publish("sensors/" + n % TOPICS, String.valueOf(n));
+            }
         }
     }
 

@@ -29,6 +29,7 @@ final class Mosquitto implements AutoCloseable {
                 persistence true
                 persistence_location %2$s/
                 max_queued_messages 0
+                set_tcp_nodelay true
                 listener %3$d 127.0.0.1
                 allow_anonymous true
                 """.formatted(System.getProperty("user.name"), directory, port) + moreSettings);
