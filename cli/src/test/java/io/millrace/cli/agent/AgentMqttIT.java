@@ -104,7 +104,6 @@ class AgentMqttIT {
                 publish(broker, last, last + 1); // only a new connection can deliver this one
                 readInOrder(reader, seen, last + 1, logs);
             }
-            System.out.println(seen.cardinality() + " messages, " + records.size() + " records");
             assertThat(seen.nextClearBit(0)).isEqualTo(Arrays.stream(backlogs).sum());
             assertThat(agent.output()).contains("No connection to").doesNotContain("no longer has the session");
         }

@@ -39,7 +39,8 @@ final class Members {
         return new AgentConfigException(name(member) + " " + problem);
     }
 
-    @Nullable JsonNode node(String member) {
+    @Nullable
+    JsonNode node(String member) {
         asked.add(member);
         JsonNode value = object.get(member);
         return value == null || value.isNull() ? null : value;
