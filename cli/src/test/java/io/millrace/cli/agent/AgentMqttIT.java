@@ -134,6 +134,31 @@ class AgentMqttIT {
         Await.until(distinct + " messages are stored", TIMEOUT, hasEnough, logs);
     }
 
+    /** The agent has a heap of 256 MiB, and the broker may send all of these messages at once. */
+    @Test
+    @Tag("long")
+    void aBacklogLargerThanTheHeapIsStored() throws IOException {
+        cluster.create("images", 1);
+        try (Mosquitto broker = new Mosquitto(directory, "");
+                AgentProcess agent = new AgentProcess(directory, config(flow(broker, "#", "images", "")))) {
+            agent.start();
+            awaitStatus("subscribed as images");
+            agent.stop();
+            String image = "i".repeat(1_000_000);
+            try (MqttDevice device = new MqttDevice(broker.port())) {
+                for (int n = 0; n < 300; n++) {
+                    device.publish("camera", image);
+                }
+            }
+            agent.start();
+            Await.until(
+                    "the backlog is stored",
+                    TIMEOUT,
+                    () -> status().contains("300 messages received and 300 stored"),
+                    () -> status() + agent.logTail());
+        }
+    }
+
     @Test
     void badMessagesDoNotStopTheOthers() throws IOException {
         cluster.create("odd", 1);
