@@ -5,6 +5,7 @@ import io.millrace.client.DeliveryDescription;
 import io.millrace.client.DeliveryDescription.Status;
 import io.millrace.client.NewDelivery;
 import io.millrace.client.ObjectDestination;
+import io.millrace.client.RemoteDestination;
 import io.millrace.client.RetriedErrors;
 import io.millrace.client.SearchDestination;
 import io.millrace.common.error.ErrorCode;
@@ -99,6 +100,12 @@ public final class FakeDeliveries implements DeliveryClient {
     @Override
     public DeliveryDescription update(
             String name, UnaryOperator<ObjectDestination> change, UnaryOperator<SearchDestination> searchChange) {
+        return updateRemote(name, change, remote -> searchChange.apply((SearchDestination) remote));
+    }
+
+    @Override
+    public DeliveryDescription updateRemote(
+            String name, UnaryOperator<ObjectDestination> change, UnaryOperator<RemoteDestination> remoteChange) {
         NewDelivery before = made.get(name);
         made.put(
                 name,
@@ -109,7 +116,7 @@ public final class FakeDeliveries implements DeliveryClient {
                         before.format(),
                         before.schema(),
                         before.destination(),
-                        before.search().map(searchChange),
+                        before.remote().map(remoteChange),
                         before.tags()));
         return update(name, change);
     }

@@ -61,6 +61,20 @@ public interface DeliveryClient {
             String name, UnaryOperator<ObjectDestination> change, UnaryOperator<SearchDestination> searchChange);
 
     /**
+     * Changes a delivery that has a {@link RemoteDestination}. The change takes effect with the next batch.
+     *
+     * @param name the name of the delivery
+     * @param change a function that derives the new destination for rejected records from the current one
+     * @param remoteChange a function that derives the new settings, which must be of the same kind, from the current
+     *     ones. The current access key is passed as {@code ***}. Returning that value keeps the key, but the key must be
+     *     supplied again if the host changes.
+     * @return the delivery, whose status is UPDATING until a server has checked the bucket and the remote system
+     * @throws io.millrace.common.error.MillraceException with INVALID_ARGUMENT if the delivery has no such destination
+     */
+    DeliveryDescription updateRemote(
+            String name, UnaryOperator<ObjectDestination> change, UnaryOperator<RemoteDestination> remoteChange);
+
+    /**
      * Pauses a delivery. The delivery keeps its position in the stream.
      *
      * @param name the name of the delivery

@@ -14,8 +14,8 @@ import java.util.Optional;
  * @param schema the name of the schema that defines the columns for {@link DeliveryFormat#PARQUET}; empty for other
  *     formats
  * @param destination the destination bucket and its settings
- * @param search the search index that receives the records as documents, in which case the bucket receives only records
- *     that cannot be indexed; empty if the bucket receives all records
+ * @param remote the system that receives the records, in which case the bucket receives only records that it
+ *     rejects; empty if the bucket receives all records
  * @param tags the tags by key
  */
 public record NewDelivery(
@@ -25,7 +25,7 @@ public record NewDelivery(
         DeliveryFormat format,
         String schema,
         ObjectDestination destination,
-        Optional<SearchDestination> search,
+        Optional<? extends RemoteDestination> remote,
         Map<String, String> tags) {
 
     /**
@@ -38,7 +38,7 @@ public record NewDelivery(
      * @param format the format in which records are written to objects
      * @param schema the name of the schema that defines the columns
      * @param destination the destination bucket and its settings
-     * @param search the search index that receives the records as documents, or empty if the bucket receives them
+     * @param remote the system that receives the records, or empty if the bucket receives them
      * @param tags the tags by key
      */
     public NewDelivery {
@@ -63,5 +63,10 @@ public record NewDelivery(
             ObjectDestination destination,
             Map<String, String> tags) {
         this(name, stream, start, format, "", destination, Optional.empty(), tags);
+    }
+
+    /** {@return the search index that receives the records, or empty if the destination is of another kind} */
+    public Optional<SearchDestination> search() {
+        return remote.filter(SearchDestination.class::isInstance).map(SearchDestination.class::cast);
     }
 }

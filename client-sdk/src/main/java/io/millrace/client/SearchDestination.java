@@ -10,7 +10,8 @@ package io.millrace.client;
  * @param user the user name, or empty if the access key is an Elasticsearch API key
  * @param accessKey the user's password or an API key, or empty if no credentials are required
  */
-public record SearchDestination(String url, String index, Rotation rotation, String user, String accessKey) {
+public record SearchDestination(String url, String index, Rotation rotation, String user, String accessKey)
+        implements RemoteDestination {
 
     /** How often a new index is started. Times are in UTC. */
     public enum Rotation {

@@ -55,6 +55,7 @@ import io.millrace.proto.api.v1.SchemaServiceGrpc;
 import io.millrace.proto.api.v1.SchemaServiceGrpc.SchemaServiceBlockingStub;
 import io.millrace.proto.api.v1.SchemaSpec;
 import io.millrace.proto.api.v1.SearchIndex;
+import io.millrace.proto.api.v1.SplunkCollector;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StartingPosition;
 import io.millrace.proto.api.v1.TagDeliveryRequest;
@@ -670,5 +671,37 @@ class DeliveryApiTest {
                                 .setStalledSinceMillis(sinceMillis)
                                 .setReason(reason))
                         .build());
+    }
+
+    private static DeliverySpec.Builder splunk(UnaryOperator<HttpDestination.Builder> change) {
+        HttpDestination.Builder http = HttpDestination.newBuilder()
+                .setUrl("https://splunk.example:8088")
+                .setAccessKey("token")
+                .setSplunk(SplunkCollector.getDefaultInstance())
+                .setFailed(ObjectDestination.newBuilder()
+                        .setBucket("failed")
+                        .setNames(FirehoseNames.getDefaultInstance()));
+        return spec().setFormat(RecordFormat.FORMAT_BYTES).setHttp(change.apply(http));
+    }
+
+    @Test
+    void splunkNeedsATokenAndNoOtherDestination() {
+        ready();
+        refused(ErrorCode.VALIDATION, "token", () -> create("d", splunk(it -> it.setAccessKey(""))));
+        refused(ErrorCode.VALIDATION, "gzip", () -> create("d", splunk(it -> it.setGzip(true))));
+        refused(
+                ErrorCode.VALIDATION,
+                "one kind",
+                () -> create("d", splunk(it -> it.setIndex(SearchIndex.getDefaultInstance()))));
+        assertThat(create("d", splunk(it -> it)).getSpec().getHttp())
+                .returns("***", HttpDestination::getAccessKey)
+                .returns(60, HttpDestination::getFreshnessSeconds);
+    }
+
+    @Test
+    void splunkWaitsForItsFeatureLevel() {
+        cluster.madeAtLevel(FeatureLevels.SPLUNK - 1);
+        ready();
+        refused(ErrorCode.RESOURCE_IN_USE, "finalize-upgrade", () -> create("d", splunk(it -> it)));
     }
 }

@@ -17,8 +17,8 @@ import io.millrace.client.DeliveryFormat;
 import io.millrace.client.NewDelivery;
 import io.millrace.client.ObjectCompression;
 import io.millrace.client.ObjectDestination;
+import io.millrace.client.RemoteDestination;
 import io.millrace.client.RetriedErrors;
-import io.millrace.client.SearchDestination;
 import io.millrace.client.StartPosition;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,7 +41,7 @@ import picocli.CommandLine.TypeConversionException;
 /** {@code millrace delivery}. */
 @Command(
         name = "delivery",
-        description = "Deliver the records of streams to buckets, directories and search indexes, exactly once.",
+        description = "Deliver the records of streams to buckets, directories, search indexes and Splunk.",
         synopsisSubcommandLabel = "COMMAND")
 public final class DeliveryCommand {
 
@@ -121,7 +121,7 @@ public final class DeliveryCommand {
         private Map<String, String> tags = Map.of();
 
         @Mixin
-        private final SearchOptions search = new SearchOptions();
+        private final RemoteOptions remote = new RemoteOptions();
 
         private NewDelivery delivery(StartPosition from, InputStream in) throws IOException {
             if (freshness.toSeconds() < 1) {
@@ -139,7 +139,7 @@ public final class DeliveryCommand {
                     name,
                     stream,
                     from,
-                    isParquet ? DeliveryFormat.PARQUET : format.orElse(DeliveryFormat.JSON),
+                    isParquet ? DeliveryFormat.PARQUET : format.orElse(remote.defaultFormat()),
                     schema,
                     new ObjectDestination(
                             bucket,
@@ -147,7 +147,7 @@ public final class DeliveryCommand {
                             errorPrefix,
                             compression.orElse(isParquet ? ObjectCompression.SNAPPY : ObjectCompression.NONE),
                             freshness),
-                    search.destination(stream, in),
+                    remote.destination(stream, in),
                     Optional.ofNullable(tags).orElse(Map.of()));
         }
     }
@@ -279,7 +279,7 @@ public final class DeliveryCommand {
         private Optional<String> errorPrefix = Optional.empty();
 
         @Mixin
-        private final SearchOptions search = new SearchOptions();
+        private final RemoteOptions remote = new RemoteOptions();
 
         private ObjectDestination of(ObjectDestination present) {
             return new ObjectDestination(
@@ -296,10 +296,10 @@ public final class DeliveryCommand {
                     && freshness.isEmpty()
                     && key.isEmpty()
                     && errorPrefix.isEmpty()
-                    && !search.isGiven()) {
+                    && !remote.isGiven()) {
                 throw CommandFailure.usage(
                         "there is nothing to change; give --bucket, --compression, --freshness, --key,"
-                                + " --error-prefix, or what is new about the search index");
+                                + " --error-prefix, or what is new about the remote system");
             }
             if (freshness.filter(it -> it.toSeconds() < 1).isPresent()) {
                 throw CommandFailure.usage("--freshness must be 1s to 15m");
@@ -319,15 +319,15 @@ public final class DeliveryCommand {
             @Mixin Changes changes)
             throws IOException {
         changes.check();
-        UnaryOperator<SearchDestination> search =
-                changes.search.change(connection.terminal().in());
+        UnaryOperator<RemoteDestination> remote =
+                changes.remote.change(connection.terminal().in());
         return connection.run(cluster -> settled(
                 connection,
                 output,
                 wait,
                 cluster,
-                changes.search.isGiven()
-                        ? cluster.deliveries().update(named.name, changes::of, search)
+                changes.remote.isGiven()
+                        ? cluster.deliveries().updateRemote(named.name, changes::of, remote)
                         : cluster.deliveries().update(named.name, changes::of)));
     }
 

@@ -12,6 +12,7 @@ import io.millrace.client.ObjectDestination;
 import io.millrace.client.RetriedErrors;
 import io.millrace.client.SearchDestination;
 import io.millrace.client.SearchDestination.Rotation;
+import io.millrace.client.SplunkDestination;
 import io.millrace.client.StartPosition;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -166,5 +167,23 @@ class DeliveryCommandsTest {
     void aFreshnessOfNothingIsAWrongCommandLine() {
         assertThat(create("--freshness", "100ms")).isEqualTo(ExitCode.USAGE);
         assertThat(cli.err).contains("--freshness must be 1s to 15m");
+    }
+
+    @Test
+    void splunkNeedsATokenAndTakesOnlyItsOwnOptions(@TempDir Path directory) throws IOException {
+        String token = Files.writeString(directory.resolve("token"), "secret\n").toString();
+        String url = "https://splunk.example:8088";
+        assertThat(create("--splunk", url)).isEqualTo(ExitCode.USAGE);
+        assertThat(create("--splunk", url, "--access-key-file", token, "--index", "main"))
+                .isEqualTo(ExitCode.USAGE);
+
+        assertThat(create("--splunk", url, "--access-key-file", token)).isZero();
+        assertThat(cli.run("delivery", "update", "lake", "--splunk-endpoint", "event"))
+                .isZero();
+
+        NewDelivery made = cli.cluster.deliveries.made.get("lake");
+        assertThat(made.format()).isEqualTo(DeliveryFormat.BYTES);
+        assertThat(made.remote().orElseThrow())
+                .isEqualTo(new SplunkDestination(url, SplunkDestination.EndpointType.EVENT, "secret"));
     }
 }

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -281,5 +282,53 @@ class DeliveryStreamsIT {
                         AwsBasicCredentials.create(reader.key().id(), secret)))
                 .httpClient(UrlConnectionHttpClient.create())
                 .build();
+    }
+
+    @Test
+    void splunkGetsTheRecordsAndTheBackupHasThemAll() throws IOException {
+        List<String> received = new CopyOnWriteArrayList<>();
+        HttpServer splunk = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        splunk.createContext("/services/collector/", exchange -> {
+            String request = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+            boolean isData = exchange.getRequestURI().getPath().endsWith("/raw");
+            if (isData) {
+                received.add(exchange.getRequestHeaders().getFirst("Authorization") + " " + request);
+            }
+            byte[] body =
+                    (isData ? "{\"code\":0,\"ackId\":3}" : "{\"acks\":{\"3\":true}}").getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        splunk.start();
+        try {
+            create(
+                    "splunk",
+                    r -> r.splunkDestinationConfiguration(it -> it.hecEndpoint(
+                                    "http://127.0.0.1:" + splunk.getAddress().getPort())
+                            .hecEndpointType("Raw")
+                            .hecToken("SECRET-token")
+                            .s3BackupMode("AllEvents")
+                            .bufferingHints(hints -> hints.sizeInMBs(1).intervalInSeconds(0))
+                            .s3Configuration(s3 -> s3.roleARN(ROLE).bucketARN("arn:aws:s3:::splunk"))));
+            var described = firehose.describeDeliveryStream(r -> r.deliveryStreamName("splunk"))
+                    .deliveryStreamDescription();
+            var destination = described.destinations().get(0);
+            assertThat(destination.splunkDestinationDescription().hecToken()).isNull();
+            assertThat(destination.splunkDestinationDescription().hecAcknowledgmentTimeoutInSeconds())
+                    .isEqualTo(180);
+            firehose.updateDestination(r -> r.deliveryStreamName("splunk")
+                    .currentDeliveryStreamVersionId(described.versionId())
+                    .destinationId(destination.destinationId())
+                    .splunkDestinationUpdate(it -> it.hecAcknowledgmentTimeoutInSeconds(200)));
+
+            assertThat(put("splunk", List.of("one"))).isZero();
+            awaitNoLag("splunk");
+
+            assertThat(received).containsOnly("Splunk SECRET-token one\n");
+            assertThat(lines("splunk")).containsExactly("one");
+        } finally {
+            splunk.stop(0);
+        }
     }
 }

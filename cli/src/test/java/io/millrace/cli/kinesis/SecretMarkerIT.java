@@ -259,8 +259,9 @@ class SecretMarkerIT {
                         + "[{'AttributeName':'token','AttributeValue':'" + value + "'}]}," + rest + "}");
                 destinations.add("'ElasticsearchDestinationConfiguration':{'IndexName':'orders','ClusterEndpoint':'"
                         + url + "'," + rest + "}");
+                destinations.add("'SplunkDestinationConfiguration':{'HECEndpointType':'Raw','HECEndpoint':'" + url
+                        + "','HECToken':'" + value + "'," + rest + "}");
             }
-            destinations.add("'SplunkDestinationConfiguration':{'HECToken':'" + value + "'}");
             destinations.add("'RedshiftDestinationConfiguration':{'Password':'" + value + "'}");
         }
         for (int i = 0; i < destinations.size(); i++) {

@@ -156,6 +156,12 @@ final class DeliveryRequests {
     }
 
     private static DestinationRules destination(DeliverySpec spec) {
+        List<String> kinds = Destinations.claiming(spec).stream()
+                .map(DestinationRules::description)
+                .toList();
+        if (kinds.size() > 1) {
+            throw invalid("destination", String.join(" and ", kinds), "be of one kind");
+        }
         return Destinations.find(spec)
                 .orElseThrow(() -> invalid(
                         "destination", spec.getDestinationCase(), "be an object destination or an HTTP endpoint"));

@@ -88,6 +88,7 @@ final class SafeFields {
             ShardMetrics metrics
             SimulatePolicyRequest principal action resource
             SplitShardRequest stream_name shard_id new_starting_hash_key
+            SplunkCollector events ack_timeout_seconds
             StartingPosition type sequence_number timestamp_millis
             SubscribeRequest stream_name shard_id consumer_name exclusive
             TableIndex index_name hash_attribute range_attribute keys_only

@@ -6,6 +6,7 @@ import io.millrace.client.DeliveryFormat;
 import io.millrace.client.NewDelivery;
 import io.millrace.client.ObjectCompression;
 import io.millrace.client.ObjectDestination;
+import io.millrace.client.RemoteDestination;
 import io.millrace.client.SearchDestination;
 import io.millrace.client.StartPosition;
 import io.millrace.client.internal.read.Slices;
@@ -42,7 +43,7 @@ final class DeliveryMessages {
                         })
                 .setSchemaName(delivery.schema());
         io.millrace.proto.api.v1.ObjectDestination object = object(delivery.destination());
-        delivery.search().ifPresentOrElse(search -> spec.setHttp(search(search, object)), () -> spec.setObject(object));
+        delivery.remote().ifPresentOrElse(remote -> spec.setHttp(remote(remote, object)), () -> spec.setObject(object));
         return CreateDeliveryRequest.newBuilder()
                 .setName(delivery.name())
                 .setSpec(spec)
@@ -50,7 +51,7 @@ final class DeliveryMessages {
                 .build();
     }
 
-    private static HttpDestination search(SearchDestination search, io.millrace.proto.api.v1.ObjectDestination failed) {
+    private static HttpDestination remote(RemoteDestination remote, io.millrace.proto.api.v1.ObjectDestination failed) {
         HttpDestination.Builder http = HttpDestination.newBuilder()
                 .setFailed(failed.toBuilder()
                         .clearKeyTemplate()
@@ -59,7 +60,7 @@ final class DeliveryMessages {
                         .setNames(FirehoseNames.newBuilder()
                                 .setPrefix(failed.getKeyTemplate())
                                 .setErrorOutputPrefix(failed.getErrorPrefix())));
-        SearchMessages.put(search, http);
+        RemoteMessages.put(remote, http);
         if (failed.hasFreshnessSeconds()) {
             http.setFreshnessSeconds(failed.getFreshnessSeconds());
         }
@@ -133,9 +134,20 @@ final class DeliveryMessages {
                     "Delivery " + present.getName()
                             + " does not go to a search index, and that cannot be changed. Make another one.");
         }
+        return updateRemote(present, change, remote -> searchChange.apply((SearchDestination) remote));
+    }
+
+    /** The same, with other settings of any remote destination. */
+    static UpdateDeliveryRequest updateRemote(
+            Delivery present, UnaryOperator<ObjectDestination> change, UnaryOperator<RemoteDestination> remoteChange) {
+        RemoteDestination before = RemoteMessages.of(present.getSpec().getHttp())
+                .orElseThrow(
+                        () -> new MillraceException(
+                                ErrorCode.INVALID_ARGUMENT,
+                                "Delivery " + present.getName()
+                                        + " goes to a bucket or an HTTP endpoint, and that cannot be changed. Make another one."));
         UpdateDeliveryRequest.Builder update = update(present, change).toBuilder();
-        HttpDestination.Builder http = update.getSpecBuilder().getHttpBuilder();
-        SearchMessages.put(searchChange.apply(SearchMessages.of(http.build())), http);
+        RemoteMessages.put(remoteChange.apply(before), update.getSpecBuilder().getHttpBuilder());
         return update.build();
     }
 

@@ -4,6 +4,7 @@ import io.millrace.client.DeliveryClient;
 import io.millrace.client.DeliveryDescription;
 import io.millrace.client.NewDelivery;
 import io.millrace.client.ObjectDestination;
+import io.millrace.client.RemoteDestination;
 import io.millrace.client.RetriedErrors;
 import io.millrace.client.SearchDestination;
 import io.millrace.client.internal.net.BlockingCalls;
@@ -90,6 +91,15 @@ public final class GrpcDeliveryClient extends ServiceCalls<DeliveryServiceStub> 
                 call(DescribeDeliveryRequest.newBuilder().setName(name).build(), DeliveryServiceStub::describeDelivery);
         return DeliveryMessages.description(
                 call(DeliveryMessages.update(present, change, searchChange), DeliveryServiceStub::updateDelivery));
+    }
+
+    @Override
+    public DeliveryDescription updateRemote(
+            String name, UnaryOperator<ObjectDestination> change, UnaryOperator<RemoteDestination> remoteChange) {
+        Delivery present =
+                call(DescribeDeliveryRequest.newBuilder().setName(name).build(), DeliveryServiceStub::describeDelivery);
+        return DeliveryMessages.description(call(
+                DeliveryMessages.updateRemote(present, change, remoteChange), DeliveryServiceStub::updateDelivery));
     }
 
     @Override

@@ -15,8 +15,13 @@ import java.util.StringJoiner;
 final class ValueText {
 
     /** Shapes whose values are secrets or may contain one. Clients write error messages to their logs. */
-    private static final Set<String> SENSITIVE =
-            Set.of("HttpEndpointAccessKey", "HttpEndpointUrl", "HttpEndpointAttributeValue", "ClusterEndpoint");
+    private static final Set<String> SENSITIVE = Set.of(
+            "HttpEndpointAccessKey",
+            "HttpEndpointUrl",
+            "HttpEndpointAttributeValue",
+            "ClusterEndpoint",
+            "HECEndpoint",
+            "HECToken");
 
     private ValueText() {}
 

@@ -242,7 +242,7 @@ class FirehoseOperationsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             "RedshiftDestinationConfiguration": {}|RedshiftDestinationConfiguration is not offered
-            "SplunkDestinationConfiguration": {}|SplunkDestinationConfiguration is not offered
+            "SnowflakeDestinationConfiguration": {}|SnowflakeDestinationConfiguration is not offered
             "Tags": [{"Key": "a"}]|Exactly one destination configuration
             "DeliveryStreamType": "MSKAsSource"|DeliveryStreamType MSKAsSource is not offered
             "DeliveryStreamType": "KinesisStreamAsSource"|KinesisStreamSourceConfiguration belongs to

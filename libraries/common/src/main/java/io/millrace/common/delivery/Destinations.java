@@ -17,6 +17,13 @@ public final class Destinations {
 
     private Destinations() {}
 
+    /** Returns all kinds that claim a specification, apart from fallbacks. A valid specification has at most one. */
+    public static List<DestinationRules> claiming(DeliverySpec spec) {
+        return ALL.stream()
+                .filter(rules -> !rules.isFallback() && rules.handles(spec))
+                .toList();
+    }
+
     /** Returns the kind of a specification's destination, or empty if this version knows none. */
     public static Optional<DestinationRules> find(DeliverySpec spec) {
         return ALL.stream().filter(rules -> rules.handles(spec)).findFirst();

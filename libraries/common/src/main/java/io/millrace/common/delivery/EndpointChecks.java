@@ -63,6 +63,16 @@ public final class EndpointChecks {
                 .build();
     }
 
+    /** Rejects the fields that only have a meaning in Firehose's own request format. */
+    public static void requireNoRequestOptions(HttpDestination http, String destination) {
+        if (http.getGzip()) {
+            throw invalid("http.gzip", true, "be false for " + destination);
+        }
+        if (http.getAttributesCount() > 0) {
+            throw invalid("http.attributes", http.getAttributesCount(), "be empty for " + destination);
+        }
+    }
+
     private static void checkAttributes(HttpDestination http) {
         if (http.getAttributesCount() > MAX_ATTRIBUTES) {
             throw invalid("http.attributes", http.getAttributesCount(), "have at most " + MAX_ATTRIBUTES + " elements");

@@ -35,6 +35,9 @@ public final class FirehosePrefix {
     /** The same: OpenSearch or Elasticsearch has not indexed them. */
     public static final String SEARCH_FAILED = "AmazonOpenSearchService-failed";
 
+    /** The same: Splunk has not acknowledged them. */
+    public static final String SPLUNK_FAILED = "splunk-failed";
+
     /** The partition key comes from a query. */
     public static final String FROM_QUERY = "partitionKeyFromQuery";
 

@@ -59,6 +59,9 @@ public final class FeatureLevels {
     /** A console session that was signed out is refused by every server; before, only by the one that ended it. */
     public static final int ENDED_SESSIONS = 6;
 
+    /** Deliveries can send records to Splunk. */
+    public static final int SPLUNK = 6;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 6;
 

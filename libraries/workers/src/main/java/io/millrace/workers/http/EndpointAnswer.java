@@ -2,6 +2,7 @@ package io.millrace.workers.http;
 
 import io.millrace.common.error.QuotedText;
 import io.millrace.workers.http.EndpointException.Kind;
+import java.util.List;
 
 /**
  * What an endpoint has answered.
@@ -10,11 +11,18 @@ import io.millrace.workers.http.EndpointException.Kind;
  * @param contentType header of that name; empty: there is none
  * @param contentEncoding header of that name; empty: there is none
  * @param body what is in it
+ * @param cookies the values of the {@code Set-Cookie} headers
  */
-public record EndpointAnswer(int status, String contentType, String contentEncoding, String body) {
+public record EndpointAnswer(
+        int status, String contentType, String contentEncoding, String body, List<String> cookies) {
 
     private static final int TOO_LARGE = 413;
     private static final int MAX_SHOWN = 1000;
+
+    /** A response that sets no cookies. */
+    public EndpointAnswer(int status, String contentType, String contentEncoding, String body) {
+        this(status, contentType, contentEncoding, body, List.of());
+    }
 
     /** What another status than 200 means. */
     public EndpointException refusal() {

@@ -11,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.apache.hc.client5.http.DnsResolver;
 import org.apache.hc.client5.http.classic.methods.HttpPost;
 import org.apache.hc.client5.http.config.ConnectionConfig;
@@ -163,6 +165,17 @@ public final class EndpointCaller implements EndpointCalls, AutoCloseable {
         }
     }
 
+    @Override
+    public void pause(Duration duration) throws InterruptedException {
+        CountDownLatch over = new CountDownLatch(1);
+        Timers.Timer timer = timers.after(duration, over::countDown);
+        try {
+            over.await();
+        } finally {
+            timer.cancel();
+        }
+    }
+
     private static EndpointAnswer answer(Endpoint endpoint, ClassicHttpResponse response, int most) throws IOException {
         HttpEntity entity = response.getEntity();
         byte[] body = entity == null ? new byte[0] : entity.getContent().readNBytes(most + 1);
@@ -175,7 +188,10 @@ public final class EndpointCaller implements EndpointCalls, AutoCloseable {
                 response.getCode(),
                 header(response, HttpHeaders.CONTENT_TYPE),
                 header(response, HttpHeaders.CONTENT_ENCODING),
-                response.getCode() == HttpStatus.SC_OK ? text : EndpointSecrets.without(endpoint, text));
+                response.getCode() == HttpStatus.SC_OK ? text : EndpointSecrets.without(endpoint, text),
+                Stream.of(response.getHeaders("Set-Cookie"))
+                        .map(Header::getValue)
+                        .toList());
     }
 
     private static String header(ClassicHttpResponse response, String name) {

@@ -30,6 +30,7 @@ final class DeliveryStreamInputs {
     private static final String HTTP = "HttpEndpointDestination";
     private static final String OPENSEARCH = "AmazonopensearchserviceDestination";
     private static final String ELASTICSEARCH = "ElasticsearchDestination";
+    private static final String SPLUNK = "SplunkDestination";
     private static final String HINTS = "BufferingHints";
     private static final String PARTITIONS = "DynamicPartitioningConfiguration";
     static final int DEFAULT_RETRY_SECONDS = 300;
@@ -57,6 +58,10 @@ final class DeliveryStreamInputs {
             case HTTP -> {
                 spec.getHttpBuilder().setFailed(usualObjects());
                 HttpEndpoints.apply(destination, "S3Configuration", spec);
+            }
+            case SPLUNK -> {
+                spec.getHttpBuilder().setFailed(usualObjects());
+                SplunkDestinations.apply(destination, "S3Configuration", spec);
             }
             case OPENSEARCH, ELASTICSEARCH -> {
                 spec.getHttpBuilder()
@@ -100,6 +105,7 @@ final class DeliveryStreamInputs {
         Input destination = input.structure(kind + "Update");
         switch (own) {
             case HTTP -> HttpEndpoints.apply(destination, "S3Update", spec);
+            case SPLUNK -> SplunkDestinations.apply(destination, "S3Update", spec);
             case OPENSEARCH, ELASTICSEARCH -> SearchDestinations.apply(destination, "S3Update", spec);
             default -> apply(destination, "S3BackupUpdate", spec);
         }
@@ -110,6 +116,9 @@ final class DeliveryStreamInputs {
     static String kind(DeliverySpec spec) {
         if (!spec.hasHttp()) {
             return S3;
+        }
+        if (spec.getHttp().hasSplunk()) {
+            return SPLUNK;
         }
         if (!spec.getHttp().hasIndex()) {
             return HTTP;
@@ -144,21 +153,20 @@ final class DeliveryStreamInputs {
 
     /** The one destination of a call: the beginning of its member's name. */
     private static String destination(Input input, String end) {
-        List<String> offered = List.of(S3, "S3Destination", HTTP, OPENSEARCH, ELASTICSEARCH);
+        List<String> offered = List.of(S3, "S3Destination", HTTP, SPLUNK, OPENSEARCH, ELASTICSEARCH);
         List<String> given = Stream.concat(
                         offered.stream(),
                         Stream.of(
                                 "RedshiftDestination",
                                 "AmazonOpenSearchServerlessDestination",
-                                "SplunkDestination",
                                 "SnowflakeDestination",
                                 "IcebergDestination"))
                 .filter(kind -> input.has(kind + end))
                 .toList();
-        String advice = String.join(end + ", ", S3, HTTP, OPENSEARCH) + end + " or " + ELASTICSEARCH + end;
+        String advice = String.join(end + ", ", S3, HTTP, SPLUNK, OPENSEARCH) + end + " or " + ELASTICSEARCH + end;
         given.stream().filter(kind -> !offered.contains(kind)).findFirst().ifPresent(kind -> {
             throw Failures.invalid(kind + end + " is not offered: this version of Millrace delivers to buckets, HTTP"
-                    + " endpoints, OpenSearch and Elasticsearch. Use " + advice + ".");
+                    + " endpoints, Splunk, OpenSearch and Elasticsearch. Use " + advice + ".");
         });
         if (given.size() != 1) {
             throw Failures.invalid("Exactly one destination " + end.toLowerCase(Locale.ROOT)

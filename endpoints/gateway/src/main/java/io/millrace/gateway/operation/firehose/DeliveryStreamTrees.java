@@ -44,11 +44,7 @@ final class DeliveryStreamTrees {
         source(tree, delivery, context);
         ObjectNode destination = tree.putArray("Destinations").addObject().put("DestinationId", DESTINATION_ID);
         if (delivery.getSpec().hasHttp()) {
-            destination.set(
-                    DeliveryStreamInputs.kind(delivery.getSpec()) + "Description",
-                    delivery.getSpec().getHttp().hasIndex()
-                            ? SearchDestinations.tree(delivery.getSpec())
-                            : HttpEndpoints.tree(delivery.getSpec()));
+            destination.set(DeliveryStreamInputs.kind(delivery.getSpec()) + "Description", remote(delivery.getSpec()));
         } else {
             // Older clients read the first.
             ObjectDestination object = delivery.getSpec().getObject();
@@ -57,6 +53,13 @@ final class DeliveryStreamTrees {
         }
         tree.put("HasMoreDestinations", false);
         return output;
+    }
+
+    private static ObjectNode remote(DeliverySpec spec) {
+        if (spec.getHttp().hasSplunk()) {
+            return SplunkDestinations.tree(spec);
+        }
+        return spec.getHttp().hasIndex() ? SearchDestinations.tree(spec) : HttpEndpoints.tree(spec);
     }
 
     static String type(Delivery delivery) {

@@ -1,0 +1,143 @@
+package io.millrace.cli.delivery;
+
+import io.millrace.cli.input.DocumentFile;
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.client.DeliveryFormat;
+import io.millrace.client.RemoteDestination;
+import io.millrace.client.SearchDestination;
+import io.millrace.client.SearchDestination.Rotation;
+import io.millrace.client.SplunkDestination;
+import io.millrace.client.SplunkDestination.EndpointType;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/** The remote system that gets the records of a delivery, if one is named. */
+final class RemoteOptions {
+
+    @Option(
+            names = {"--opensearch", "--elasticsearch"},
+            paramLabel = "URL",
+            description = "Index each record as a document in this OpenSearch cluster, such as "
+                    + "https://search.example.com:9200. Records that cannot be indexed go to the bucket.")
+    private Optional<String> url = Optional.empty();
+
+    @Option(
+            names = "--index",
+            paramLabel = "NAME",
+            description = "Name of the index (default: the name of the stream).")
+    private Optional<String> index = Optional.empty();
+
+    @Option(
+            names = "--rotation",
+            paramLabel = "TIME",
+            description = "Index rotation period: none, hour, day, week or month (default: day).")
+    private Optional<Rotation> rotation = Optional.empty();
+
+    @Option(names = "--user", paramLabel = "NAME", description = "User name for the OpenSearch cluster.")
+    private Optional<String> user = Optional.empty();
+
+    @Option(
+            names = "--access-key-file",
+            paramLabel = "FILE",
+            description =
+                    "File that contains the user's password or, without --user, an API key or Splunk token. Use - for"
+                            + " standard input.")
+    private Optional<String> accessKeyFile = Optional.empty();
+
+    @Option(
+            names = "--splunk",
+            paramLabel = "URL",
+            description = "Send the records to this Splunk HTTP Event Collector, such as "
+                    + "https://splunk.example.com:8088. Records that cannot be indexed go to the bucket.")
+    private Optional<String> splunk = Optional.empty();
+
+    @Option(
+            names = "--splunk-endpoint",
+            paramLabel = "TYPE",
+            description = "raw for any text, or event for records in Splunk's JSON event format (default: raw).")
+    private Optional<EndpointType> splunkEndpoint = Optional.empty();
+
+    /** Whether any of them is given. */
+    boolean isGiven() {
+        return Stream.of(url, index, rotation, user, accessKeyFile, splunk, splunkEndpoint)
+                .anyMatch(Optional::isPresent);
+    }
+
+    /** Returns the format of a new delivery that names none. */
+    DeliveryFormat defaultFormat() {
+        return splunk.isPresent() ? DeliveryFormat.BYTES : DeliveryFormat.JSON;
+    }
+
+    /**
+     * Returns the destination of a new delivery.
+     *
+     * @param in standard input
+     */
+    Optional<RemoteDestination> destination(String stream, InputStream in) throws IOException {
+        if (splunk.isPresent()) {
+            if (accessKeyFile.isEmpty()) {
+                throw CommandFailure.usage("--splunk needs --access-key-file with the token of the collector");
+            }
+            return Optional.of(change(in).apply(new SplunkDestination("", EndpointType.RAW, "")));
+        }
+        if (url.isPresent()) {
+            // No index has capital letters.
+            String name = stream.toLowerCase(Locale.ROOT);
+            return Optional.of(change(in).apply(new SearchDestination("", name, Rotation.DAY, "", "")));
+        }
+        if (isGiven()) {
+            throw CommandFailure.usage("--index, --rotation, --user and --access-key-file belong to --opensearch URL,"
+                    + " and --splunk-endpoint belongs to --splunk URL; give that too");
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the change that the options make. Omitted settings stay as they are.
+     *
+     * @param in standard input
+     */
+    UnaryOperator<RemoteDestination> change(InputStream in) throws IOException {
+        Optional<String> givenKey = accessKeyFile.isPresent()
+                ? Optional.of(DocumentFile.read(accessKeyFile.get(), in).strip())
+                : Optional.empty();
+        return present -> {
+            String key = givenKey.orElse(present.accessKey());
+            if (present instanceof SplunkDestination it) {
+                requireOnly("Splunk", "--splunk", "--splunk-endpoint");
+                return new SplunkDestination(splunk.orElse(it.url()), splunkEndpoint.orElse(it.endpoint()), key);
+            }
+            SearchDestination it = (SearchDestination) present;
+            requireOnly("a search index", "--opensearch", "--index", "--rotation", "--user");
+            return new SearchDestination(
+                    url.orElse(it.url()),
+                    index.orElse(it.index()),
+                    rotation.orElse(it.rotation()),
+                    user.orElse(it.user()),
+                    key);
+        };
+    }
+
+    private void requireOnly(String destination, String... applicable) {
+        Map<String, Optional<?>> options = new TreeMap<>(Map.of(
+                "--opensearch", url,
+                "--index", index,
+                "--rotation", rotation,
+                "--user", user,
+                "--splunk", splunk,
+                "--splunk-endpoint", splunkEndpoint));
+        options.forEach((name, value) -> {
+            if (value.isPresent() && !List.of(applicable).contains(name)) {
+                throw CommandFailure.usage(name + " does not apply to a delivery to " + destination);
+            }
+        });
+    }
+}

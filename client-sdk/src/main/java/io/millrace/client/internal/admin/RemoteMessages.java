@@ -1,0 +1,33 @@
+package io.millrace.client.internal.admin;
+
+import io.millrace.client.RemoteDestination;
+import io.millrace.client.SearchDestination;
+import io.millrace.client.SplunkDestination;
+import io.millrace.client.SplunkDestination.EndpointType;
+import io.millrace.proto.api.v1.HttpDestination;
+import java.util.Optional;
+
+/** Converts remote destinations to and from the protocol's messages. Pure. */
+final class RemoteMessages {
+
+    private RemoteMessages() {}
+
+    /** Fields that the destination does not have stay as they are. */
+    static void put(RemoteDestination remote, HttpDestination.Builder http) {
+        http.setUrl(remote.url()).setAccessKey(remote.accessKey());
+        if (remote instanceof SearchDestination search) {
+            SearchMessages.put(search, http);
+        } else if (remote instanceof SplunkDestination splunk) {
+            http.getSplunkBuilder().setEvents(splunk.endpoint() == EndpointType.EVENT);
+        }
+    }
+
+    /** Returns empty for a bucket or a plain HTTP endpoint. */
+    static Optional<RemoteDestination> of(HttpDestination http) {
+        if (http.hasSplunk()) {
+            EndpointType endpoint = http.getSplunk().getEvents() ? EndpointType.EVENT : EndpointType.RAW;
+            return Optional.of(new SplunkDestination(http.getUrl(), endpoint, http.getAccessKey()));
+        }
+        return http.hasIndex() ? Optional.of(SearchMessages.of(http)) : Optional.empty();
+    }
+}
