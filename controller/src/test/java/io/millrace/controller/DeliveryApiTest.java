@@ -632,6 +632,16 @@ class DeliveryApiTest {
         assertThat(replace("d", claimed).getSpec().getFirehoseLayout()).isFalse();
     }
 
+    @Test
+    void logMessagesWaitForTheirFeatureLevel() {
+        cluster.madeAtLevel(FeatureLevels.LOG_MESSAGES - 1);
+        ready();
+        DeliverySpec.Builder spec = spec().addProcessors(
+                        RecordProcessor.newBuilder().setStep(RecordStep.DECOMPRESS_GZIP))
+                .addProcessors(RecordProcessor.newBuilder().setStep(RecordStep.EXTRACT_LOG_MESSAGES));
+        refused(ErrorCode.RESOURCE_IN_USE, "CloudWatchLogProcessing", () -> create("d", spec));
+    }
+
     private Delivery replace(String name, DeliverySpec.Builder spec) {
         return deliveries(1)
                 .updateDelivery(UpdateDeliveryRequest.newBuilder()

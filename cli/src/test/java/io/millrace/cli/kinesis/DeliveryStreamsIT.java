@@ -8,6 +8,7 @@ import io.millrace.client.DeliveryDescription;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewAccessKey;
 import io.millrace.testkit.Await;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -24,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -40,6 +42,7 @@ import software.amazon.awssdk.services.firehose.FirehoseClient;
 import software.amazon.awssdk.services.firehose.model.CreateDeliveryStreamRequest;
 import software.amazon.awssdk.services.firehose.model.HttpEndpointCommonAttribute;
 import software.amazon.awssdk.services.firehose.model.HttpEndpointDestinationDescription;
+import software.amazon.awssdk.services.firehose.model.Processor;
 import software.amazon.awssdk.services.firehose.model.Record;
 import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.model.GetCallerIdentityResponse;
@@ -172,6 +175,43 @@ class DeliveryStreamsIT {
         awaitNoLag("burst");
         assertThat(lines("burst").stream().sorted().toList())
                 .isEqualTo(lines.stream().sorted().toList());
+    }
+
+    @Test
+    void theMessagesOfCloudWatchLogsRecordsBecomeLines() throws IOException {
+        Processor extraction = Processor.builder()
+                .type("CloudWatchLogProcessing")
+                .parameters(it -> it.parameterName("DataMessageExtraction").parameterValue("True"))
+                .build();
+        Processor decompression = Processor.builder().type("Decompression").build();
+        assertThatThrownBy(() -> createWith("logs", extraction))
+                .hasMessageContaining("add the processor Decompression");
+        createWith("logs", extraction, decompression);
+
+        for (String type : List.of("CONTROL_MESSAGE", "DATA_MESSAGE")) {
+            ByteArrayOutputStream data = new ByteArrayOutputStream();
+            try (GZIPOutputStream out = new GZIPOutputStream(data)) {
+                out.write(("{\"messageType\":\"" + type + "\",\"logEvents\":[{\"message\":\"a\"},{\"message\":\"b\"}]}")
+                        .getBytes(StandardCharsets.UTF_8));
+            }
+            firehose.putRecord(r ->
+                    r.deliveryStreamName("logs").record(it -> it.data(SdkBytes.fromByteArray(data.toByteArray()))));
+        }
+
+        awaitNoLag("logs");
+        assertThat(lines("logs")).containsExactly("a", "b");
+        assertThat(firehose.describeDeliveryStream(r -> r.deliveryStreamName("logs"))
+                        .toString())
+                .contains("ParameterName=DataMessageExtraction, ParameterValue=true");
+    }
+
+    private void createWith(String name, Processor... processors) {
+        create(
+                name,
+                r -> r.extendedS3DestinationConfiguration(s3 -> s3.roleARN(ROLE)
+                        .bucketARN("arn:aws:s3:::" + name)
+                        .bufferingHints(hints -> hints.sizeInMBs(5).intervalInSeconds(1))
+                        .processingConfiguration(it -> it.enabled(true).processors(processors))));
     }
 
     @Test

@@ -19,7 +19,8 @@ import java.util.function.Function;
 final class DeliveryTargets {
 
     /** In whatever order they are written, as at Amazon. What is not here comes first. */
-    private static final List<Kind> ORDER = List.of(Kind.CALL_FUNCTION, Kind.EXTRACT_KEYS, Kind.APPEND_DELIMITER);
+    private static final List<Kind> ORDER =
+            List.of(Kind.EXTRACT_LOG_MESSAGES, Kind.CALL_FUNCTION, Kind.EXTRACT_KEYS, Kind.APPEND_DELIMITER);
 
     private DeliveryTargets() {}
 
@@ -47,6 +48,7 @@ final class DeliveryTargets {
 
     private static List<RecordStep> steps(DeliverySpec spec) {
         return spec.getProcessorsList().stream()
+                .filter(processor -> !processor.getDisabled())
                 .map(processor -> step(processor, spec.getFirehoseLayout()))
                 .sorted(Comparator.comparing(step -> ORDER.indexOf(step.kind())))
                 .toList();
@@ -59,6 +61,7 @@ final class DeliveryTargets {
             case SPLIT_JSON -> new RecordStep(Kind.SPLIT_JSON, "");
             case SPLIT_DELIMITED -> new RecordStep(Kind.SPLIT_DELIMITED, delimiter);
             case DECOMPRESS_GZIP -> new RecordStep(Kind.DECOMPRESS_GZIP, "");
+            case EXTRACT_LOG_MESSAGES -> new RecordStep(Kind.EXTRACT_LOG_MESSAGES, "");
             case CALL_FUNCTION ->
                 RecordStep.function(processor.getFunction(), processor.getRetries(), processor.getBatchBytes());
             case EXTRACT_KEYS ->

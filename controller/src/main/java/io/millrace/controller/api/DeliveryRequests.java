@@ -37,10 +37,12 @@ import io.millrace.proto.storage.v1.MoveDefinitionCommand;
 import io.millrace.proto.storage.v1.PutDefinitionCommand;
 import io.millrace.proto.storage.v1.TagDefinitionCommand;
 import io.millrace.query.Query;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Requests about deliveries, checked and as commands. What a request leaves out gets its usual value here, so that answers show it. */
 final class DeliveryRequests {
@@ -232,6 +234,7 @@ final class DeliveryRequests {
         checkSchema(spec);
         checkProcessors(spec.getProcessorsList());
         checkProcessors(spec.getDeliveryStream().getIdleProcessorsList());
+        checkLogMessages(spec, cluster);
         checkKeys(spec);
         spec = spec.toBuilder()
                 .clearProcessors()
@@ -288,6 +291,9 @@ final class DeliveryRequests {
     }
 
     private static void checkProcessor(RecordProcessor processor) {
+        if (processor.getDisabled() && processor.getStep() != RecordStep.EXTRACT_LOG_MESSAGES) {
+            throw invalid("processors.disabled", true, "be false except for EXTRACT_LOG_MESSAGES");
+        }
         if (processor.getStep() == RecordStep.CALL_FUNCTION) {
             matching(FUNCTION, "processors.function", processor.getFunction());
             between("processors.retries", processor.getRetries(), MAX_FUNCTION_RETRIES);
@@ -314,6 +320,26 @@ final class DeliveryRequests {
                     throw new MillraceException(ErrorCode.INVALID_ARGUMENT, e.getMessage() + ".", e);
                 }
             }
+        }
+    }
+
+    private static void checkLogMessages(DeliverySpec spec, ClusterInfo cluster) {
+        if (Stream.concat(spec.getProcessorsList().stream(), spec.getDeliveryStream().getIdleProcessorsList().stream())
+                .anyMatch(it -> it.getStep() == RecordStep.EXTRACT_LOG_MESSAGES)) {
+            cluster.require(FeatureLevels.LOG_MESSAGES, "the processor CloudWatchLogProcessing");
+        }
+        List<RecordStep> steps = spec.getProcessorsList().stream()
+                .filter(it -> !it.getDisabled())
+                .map(RecordProcessor::getStep)
+                .toList();
+        int count = Collections.frequency(steps, RecordStep.EXTRACT_LOG_MESSAGES);
+        if (count > 1) {
+            throw invalid("processors", RecordStep.EXTRACT_LOG_MESSAGES, "be there once");
+        }
+        if (count == 1 && !steps.contains(RecordStep.DECOMPRESS_GZIP)) {
+            throw new MillraceException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "CloudWatchLogProcessing reads decompressed records; add the processor Decompression.");
         }
     }
 

@@ -75,7 +75,7 @@ final class SafeFields {
             PutSchemaRequest name
             PutToDeliveryRequest delivery_name batch
             ReadItemsRequest table_name
-            RecordProcessor step function retries batch_bytes role_arn interval_seconds
+            RecordProcessor step function retries batch_bytes role_arn interval_seconds disabled
             RegisterConsumerRequest stream_name consumer_name tags
             RemoveNodeRequest node_id
             ReportDeliveryRequest name id version status

@@ -48,6 +48,8 @@ public record RecordStep(
         SPLIT_DELIMITED,
         /** Undoes gzip. */
         DECOMPRESS_GZIP,
+        /** Makes a record of each message in a CloudWatch Logs record. */
+        EXTRACT_LOG_MESSAGES,
         /** Has a function transform many records at once. */
         CALL_FUNCTION,
         /** Finds the partition keys, which say which object gets the record. */
@@ -100,6 +102,7 @@ public record RecordStep(
             case SPLIT_JSON -> json(data);
             case SPLIT_DELIMITED -> delimited(data);
             case DECOMPRESS_GZIP -> List.of(decompressed(data));
+            case EXTRACT_LOG_MESSAGES -> LogMessages.of(data);
             case CALL_FUNCTION, EXTRACT_KEYS -> throw new IllegalStateException(kind + " waits for the range's end");
         };
     }

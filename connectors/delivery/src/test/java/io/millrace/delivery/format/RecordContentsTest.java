@@ -115,4 +115,37 @@ class RecordContentsTest {
         assertThat(contents.isDeadLetter()).isTrue();
         return new String(contents.pieces().get(0), StandardCharsets.UTF_8);
     }
+
+    private static RecordContents logMessages(String json) throws IOException {
+        return contents(gzip(utf8(json.replace('\'', '"'))), GUNZIP, new RecordStep(Kind.EXTRACT_LOG_MESSAGES, ""));
+    }
+
+    @Test
+    void eachLogMessageBecomesALineAndControlMessagesAreLeftOut() throws IOException {
+        String data = "{'owner':'1','subscriptionFilters':['all'],'logEvents':[{'id':'1','message':'K\u00f6ln'},"
+                + "{'extractedFields':{'message':'no'},'message':'a\\nb\\n'},{'message':''}],'messageType':'DATA_MESSAGE'}";
+        String control = "{'messageType':'CONTROL_MESSAGE','logEvents':[{'message':'health check'}]}";
+
+        assertThat(logMessages(data).pieces()).hasSize(3);
+        assertThat(text(logMessages(data + control + data))).isEqualTo("K\u00f6ln\na\nb\n\n".repeat(2));
+        assertThat(logMessages(control)).isEqualTo(new RecordContents(List.of(), false));
+    }
+
+    @Test
+    void otherRecordsThanThoseOfCloudWatchLogsGoToTheErrorOutput() throws IOException {
+        String begin = "{'messageType':'DATA_MESSAGE'";
+        for (String json : List.of(
+                "",
+                "text",
+                "[]",
+                "{}",
+                begin + "}",
+                begin + ",'logEvents':[1]}",
+                begin + ",'logEvents':[{'message':1}]}",
+                begin + ",'logEvents':[{'message':'cut'}")) {
+            RecordContents contents = logMessages(json);
+            assertThat(contents.isDeadLetter()).as(json).isTrue();
+            assertThat(text(contents)).containsPattern("the payload is not (JSON|a CloudWatch Logs record)");
+        }
+    }
 }

@@ -62,6 +62,9 @@ public final class FeatureLevels {
     /** Deliveries can send records to Splunk. */
     public static final int SPLUNK = 6;
 
+    /** Deliveries can extract the messages from CloudWatch Logs records. */
+    public static final int LOG_MESSAGES = 6;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 6;
 

@@ -21,6 +21,8 @@ final class Processors {
     private static final String APPEND = "AppendDelimiterToRecord";
     private static final String SPLIT = "RecordDeAggregation";
     private static final String DECOMPRESS = "Decompression";
+    private static final String LOGS = "CloudWatchLogProcessing";
+    private static final String EXTRACTION = "DataMessageExtraction";
     private static final String DELIMITER = "Delimiter";
     private static final String SUB_RECORDS = "SubRecordType";
     private static final String FORMAT = "CompressionFormat";
@@ -67,6 +69,17 @@ final class Processors {
                 }
                 yield made(RecordStep.DECOMPRESS_GZIP, ByteString.EMPTY);
             }
+            case LOGS -> {
+                requireKnown(type, parameters, Set.of(EXTRACTION));
+                String extraction = parameters.getOrDefault(EXTRACTION, "");
+                if (!extraction.equalsIgnoreCase("true") && !extraction.equalsIgnoreCase("false")) {
+                    throw Failures.invalid(LOGS + " needs " + EXTRACTION + " true or false, not '" + extraction + "'.");
+                }
+                yield RecordProcessor.newBuilder()
+                        .setStep(RecordStep.EXTRACT_LOG_MESSAGES)
+                        .setDisabled(extraction.equalsIgnoreCase("false"))
+                        .build();
+            }
             case FUNCTION -> {
                 requireKnown(type, parameters, Set.of(FUNCTION_ARN, RETRIES, ROLE, SIZE, INTERVAL));
                 if (!parameters.containsKey(FUNCTION_ARN)) {
@@ -86,7 +99,7 @@ final class Processors {
             }
             default ->
                 throw Failures.invalid("Processor " + type + " is not offered: this version of Millrace has " + APPEND
-                        + ", " + SPLIT + ", " + DECOMPRESS + ", " + FUNCTION + " and " + KEYS + ".");
+                        + ", " + SPLIT + ", " + DECOMPRESS + ", " + LOGS + ", " + FUNCTION + " and " + KEYS + ".");
         };
     }
 
@@ -182,6 +195,7 @@ final class Processors {
                 yield tree(SPLIT, parameters);
             }
             case DECOMPRESS_GZIP -> tree(DECOMPRESS, Map.of(FORMAT, "GZIP"));
+            case EXTRACT_LOG_MESSAGES -> tree(LOGS, Map.of(EXTRACTION, Boolean.toString(!processor.getDisabled())));
             case CALL_FUNCTION -> {
                 Map<String, String> parameters = new LinkedHashMap<>();
                 parameters.put(FUNCTION_ARN, processor.getFunction());
