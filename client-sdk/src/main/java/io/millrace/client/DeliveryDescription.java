@@ -15,10 +15,10 @@ import java.time.Instant;
  * @param start the position at which the delivery started
  * @param format the format in which records are written to objects
  * @param destination the destination bucket and its settings, with defaults filled in for omitted values
- * @param endpoint the URL of the HTTP endpoint or search index that receives the records, in which case the bucket
+ * @param endpoint the URL of the remote system that receives the records, in which case the bucket
  *     receives only undeliverable records; empty if the bucket receives all records
- * @param schema the name of the schema that defines the columns for {@link DeliveryFormat#PARQUET}; empty for other
- *     formats
+ * @param schema the name of the schema that defines the columns for {@link DeliveryFormat#PARQUET} or a
+ *     PostgreSQL table; otherwise empty
  */
 public record DeliveryDescription(
         String name,

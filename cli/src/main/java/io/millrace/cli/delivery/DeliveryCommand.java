@@ -41,7 +41,7 @@ import picocli.CommandLine.TypeConversionException;
 /** {@code millrace delivery}. */
 @Command(
         name = "delivery",
-        description = "Deliver the records of streams to buckets, directories, search indexes and Splunk.",
+        description = "Deliver the records of streams to buckets, directories, search indexes, Splunk and PostgreSQL.",
         synopsisSubcommandLabel = "COMMAND")
 public final class DeliveryCommand {
 
@@ -84,7 +84,8 @@ public final class DeliveryCommand {
                 names = "--schema",
                 paramLabel = "SCHEMA",
                 defaultValue = "",
-                description = "Schema that defines the columns of Parquet files. Create it with `millrace schema put`.")
+                description = "Schema that defines the columns of Parquet files or a PostgreSQL table. Create it with"
+                        + " `millrace schema put`.")
         private String schema = "";
 
         @Option(
@@ -127,13 +128,18 @@ public final class DeliveryCommand {
             if (freshness.toSeconds() < 1) {
                 throw CommandFailure.usage("--freshness must be 1s to 15m");
             }
-            boolean isParquet = format.map(DeliveryFormat.PARQUET::equals).orElse(!schema.isEmpty());
-            if (isParquet == schema.isEmpty()) {
+            boolean isParquet =
+                    format.map(DeliveryFormat.PARQUET::equals).orElse(!schema.isEmpty() && !remote.isDatabase());
+            if (remote.isDatabase() && schema.isEmpty()) {
+                throw CommandFailure.usage("--postgres needs --schema NAME, which names the columns; `millrace schema"
+                        + " guess FILE` makes one from a sample, `millrace schema put` stores it");
+            }
+            if (!remote.isDatabase() && isParquet == schema.isEmpty()) {
                 throw CommandFailure.usage(
                         isParquet
                                 ? "--format parquet needs --schema NAME; `millrace schema guess FILE` makes one from a sample,"
                                         + " `millrace schema put` stores it"
-                                : "--schema belongs to --format parquet");
+                                : "--schema belongs to --format parquet or --postgres");
             }
             return new NewDelivery(
                     name,

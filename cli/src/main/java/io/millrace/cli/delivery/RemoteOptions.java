@@ -3,6 +3,7 @@ package io.millrace.cli.delivery;
 import io.millrace.cli.input.DocumentFile;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.client.DeliveryFormat;
+import io.millrace.client.PostgresDestination;
 import io.millrace.client.RemoteDestination;
 import io.millrace.client.SearchDestination;
 import io.millrace.client.SearchDestination.Rotation;
@@ -41,7 +42,7 @@ final class RemoteOptions {
             description = "Index rotation period: none, hour, day, week or month (default: day).")
     private Optional<Rotation> rotation = Optional.empty();
 
-    @Option(names = "--user", paramLabel = "NAME", description = "User name for the OpenSearch cluster.")
+    @Option(names = "--user", paramLabel = "NAME", description = "User name for OpenSearch or PostgreSQL.")
     private Optional<String> user = Optional.empty();
 
     @Option(
@@ -65,9 +66,29 @@ final class RemoteOptions {
             description = "raw for any text, or event for records in Splunk's JSON event format (default: raw).")
     private Optional<EndpointType> splunkEndpoint = Optional.empty();
 
+    @Option(
+            names = "--postgres",
+            paramLabel = "URL",
+            description =
+                    "Load each record as a row into this PostgreSQL database, such as "
+                            + "postgresql://db.example.com:5432/shop. Needs --schema and --user. Rejected rows go to the bucket.")
+    private Optional<String> postgres = Optional.empty();
+
+    @Option(
+            names = "--table",
+            paramLabel = "NAME",
+            description = "TABLE or NAMESPACE.TABLE in PostgreSQL (default: the name of the stream in lower case, with"
+                    + " underscores for dots and hyphens).")
+    private Optional<String> table = Optional.empty();
+
+    /** Whether the records become rows in a database. */
+    boolean isDatabase() {
+        return postgres.isPresent();
+    }
+
     /** Whether any of them is given. */
     boolean isGiven() {
-        return Stream.of(url, index, rotation, user, accessKeyFile, splunk, splunkEndpoint)
+        return Stream.of(url, index, rotation, user, accessKeyFile, splunk, splunkEndpoint, postgres, table)
                 .anyMatch(Optional::isPresent);
     }
 
@@ -82,6 +103,14 @@ final class RemoteOptions {
      * @param in standard input
      */
     Optional<RemoteDestination> destination(String stream, InputStream in) throws IOException {
+        if (postgres.isPresent()) {
+            if (user.isEmpty()) {
+                throw CommandFailure.usage(
+                        "--postgres needs --user NAME, and usually --access-key-file with the password");
+            }
+            String name = stream.toLowerCase(Locale.ROOT).replaceAll("[.-]", "_");
+            return Optional.of(change(in).apply(new PostgresDestination("", name, "", "")));
+        }
         if (splunk.isPresent()) {
             if (accessKeyFile.isEmpty()) {
                 throw CommandFailure.usage("--splunk needs --access-key-file with the token of the collector");
@@ -95,7 +124,7 @@ final class RemoteOptions {
         }
         if (isGiven()) {
             throw CommandFailure.usage("--index, --rotation, --user and --access-key-file belong to --opensearch URL,"
-                    + " and --splunk-endpoint belongs to --splunk URL; give that too");
+                    + " --table to --postgres URL, and --splunk-endpoint to --splunk URL; give that too");
         }
         return Optional.empty();
     }
@@ -111,6 +140,11 @@ final class RemoteOptions {
                 : Optional.empty();
         return present -> {
             String key = givenKey.orElse(present.accessKey());
+            if (present instanceof PostgresDestination it) {
+                requireOnly("PostgreSQL", "--postgres", "--table", "--user");
+                return new PostgresDestination(
+                        postgres.orElse(it.url()), table.orElse(it.table()), user.orElse(it.user()), key);
+            }
             if (present instanceof SplunkDestination it) {
                 requireOnly("Splunk", "--splunk", "--splunk-endpoint");
                 return new SplunkDestination(splunk.orElse(it.url()), splunkEndpoint.orElse(it.endpoint()), key);
@@ -132,6 +166,8 @@ final class RemoteOptions {
                 "--index", index,
                 "--rotation", rotation,
                 "--user", user,
+                "--postgres", postgres,
+                "--table", table,
                 "--splunk", splunk,
                 "--splunk-endpoint", splunkEndpoint));
         options.forEach((name, value) -> {

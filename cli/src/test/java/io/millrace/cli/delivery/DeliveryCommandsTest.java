@@ -9,6 +9,7 @@ import io.millrace.client.DeliveryFormat;
 import io.millrace.client.NewDelivery;
 import io.millrace.client.ObjectCompression;
 import io.millrace.client.ObjectDestination;
+import io.millrace.client.PostgresDestination;
 import io.millrace.client.RetriedErrors;
 import io.millrace.client.SearchDestination;
 import io.millrace.client.SearchDestination.Rotation;
@@ -185,5 +186,18 @@ class DeliveryCommandsTest {
         assertThat(made.format()).isEqualTo(DeliveryFormat.BYTES);
         assertThat(made.remote().orElseThrow())
                 .isEqualTo(new SplunkDestination(url, SplunkDestination.EndpointType.EVENT, "secret"));
+    }
+
+    @Test
+    void postgresNeedsASchemaAndAUser() {
+        String url = "postgresql://db.example/shop";
+        assertThat(create("--postgres", url, "--user", "ann")).isEqualTo(ExitCode.USAGE);
+        assertThat(create("--postgres", url, "--schema", "s")).isEqualTo(ExitCode.USAGE);
+
+        assertThat(create("--postgres", url, "--schema", "s", "--user", "ann")).isZero();
+
+        NewDelivery made = cli.cluster.deliveries.made.get("lake");
+        assertThat(made.format()).isEqualTo(DeliveryFormat.JSON);
+        assertThat(made.remote().orElseThrow()).isEqualTo(new PostgresDestination(url, "clicks", "ann", ""));
     }
 }

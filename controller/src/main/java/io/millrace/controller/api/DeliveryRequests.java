@@ -231,7 +231,7 @@ final class DeliveryRequests {
         if (spec.hasBackup() && (spec.hasHttp() || !spec.getBackup().hasNames())) {
             throw invalid("backup", "", "have names, and belong to a delivery to a bucket");
         }
-        checkSchema(spec);
+        checkSchema(spec, destination);
         checkProcessors(spec.getProcessorsList());
         checkProcessors(spec.getDeliveryStream().getIdleProcessorsList());
         checkLogMessages(spec, cluster);
@@ -259,13 +259,17 @@ final class DeliveryRequests {
         return destination.checked(name, spec, cluster);
     }
 
-    private static void checkSchema(DeliverySpec spec) {
+    private static void checkSchema(DeliverySpec spec, DestinationRules destination) {
         boolean isParquet = spec.getFormat() == RecordFormat.FORMAT_PARQUET;
-        if (isParquet == spec.getSchemaName().isEmpty()) {
+        boolean needsSchema = destination.needsSchema(spec);
+        if (needsSchema == spec.getSchemaName().isEmpty()) {
             throw invalid(
                     "schema_name",
                     spec.getSchemaName(),
-                    isParquet ? "be the name of a schema for FORMAT_PARQUET" : "be empty but for FORMAT_PARQUET");
+                    needsSchema
+                            ? "be the name of a schema for "
+                                    + (isParquet ? "FORMAT_PARQUET" : destination.description())
+                            : "be empty but for FORMAT_PARQUET and PostgreSQL");
         }
         ObjectCompression compression = spec.getObject().getCompression();
         if (isParquet

@@ -67,6 +67,7 @@ final class SafeFields {
             ObjectDestination expected_bucket_owner storage_class size_mib
             PauseDeliveryRequest name
             ProvisionedUnits read write
+            PostgresTable name user
             PutMetricsRequest namespace
             PutPolicyRequest name document
             PutRecordRequest stream_name dry_run

@@ -169,6 +169,9 @@ final class DeliveryMessages {
     }
 
     private static String endpoint(HttpDestination http) {
+        if (http.hasPostgres()) {
+            return http.getUrl() + " table " + http.getPostgres().getName();
+        }
         return http.hasIndex()
                 ? http.getUrl()
                         + (http.getUrl().endsWith("/") ? "" : "/")

@@ -1,10 +1,12 @@
 package io.millrace.client.internal.admin;
 
+import io.millrace.client.PostgresDestination;
 import io.millrace.client.RemoteDestination;
 import io.millrace.client.SearchDestination;
 import io.millrace.client.SplunkDestination;
 import io.millrace.client.SplunkDestination.EndpointType;
 import io.millrace.proto.api.v1.HttpDestination;
+import io.millrace.proto.api.v1.PostgresTable;
 import java.util.Optional;
 
 /** Converts remote destinations to and from the protocol's messages. Pure. */
@@ -19,11 +21,18 @@ final class RemoteMessages {
             SearchMessages.put(search, http);
         } else if (remote instanceof SplunkDestination splunk) {
             http.getSplunkBuilder().setEvents(splunk.endpoint() == EndpointType.EVENT);
+        } else if (remote instanceof PostgresDestination postgres) {
+            http.getPostgresBuilder().setName(postgres.table()).setUser(postgres.user());
         }
     }
 
     /** Returns empty for a bucket or a plain HTTP endpoint. */
     static Optional<RemoteDestination> of(HttpDestination http) {
+        if (http.hasPostgres()) {
+            PostgresTable table = http.getPostgres();
+            return Optional.of(
+                    new PostgresDestination(http.getUrl(), table.getName(), table.getUser(), http.getAccessKey()));
+        }
         if (http.hasSplunk()) {
             EndpointType endpoint = http.getSplunk().getEvents() ? EndpointType.EVENT : EndpointType.RAW;
             return Optional.of(new SplunkDestination(http.getUrl(), endpoint, http.getAccessKey()));

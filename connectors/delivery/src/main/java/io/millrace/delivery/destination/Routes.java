@@ -1,6 +1,7 @@
 package io.millrace.delivery.destination;
 
 import io.millrace.common.delivery.FirehosePrefix;
+import io.millrace.common.schema.Schema;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.name.DeliveryStreamNames;
 import io.millrace.delivery.name.ObjectNames;
@@ -25,10 +26,19 @@ public final class Routes {
      * @param errorType names the folder of the records that the recipient does not accept
      */
     public static Route remote(Delivery delivery, Recipient recipient, String errorType) {
+        return remote(
+                delivery,
+                recipient,
+                errorType,
+                Duration.ofSeconds(delivery.getSpec().getHttp().getRetrySeconds()));
+    }
+
+    /** Returns the same route with another retry duration than the delivery's. */
+    public static Route remote(Delivery delivery, Recipient recipient, String errorType, Duration retryDuration) {
         HttpDestination http = delivery.getSpec().getHttp();
         ObjectDestination failed = http.getFailed();
         return new Route(
-                new Output.Remote(recipient, Duration.ofSeconds(http.getRetrySeconds())),
+                new Output.Remote(recipient, retryDuration),
                 failed.getBucket(),
                 names(delivery, failed, errors(failed, errorType)),
                 new ObjectStore.Traits(failed.getExpectedBucketOwner(), failed.getStorageClass()),
@@ -36,6 +46,16 @@ public final class Routes {
                 Duration.ofSeconds(Math.max(1, http.getFreshnessSeconds())),
                 (long) http.getSizeMib() << 20,
                 http.getAllRecords() ? Optional.of(backup(delivery, failed)) : Optional.empty());
+    }
+
+    /** Returns the columns of a delivery that names a schema. */
+    public static Schema schema(Delivery delivery) {
+        String name = delivery.getSpec().getSchemaName();
+        if (!delivery.hasSchema()) {
+            throw new IllegalArgumentException("there is no schema " + name + " any more; write it again with `millrace"
+                    + " schema put " + name + " FILE`");
+        }
+        return Schema.parse(delivery.getSchema().getColumns());
     }
 
     /** Returns a backup, which holds the original records even if the delivery converts them to Parquet. */

@@ -2,6 +2,7 @@ package io.millrace.common.delivery;
 
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.proto.api.v1.DeliverySpec;
+import io.millrace.proto.api.v1.RecordFormat;
 
 /** What a controller needs to know about a kind of destination. {@link Destinations} finds the implementations. */
 public interface DestinationRules {
@@ -15,6 +16,11 @@ public interface DestinationRules {
     /** Whether this kind applies only if no other handles the specification. */
     default boolean isFallback() {
         return false;
+    }
+
+    /** Whether a specification of this kind must name a schema. Otherwise it must not. */
+    default boolean needsSchema(DeliverySpec spec) {
+        return spec.getFormat() == RecordFormat.FORMAT_PARQUET;
     }
 
     /**

@@ -38,6 +38,9 @@ public final class FirehosePrefix {
     /** The same: Splunk has not acknowledged them. */
     public static final String SPLUNK_FAILED = "splunk-failed";
 
+    /** The same: PostgreSQL has rejected them. */
+    public static final String POSTGRESQL_FAILED = "postgresql-failed";
+
     /** The partition key comes from a query. */
     public static final String FROM_QUERY = "partitionKeyFromQuery";
 

@@ -65,6 +65,9 @@ public final class FeatureLevels {
     /** Deliveries can extract the messages from CloudWatch Logs records. */
     public static final int LOG_MESSAGES = 6;
 
+    /** Deliveries can load records into PostgreSQL. */
+    public static final int POSTGRESQL = 6;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 6;
 

@@ -129,9 +129,14 @@ public final class EndpointCaller implements EndpointCalls, AutoCloseable {
      * @throws HostException when not, or when its name has no address
      */
     public void check(URI url) {
+        var unused = addresses(url);
+    }
+
+    @Override
+    public List<InetAddress> addresses(URI url) {
         hosts.requireAllowed(url);
         try {
-            var unused = hosts.reachable(url.getHost(), List.of(names.resolve(url.getHost())));
+            return hosts.reachable(url.getHost(), List.of(names.resolve(url.getHost())));
         } catch (UnknownHostException e) {
             throw new HostException("the host '" + url.getHost() + "' has no address; correct the endpoint's URL", e);
         }

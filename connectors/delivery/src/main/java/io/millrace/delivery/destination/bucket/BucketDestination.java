@@ -65,15 +65,10 @@ public final class BucketDestination implements Destination {
 
     /** Returns the columns of the Parquet files, or empty if the delivery writes another format. */
     private static Optional<Schema> schema(Delivery delivery) {
-        String name = delivery.getSpec().getSchemaName();
-        if (!name.isEmpty() && !delivery.hasSchema()) {
-            throw new IllegalArgumentException("there is no schema " + name + " any more; write it again with `millrace"
-                    + " schema put " + name + " FILE`");
-        }
-        if (name.isEmpty()) {
+        if (delivery.getSpec().getSchemaName().isEmpty()) {
             return Optional.empty();
         }
-        Schema schema = Schema.parse(delivery.getSchema().getColumns());
+        Schema schema = Routes.schema(delivery);
         // The files of an earlier delivery have numbers of 64 bits, and readers expect the same types in all of them.
         return Optional.of(delivery.getSpec().getFirehoseLayout() ? schema : schema.widened());
     }

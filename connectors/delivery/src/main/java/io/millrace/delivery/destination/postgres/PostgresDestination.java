@@ -1,0 +1,96 @@
+package io.millrace.delivery.destination.postgres;
+
+import static io.millrace.common.delivery.FieldChecks.invalid;
+
+import io.millrace.common.delivery.EndpointChecks;
+import io.millrace.common.delivery.EndpointUrls;
+import io.millrace.common.delivery.FirehosePrefix;
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.metadata.ClusterInfo;
+import io.millrace.delivery.destination.Destination;
+import io.millrace.delivery.destination.Route;
+import io.millrace.delivery.destination.Routes;
+import io.millrace.proto.api.v1.Delivery;
+import io.millrace.proto.api.v1.DeliverySpec;
+import io.millrace.proto.api.v1.HttpDestination;
+import io.millrace.proto.api.v1.RecordFormat;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+
+/** A table of PostgreSQL, in which each record becomes a row exactly once. */
+public final class PostgresDestination implements Destination {
+
+    private static final int MAX_SIZE_MIB = 64;
+
+    /** A batch is never given up, because a commit whose response was lost would put its rows in the error output too. */
+    private static final Duration WITHOUT_END = ChronoUnit.CENTURIES.getDuration();
+
+    @Override
+    public String description() {
+        return "PostgreSQL";
+    }
+
+    @Override
+    public boolean handles(DeliverySpec spec) {
+        return spec.getHttp().hasPostgres();
+    }
+
+    @Override
+    public boolean needsSchema(DeliverySpec spec) {
+        return true;
+    }
+
+    @Override
+    public DeliverySpec checked(String name, DeliverySpec spec, ClusterInfo cluster) {
+        cluster.require(FeatureLevels.POSTGRESQL, "deliveries to PostgreSQL");
+        HttpDestination http = spec.getHttp();
+        EndpointChecks.requireFormat(spec, RecordFormat.FORMAT_JSON, description());
+        EndpointChecks.requireNoRequestOptions(http, description());
+        if (spec.hasDeliveryStream()) {
+            throw invalid("delivery_stream", "", "not be set, because the Firehose API has no PostgreSQL destination");
+        }
+        if (http.hasRetrySeconds()) {
+            throw invalid(
+                    "http.retry_seconds",
+                    http.getRetrySeconds(),
+                    "not be set, because PostgreSQL is retried indefinitely");
+        }
+        if (EndpointUrls.isHidden(http.getUrl())
+                || DatabaseUrl.parse(http.getUrl()).isEmpty()) {
+            throw invalid(
+                    "http.url",
+                    EndpointUrls.hidden(http.getUrl()),
+                    "be like postgresql://db.example.com:5432/shop, without a user or a password, and with no other"
+                            + " option than ?sslmode=disable or ?sslmode=verify-full");
+        }
+        if (Table.parse(http.getPostgres().getName()).isEmpty()) {
+            throw invalid(
+                    "http.postgres.name",
+                    http.getPostgres().getName(),
+                    "be TABLE or NAMESPACE.TABLE, each with 1 to 63 bytes and no control characters");
+        }
+        if (!Table.isIdentifier(http.getPostgres().getUser())) {
+            throw invalid(
+                    "http.postgres.user", http.getPostgres().getUser(), "have 1 to 63 bytes and no control characters");
+        }
+        return spec.toBuilder()
+                .setHttp(EndpointChecks.checked(name, http, MAX_SIZE_MIB).toBuilder()
+                        .clearRetrySeconds())
+                .build();
+    }
+
+    @Override
+    public Route route(Delivery delivery, String arn, String accessKey) {
+        HttpDestination http = delivery.getSpec().getHttp();
+        Database database = new Database(
+                DatabaseUrl.parse(http.getUrl()).orElseThrow(),
+                http.getPostgres().getUser(),
+                accessKey);
+        Table table = Table.parse(http.getPostgres().getName()).orElseThrow();
+        return Routes.remote(
+                delivery,
+                new PostgresRecipient(delivery.getName(), database, table, Routes.schema(delivery)),
+                FirehosePrefix.POSTGRESQL_FAILED,
+                WITHOUT_END);
+    }
+}
