@@ -97,6 +97,7 @@
     <prometheus.version>0.16.0</prometheus.version>
     <!-- As old as the Spring Boot lines in use have it: an application's newer one fits. -->
     <prometheus-metrics.version>1.3.10</prometheus-metrics.version>
+    <postgresql.version>42.7.13</postgresql.version>
     <protobuf.version>4.36.2</protobuf.version>
     <reactive-streams.version>1.0.4</reactive-streams.version>
     <!-- The generator. Its code runs with this version of protobuf-java and newer ones of the same major version, so the client goes with
@@ -364,6 +365,11 @@
       </dependency>
 
       <!-- Libraries. -->
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${postgresql.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.airlift</groupId>
         <artifactId>aircompressor</artifactId>

@@ -30,6 +30,7 @@ public enum Tool {
     MOSQUITTO("Mosquitto", "mosquitto", 0, List.of("sh", "-c", "command -v mosquitto && command -v mosquitto_passwd")),
     NODE("Node.js and npm", "nodejs npm", 0, List.of("node", "--version"), List.of("npm", "--version")),
     OPENSSL("OpenSSL", "openssl", 0, List.of("openssl", "version")),
+    POSTGRESQL("PostgreSQL", "postgresql", 0, LocalPostgres.command("initdb", "--version")),
     PROMETHEUS(
             "Prometheus and promtool",
             "prometheus",
