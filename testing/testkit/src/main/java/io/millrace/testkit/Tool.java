@@ -22,9 +22,16 @@ public enum Tool {
             0,
             List.of("docker", "version"),
             List.of("gcc", "--version")),
+    HELM("Helm (.ci/external-tools installs it)", "", 0, List.of("helm", "version")),
     JQ("jq", "jq", 0, List.of("jq", "--version")),
     /** Debian's is often too old for the fields that deploy/k8s uses. */
     KUBECTL("kubectl 1.27 or newer", "", 27, List.of("kubectl", "version", "--client")),
+    KUBERNETES(
+            "the Kubernetes 1.30 control plane or newer, and etcd (.ci/external-tools installs them)",
+            "",
+            30,
+            List.of("kube-apiserver", "--version"),
+            List.of("kube-controller-manager", "--version")),
     LOGROTATE("logrotate", "logrotate", 0, List.of("logrotate", "--version")),
     /** The broker itself has no option that prints its version and succeeds. */
     MOSQUITTO("Mosquitto", "mosquitto", 0, List.of("sh", "-c", "command -v mosquitto && command -v mosquitto_passwd")),
