@@ -158,7 +158,7 @@ class NodesComeAndGoIT {
             cluster.server(i).stop();
             assertThat(cluster.server(i).exitCode())
                     .as("a SIGTERM ends it in order")
-                    .isEqualTo(143);
+                    .isZero();
             String other = cluster.server((i + 1) % ClusterUnderTest.SERVERS).id();
             assertThat(objections(cluster, other))
                     .as("what speaks against stopping %s", other)

@@ -23,7 +23,7 @@ final class Operator implements Course {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final int HEALTHY_SECONDS = 10;
-    /** A JVM that ends after SIGTERM. */
+    /** The exit status of released versions after SIGTERM. The current version exits with 0. */
     private static final long TERMINATED = 143;
 
     private final ContainerCluster cluster;
@@ -162,7 +162,7 @@ final class Operator implements Course {
         server.stop();
         assertThat(server.exitCode())
                 .as("exit code of %s %s", server.id(), cluster.logs())
-                .isEqualTo(TERMINATED);
+                .isIn(0L, TERMINATED);
     }
 
     private void isKnownAsStopped(ChaosServer server) {

@@ -39,6 +39,7 @@ final class ServerProcess {
         DefaultExports.register(metrics);
         Server server = new Server(config, new ServerContext(environment, metrics, new HaltingFatalHandler()), source);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server, environment), "millrace-stop"));
+        TerminationSignal.exitWithSuccess();
         server.start();
         LOG.info(
                 "Node {} of cluster {} listens on {} (roles {})",
