@@ -1,15 +1,27 @@
-# The agent on each node: what containers print goes to the stream "containers", which has to be there.
-# An example: kubectl apply -f deploy/k8s/agent/daemonset.yaml
+# Runs the agent on each machine and sends the logs of all containers to the stream "containers" of the production overlay.
+# docs/deploy.md explains how to create the stream and the secret millrace-agent. For the dev overlay, use overlays/dev/agent.
+#
+# The agent reads the machine's files as root, which the servers' namespace forbids, so it has a namespace of its own.
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: millrace-agent
+  labels:
+    pod-security.kubernetes.io/enforce: privileged
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: millrace-agent
+  namespace: millrace-agent
   labels:
     app.kubernetes.io/name: millrace-agent
 data:
   agent.json: |
     {
-      "endpoint": "millrace.millrace.svc:7400",
+      "endpoint": "millrace-0.millrace.millrace.svc.cluster.local:7400,millrace-1.millrace.millrace.svc.cluster.local:7400,millrace-2.millrace.millrace.svc.cluster.local:7400",
+      "tls": true,
+      "tls.ca": "/etc/millrace/tls/ca.crt",
       "metrics.host": "0.0.0.0",
       "metrics.port": 7403,
       "flows": [
@@ -25,6 +37,7 @@ apiVersion: apps/v1
 kind: DaemonSet
 metadata:
   name: millrace-agent
+  namespace: millrace-agent
   labels:
     app.kubernetes.io/name: millrace-agent
 spec:
@@ -52,6 +65,7 @@ spec:
       containers:
         - name: agent
           image: millrace-agent:latest
+          imagePullPolicy: IfNotPresent
           env:
             - name: MILLRACE_ACCESS_KEY_ID
               valueFrom:
@@ -83,6 +97,9 @@ spec:
             - name: configuration
               mountPath: /etc/millrace-agent
               readOnly: true
+            - name: tls
+              mountPath: /etc/millrace/tls
+              readOnly: true
             - name: logs
               mountPath: /var/log
               readOnly: true
@@ -94,6 +111,12 @@ spec:
         - name: configuration
           configMap:
             name: millrace-agent
+        - name: tls
+          secret:
+            secretName: millrace-agent
+            items:
+              - key: ca.crt
+                path: ca.crt
         - name: logs
           hostPath:
             path: /var/log

@@ -27,6 +27,7 @@ spec:
               millrace.io/client: "true"
       ports:
         - port: grpc
+        - port: console
     - from:
         - namespaceSelector:
             matchLabels:

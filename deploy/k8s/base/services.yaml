@@ -36,3 +36,18 @@ spec:
     - name: kinesis
       port: 4567
       targetPort: kinesis
+---
+# The web console: kubectl port-forward service/millrace-console 7405
+apiVersion: v1
+kind: Service
+metadata:
+  name: millrace-console
+  labels:
+    app.kubernetes.io/name: millrace
+spec:
+  selector:
+    app.kubernetes.io/name: millrace
+  ports:
+    - name: console
+      port: 7405
+      targetPort: console

@@ -38,6 +38,8 @@ spec:
       containers:
         - name: millrace
           image: millrace:latest
+          # Without this, Kubernetes pulls a "latest" image even if it has been loaded onto the machine.
+          imagePullPolicy: IfNotPresent
           args: [server]
           ports:
             - name: grpc
@@ -48,6 +50,8 @@ spec:
               containerPort: 7402
             - name: kinesis
               containerPort: 4567
+            - name: console
+              containerPort: 7405
           env:
             - name: MILLRACE_NODE_ID
               valueFrom:
@@ -69,6 +73,8 @@ spec:
                 secretKeyRef:
                   name: millrace
                   key: cluster-secret
+            - name: MILLRACE_CONSOLE_PORT
+              value: "7405"
             # Half of the limit below for the heap; the rest is for RocksDB, the log's buffers and the network.
             - name: JDK_JAVA_OPTIONS
               value: "-XX:MaxRAMPercentage=50"
@@ -111,7 +117,14 @@ spec:
             # RocksDB and Netty unpack their native libraries there.
             - name: tmp
               mountPath: /tmp
+            # The CA certificate of the Kubernetes API, without a token. Servers need it to verify the tokens of pods.
+            - name: kubernetes-ca
+              mountPath: /var/run/secrets/kubernetes.io/serviceaccount
+              readOnly: true
       volumes:
+        - name: kubernetes-ca
+          configMap:
+            name: kube-root-ca.crt
         - name: tmp
           emptyDir:
             sizeLimit: 256Mi

@@ -7,6 +7,9 @@ spec:
     spec:
       containers:
         - name: millrace
+          ports:
+            - name: kinesis-tls
+              containerPort: 4568
           env:
             # Every pod is its own zone: the machines of such a cluster have none.
             - name: MILLRACE_NODE_ZONE
@@ -19,12 +22,27 @@ spec:
               value: none
             - name: MILLRACE_SECURITY_AUTHENTICATION
               value: optional
+            - name: MILLRACE_GATEWAY_TLS_PORT
+              value: "4568"
+            - name: MILLRACE_GATEWAY_CERTIFICATE
+              value: /etc/millrace/tls/tls.crt
+            - name: MILLRACE_GATEWAY_PRIVATE_KEY
+              value: /etc/millrace/tls/tls.key
           resources:
             requests:
               cpu: 250m
               memory: 1Gi
             limits:
               memory: 1Gi
+          volumeMounts:
+            - name: tls
+              mountPath: /etc/millrace/tls
+              readOnly: true
+      volumes:
+        - name: tls
+          secret:
+            secretName: millrace-tls
+            defaultMode: 0440
   volumeClaimTemplates:
     - metadata:
         name: data

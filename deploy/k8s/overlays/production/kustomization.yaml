@@ -11,6 +11,7 @@ resources:
   - ../../base
   - nodes
   - load-balancer.yaml
+  - scale-down-guard.yaml
 images:
   - name: millrace
     newName: registry.example.com/millrace
@@ -20,3 +21,9 @@ patches:
     target:
       kind: StatefulSet
   - path: kinesis.yaml
+# The guard follows the namespace if you rename it.
+replacements:
+  - source: {kind: Namespace, fieldPath: metadata.name}
+    targets:
+      - select: {kind: ValidatingAdmissionPolicyBinding}
+        fieldPaths: [spec.matchResources.namespaceSelector.matchExpressions.0.values.0]

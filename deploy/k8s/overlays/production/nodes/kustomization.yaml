@@ -1,4 +1,4 @@
-# Servers without a vote on metadata, to grow by: one for each zone at a time (kubectl scale, docs/operate.md).
+# Extra nodes, which store records but do not vote on metadata. roles.yaml sets their number.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -3,6 +3,7 @@ kind: StatefulSet
 metadata:
   name: millrace
 spec:
+  # The number of extra nodes. To grow the cluster, raise it and apply the overlay.
   replicas: 0
   template:
     spec:

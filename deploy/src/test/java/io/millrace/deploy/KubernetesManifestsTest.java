@@ -59,7 +59,7 @@ class KubernetesManifestsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"dev", "production", "production/monitoring"})
+    @ValueSource(strings = {"dev", "dev/agent", "production", "production/monitoring"})
     void whatIsRenderedIsValid(String overlay) {
         assertThat(Manifest.all(rendered(overlay))).isNotEmpty();
         assertThat(errors(rendered(overlay))).isEmpty();
@@ -199,6 +199,26 @@ class KubernetesManifestsTest {
             assertThat(Manifest.at(server(set), "securityContext", "readOnlyRootFilesystem"))
                     .isEqualTo(true);
             assertThat(Manifest.at(pod(set), "securityContext", "runAsNonRoot")).isEqualTo(true);
+        }
+    }
+
+    /** Kubernetes would otherwise pull a "latest" image even if it has been loaded onto the machine. */
+    @ParameterizedTest
+    @CsvSource({"dev, StatefulSet", "production, StatefulSet", "dev/agent, DaemonSet"})
+    void aLoadedImageIsUsed(String overlay, String kind) {
+        assertThat(ofKind(overlay, kind))
+                .isNotEmpty()
+                .allSatisfy(
+                        set -> assertThat(server(set).get("imagePullPolicy")).isEqualTo("IfNotPresent"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dev", "production"})
+    void theConsoleHasAService(String overlay) {
+        assertThat(ofKind(overlay, "Service")).extracting(Manifest::name).contains("millrace-console");
+        for (Manifest set : ofKind(overlay, "StatefulSet")) {
+            PodTemplate pod = new PodTemplate(set, set.name() + "-0");
+            assertThat(ConfigLoader.load(pod.environment()).console().port()).isEqualTo(pod.port("console"));
         }
     }
 

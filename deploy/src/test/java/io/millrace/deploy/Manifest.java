@@ -41,6 +41,15 @@ record Manifest(Map<?, ?> content) {
         }
     }
 
+    /** The only object of that kind and name; fails the test when there is none. */
+    static Manifest find(List<Manifest> all, String kind, String name) {
+        return all.stream()
+                .filter(manifest ->
+                        manifest.kind().equals(kind) && manifest.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("there is no " + kind + " " + name));
+    }
+
     String kind() {
         return String.valueOf(content.get("kind"));
     }

@@ -5,11 +5,12 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
- * One pod of a stateful set, as the kubelet reads it.
+ * One pod, as the kubelet reads it.
  *
- * @param set the rendered set
+ * @param set the rendered pod, or the workload that creates it
  * @param name the pod's name
  */
 record PodTemplate(Manifest set, String name) {
@@ -29,7 +30,12 @@ record PodTemplate(Manifest set, String name) {
     }
 
     Map<?, ?> spec() {
-        return (Map<?, ?>) set.at("spec", "template", "spec");
+        return (Map<?, ?>)
+                switch (set.kind()) {
+                    case "Pod" -> set.at("spec");
+                    case "CronJob" -> set.at("spec", "jobTemplate", "spec", "template", "spec");
+                    default -> set.at("spec", "template", "spec");
+                };
     }
 
     Map<?, ?> container() {
@@ -130,16 +136,23 @@ record PodTemplate(Manifest set, String name) {
 
     /** As the kubelet makes it; a reference must come after what it refers to. */
     Map<String, String> environment() {
+        return environment(container(), reference -> SECRET);
+    }
+
+    /** @param secrets returns the value of a {@code secretKeyRef} */
+    Map<String, String> environment(Map<?, ?> container, Function<Object, String> secrets) {
         Map<String, String> fields = Map.of(
                 "metadata.name",
                 name,
                 "metadata.namespace",
                 namespace(),
+                "spec.nodeName",
+                "machine-b",
                 "metadata.labels['topology.kubernetes.io/zone']",
                 "zone-b");
         Map<String, String> env = new LinkedHashMap<>();
-        Manifest.each(container(), "env").forEach(variable -> {
-            String value = value(variable, fields);
+        Manifest.each(container, "env").forEach(variable -> {
+            String value = value(variable, fields, secrets);
             for (Map.Entry<String, String> known : env.entrySet()) {
                 value = value.replace("$(" + known.getKey() + ")", known.getValue());
             }
@@ -151,12 +164,12 @@ record PodTemplate(Manifest set, String name) {
         return env;
     }
 
-    private static String value(Map<?, ?> variable, Map<String, String> fields) {
+    private static String value(Map<?, ?> variable, Map<String, String> fields, Function<Object, String> secrets) {
         if (!(variable.get("valueFrom") instanceof Map<?, ?> from)) {
             return String.valueOf(variable.get("value"));
         }
         if (!(from.get("fieldRef") instanceof Map<?, ?> field)) {
-            return SECRET;
+            return secrets.apply(from.get("secretKeyRef"));
         }
         String value = fields.get(String.valueOf(field.get("fieldPath")));
         if (value == null) {
@@ -165,7 +178,7 @@ record PodTemplate(Manifest set, String name) {
         return value;
     }
 
-    private static List<String> strings(Object list) {
+    static List<String> strings(Object list) {
         return ((List<?>) list).stream().map(String::valueOf).toList();
     }
 }

@@ -72,7 +72,7 @@ class PodsInDockerIT {
 
         // One as a rolling update does it, then all at once, as a power cut does it.
         DockerPod last = pods.get(pods.size() - 1);
-        assertThat(last.stop()).as("exit after SIGTERM").isIn(0, 143);
+        assertThat(last.stop()).as("exit after SIGTERM").isZero();
         first.millrace("put", "orders", "--key", "k", "without one");
         String before = last.address();
         pods.forEach(DockerPod::remove);
