@@ -21,15 +21,18 @@ millrace() {
     kubectl -n "$namespace" exec millrace-0 -c millrace -- millrace "$@" --server-settings /dev/null
 }
 
-nodes=()
-for ((i = count; i < current; i++)); do nodes+=("millrace-node-$i"); done
-for node in "${nodes[@]}"; do
-    millrace node drain "$node" --wait-timeout 24h || die "$node is not drained, so scaling down is still refused"
+members=$(millrace node list) || die "cannot list the nodes, so scaling down is still refused"
+later=
+for ((i = count; i < current; i++)); do
+    node=millrace-node-$i
+    # A pod that was never scheduled has not joined the cluster.
+    if grep -q "^$node " <<<"$members"; then
+        millrace node drain "$node" --wait-timeout 24h || die "$node is not drained, so scaling down is still refused"
+        later+="  kubectl -n $namespace exec millrace-0 -c millrace -- millrace node remove $node --server-settings /dev/null"$'\n'
+    fi
+    later+="  kubectl -n $namespace delete pvc data-$node"$'\n'
 done
 kubectl -n "$namespace" annotate statefulset millrace-node --overwrite "millrace.io/drained=$generation:$count"
 
 echo "Now set the number of extra nodes to $count in your overlay or Helm values, and apply it. When the pods are gone, run:"
-for node in "${nodes[@]}"; do
-    echo "  kubectl -n $namespace exec millrace-0 -c millrace -- millrace node remove $node --server-settings /dev/null"
-    echo "  kubectl -n $namespace delete pvc data-$node"
-done
+printf %s "$later"

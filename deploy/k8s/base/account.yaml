@@ -1,4 +1,4 @@
-# Millrace asks nothing of the Kubernetes API.
+# Servers have no token for the Kubernetes API.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

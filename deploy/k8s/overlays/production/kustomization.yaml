@@ -1,4 +1,4 @@
-# Three zones, TLS everywhere, access keys. Kubernetes 1.35 or newer, which copies the zone label of the machine to the pod.
+# Three zones, TLS everywhere, access keys. Requires Kubernetes 1.30 or later.
 #
 # Before the first apply (docs/deploy.md):
 #   kubectl -n millrace create secret generic millrace --from-literal=cluster-secret=$(openssl rand -hex 32)
@@ -12,6 +12,7 @@ resources:
   - nodes
   - load-balancer.yaml
   - scale-down-guard.yaml
+  - zone-access.yaml
 images:
   - name: millrace
     newName: registry.example.com/millrace

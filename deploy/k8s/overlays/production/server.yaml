@@ -20,8 +20,52 @@ spec:
               labelSelector:
                 matchLabels:
                   app.kubernetes.io/name: millrace
+      initContainers:
+        # Kubernetes 1.35 and later copy the machine's zone to a label of the pod. On older versions, this asks the API for it.
+        - name: zone
+          image: millrace:latest
+          imagePullPolicy: IfNotPresent
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          command:
+            - sh
+            - -c
+            - |
+              if [ -n "$POD_ZONE" ]; then
+                echo "node.zone: '$POD_ZONE'" > /etc/millrace/zone/millrace.yaml
+              else
+                exec java -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -cp '/opt/millrace/app/*:/opt/millrace/lib/*' \
+                  io.millrace.cli.server.KubernetesZone "$MACHINE" "$ZONE_LABEL" /var/run/secrets/zone /etc/millrace/zone/millrace.yaml
+              fi
+          env:
+            - name: POD_ZONE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['topology.kubernetes.io/zone']
+            - name: MACHINE
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
+            - name: ZONE_LABEL
+              value: topology.kubernetes.io/zone
+          resources:
+            requests:
+              cpu: 100m
+              memory: 256Mi
+            limits:
+              memory: 256Mi
+          volumeMounts:
+            - name: zone
+              mountPath: /etc/millrace/zone
+            - name: zone-token
+              mountPath: /var/run/secrets/zone
+              readOnly: true
       containers:
         - name: millrace
+          args: [server, --config, /etc/millrace/zone/millrace.yaml]
           ports:
             - name: grpc
               containerPort: 7400
@@ -35,10 +79,6 @@ spec:
               $patch: delete
               containerPort: 4567
           env:
-            - name: MILLRACE_NODE_ZONE
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.labels['topology.kubernetes.io/zone']
             - name: MILLRACE_TLS_CERTIFICATE
               value: /etc/millrace/tls/tls.crt
             - name: MILLRACE_TLS_PRIVATE_KEY
@@ -68,7 +108,21 @@ spec:
             - name: tls
               mountPath: /etc/millrace/tls
               readOnly: true
+            - name: zone
+              mountPath: /etc/millrace/zone
+              readOnly: true
       volumes:
+        - name: zone
+          emptyDir:
+            sizeLimit: 1Mi
+        - name: zone-token
+          projected:
+            sources:
+              - serviceAccountToken:
+                  path: token
+                  expirationSeconds: 600
+              - configMap:
+                  name: kube-root-ca.crt
         - name: tls
           secret:
             secretName: millrace-tls

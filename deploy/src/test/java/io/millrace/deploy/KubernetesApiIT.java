@@ -2,12 +2,17 @@ package io.millrace.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testkit.Await;
 import io.millrace.testkit.Needs;
+import io.millrace.testkit.Program;
 import io.millrace.testkit.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -15,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Installs, grows, upgrades and shrinks clusters on a real Kubernetes API server. */
-@Needs({Tool.KUBERNETES, Tool.KUBECTL})
+@Needs({Tool.KUBERNETES, Tool.KUBECTL, Tool.HELM})
 @Tag("external-tools")
 class KubernetesApiIT {
 
@@ -68,6 +73,7 @@ class KubernetesApiIT {
         assertThat(cluster.run(apply).success()).doesNotContain("Warning");
         cluster.awaitPods("millrace", "millrace-0", "millrace-1", "millrace-2");
         assertIsRestricted("millrace");
+        assertFindsItsZone(Kubectl.overlay("production"), "millrace");
 
         cluster.run("kubectl -n millrace scale statefulset millrace-node --replicas=3")
                 .success();
@@ -87,8 +93,8 @@ class KubernetesApiIT {
         cluster.run(apply).failure();
         assertThat(drain("millrace 3", 0).failure()).contains("nothing to drain");
         assertThat(drain("millrace 1", 0).success())
-                .contains("node drain millrace-node-1", "node drain millrace-node-2")
-                .doesNotContain("millrace-node-0");
+                .contains("node drain millrace-node-1", "delete pvc data-millrace-node-2")
+                .doesNotContain("millrace-node-0", "node drain millrace-node-2");
         cluster.run(apply).success();
         cluster.awaitPods("millrace", "millrace-0", "millrace-1", "millrace-2", "millrace-node-0");
 
@@ -96,6 +102,117 @@ class KubernetesApiIT {
         cluster.run("kubectl -n millrace scale statefulset millrace-node --replicas=3")
                 .success();
         assertThat(cluster.run(apply).failure()).contains("from 3 to 1");
+    }
+
+    @Test
+    void helmUpgradesKeepTheNodesAndTheSecrets() throws IOException {
+        createRestrictedNamespace("shop");
+        String upgrade = "helm upgrade --install millrace " + Helm.CHART + " -n shop ";
+        String backups = "--set backup.schedule=@daily,backup.to=s3://backups/shop ";
+        assertThat(cluster.run(upgrade + backups + "--set agent.enabled=true").success())
+                .contains("helm test millrace -n shop")
+                .doesNotContain("Warning");
+        cluster.awaitPods("shop", "millrace-0", "millrace-1", "millrace-2");
+        cluster.await("an agent exists", () -> cluster.pods("shop-agent").size() == 1);
+        assertFindsItsZone(Helm.render(directory, "shop"), "shop");
+        // This includes the pod of helm test, which cannot run here.
+        assertThat(cluster.run("helm template millrace " + Helm.CHART + " -n shop " + backups + "| " + APPLY
+                                + "--server-side --force-conflicts --dry-run=server -f -")
+                        .success())
+                .contains("pod/millrace-test")
+                .doesNotContain("Warning");
+        String secrets = secrets("shop");
+
+        cluster.run(upgrade + "--set nodes.replicas=2").success();
+        cluster.run(upgrade + "--set image.tag=0.2.0").success();
+        assertThat(nodes("shop")).isEqualTo(2);
+        cluster.run("kubectl -n shop scale statefulset millrace-node --replicas=3")
+                .success();
+        cluster.run(upgrade + "--set image.tag=0.3.0").success();
+        assertThat(nodes("shop")).isEqualTo(3);
+        assertThat(secrets("shop")).isEqualTo(secrets);
+
+        awaitGuard("shop");
+        assertThat(cluster.run(upgrade + "--set nodes.replicas=1").failure()).contains("drain-nodes.sh shop 1");
+        assertThat(cluster.run("helm rollback millrace 2 -n shop --force-conflicts")
+                        .failure())
+                .contains("from 3 to 2");
+        assertThat(cluster.run(upgrade + "--set storage.size=300Gi").failure()).contains("keep 200Gi");
+        assertThat(cluster.run(upgrade + "--set restore.from=s3://b").failure()).contains("only with helm install");
+        assertThat(nodes("shop")).isEqualTo(3);
+        drain("shop 1", 0).success();
+        // Helm 4 needs the flag because kubectl scale has changed the number.
+        cluster.run(upgrade + "--set nodes.replicas=1 --force-conflicts").success();
+        assertThat(nodes("shop")).isEqualTo(1);
+
+        cluster.run("helm uninstall millrace -n shop").success();
+        assertThat(cluster.run(upgrade + "--set restore.from=s3://b").failure()).contains("requires new volumes");
+        cluster.run(upgrade).success();
+        assertThat(secrets("shop")).isEqualTo(secrets);
+
+        String authority = get("shop", "secret millrace-tls", ".data.ca\\.crt");
+        String certificate = get("shop", "secret millrace-tls", ".data.tls\\.crt");
+        cluster.run(upgrade + "--set 'tls.dnsNames={streams.example.com}'").success();
+        assertThat(get("shop", "secret millrace-tls", ".data.ca\\.crt")).isEqualTo(authority);
+        assertThat(get("shop", "secret millrace-tls", ".data.tls\\.crt")).isNotEqualTo(certificate);
+    }
+
+    @Test
+    void aRestoreEndsWithTheFirstUpgrade() {
+        createRestrictedNamespace("restored");
+        String release = " millrace " + Helm.CHART + " -n restored ";
+        assertThat(cluster.run("helm install" + release + Helm.DEV + " --set restore.from=s3://backups/shop")
+                        .success())
+                .contains("--reuse-values")
+                .doesNotContain("Warning");
+        cluster.awaitPods("restored", "millrace-0", "millrace-1", "millrace-2");
+        assertThat(get("restored", "pod millrace-0", ".spec.initContainers[*].name"))
+                .isEqualTo("restore");
+
+        cluster.run("helm upgrade" + release + "--reuse-values").success();
+        assertThat(get("restored", "statefulset millrace", ".spec.template.spec.initContainers[*].name"))
+                .isEmpty();
+    }
+
+    private static void createRestrictedNamespace(String name) {
+        cluster.run("kubectl create namespace " + name + " && kubectl label namespace " + name
+                        + " pod-security.kubernetes.io/enforce=restricted pod-security.kubernetes.io/warn=restricted")
+                .success();
+    }
+
+    private static String secrets(String namespace) {
+        String data = get(namespace, "secrets millrace millrace-access-key millrace-tls", ".items[*].data");
+        assertThat(data).contains("cluster-secret", "secret-access-key", "tls.key");
+        return data;
+    }
+
+    /** Runs the init container with a token of its service account, in a pod that has no zone label, as before Kubernetes 1.35. */
+    private static void assertFindsItsZone(List<Manifest> objects, String namespace) throws IOException {
+        List<Manifest> withSecrets = new ArrayList<>(objects);
+        withSecrets.addAll(Manifest.all("{kind: Secret, metadata: {name: millrace-tls}, data: {}}"));
+        try (LocalPods pods = new LocalPods(directory.resolve(namespace), withSecrets)) {
+            Path credentials = Files.createDirectories(pods.volume("zone-token"));
+            Files.copy(cluster.ca(), credentials.resolve("ca.crt"));
+            Files.writeString(
+                    credentials.resolve("token"),
+                    cluster.run("kubectl -n " + namespace + " create token millrace")
+                            .success());
+            Map<?, ?> init = Manifest.each(pods.server().spec(), "initContainers")
+                    .findFirst()
+                    .orElseThrow();
+            Map<String, String> variables = new HashMap<>(Map.of(
+                    "POD_ZONE", "",
+                    "KUBERNETES_SERVICE_HOST", "127.0.0.1",
+                    "KUBERNETES_SERVICE_PORT", String.valueOf(cluster.port())));
+
+            LocalPods.succeeds(pods.start(pods.server(), init, LocalPods.command(init), variables));
+            assertThat(pods.volume("zone").resolve("millrace.yaml")).hasContent("node.zone: 'eu-1b'");
+
+            variables.put("ZONE_LABEL", "rack");
+            Program unlabeled = pods.start(pods.server(), init, LocalPods.command(init), variables);
+            assertThat(unlabeled.exitCode(Await.LIMIT)).isEqualTo(1);
+            assertThat(unlabeled.output()).contains("machine-b", "has no label rack");
+        }
     }
 
     /** A new admission policy takes effect after a moment. */
@@ -106,13 +223,18 @@ class KubernetesApiIT {
                 () -> cluster.run(scale).output().contains("drain-nodes.sh " + namespace + " 0"));
     }
 
-    /** No pod runs here, so {@code kubectl exec} only prints its arguments and exits with the given status. */
-    private static ControlPlane.Result drain(String arguments, int execStatus) throws IOException {
+    /**
+     * No pod runs here, so {@code kubectl exec} is replaced. It lists two extra nodes, as if the third had never started, and ends a drain
+     * with the given status.
+     */
+    private static ControlPlane.Result drain(String arguments, int drainStatus) throws IOException {
         Path bin = Files.createDirectories(directory.resolve("bin"));
-        LocalPods.script(
-                bin.resolve("kubectl"),
-                "if [ \"$3\" = exec ]; then echo \"$*\"; exit " + execStatus + "; fi\nexec " + Tool.KUBECTL.path()
-                        + " \"$@\"");
+        LocalPods.script(bin.resolve("kubectl"), """
+                case "$*" in
+                    *"node list"*) echo "millrace-node-0 a"; echo "millrace-node-1 b" ;;
+                    *"node drain"*) echo "$*"; exit %d ;;
+                    *) exec %s "$@" ;;
+                esac""".formatted(drainStatus, Tool.KUBECTL.path()));
         return cluster.run("PATH=" + bin + ":$PATH k8s/drain-nodes.sh " + arguments);
     }
 

@@ -1,0 +1,75 @@
+{{/* The settings of a server as environment variables. The caller sets MILLRACE_NODE_ID before them. */}}
+{{- define "millrace.environment" -}}
+- name: POD_NAMESPACE
+  valueFrom:
+    fieldRef:
+      fieldPath: metadata.namespace
+{{- if eq .Values.zones.source "pod" }}
+- name: MILLRACE_NODE_ZONE
+  valueFrom:
+    fieldRef:
+      fieldPath: metadata.name
+{{- end }}
+- name: MILLRACE_CLUSTER_SECRET
+  valueFrom:
+    secretKeyRef:
+      name: {{ .Values.clusterSecret.existingSecret | default "millrace" | quote }}
+      key: cluster-secret
+{{- $domain := "millrace.$(POD_NAMESPACE).svc.cluster.local" }}
+{{- $controllers := list }}
+{{- range until 3 }}
+{{- $controllers = append $controllers (printf "millrace-%d@millrace-%d.%s:7400:7401" . . $domain) }}
+{{- end }}
+{{- $own := dict "listen.advertised-host" (printf "$(MILLRACE_NODE_ID).%s" $domain) "cluster.controllers" $controllers "gateway.tls-port" 4568 }}
+{{- if .Values.tls.required }}
+{{- $_ := set $own "tls.certificate" "/etc/millrace/tls/tls.crt" }}
+{{- $_ := set $own "tls.private-key" "/etc/millrace/tls/tls.key" }}
+{{- $_ := set $own "tls.trusted-certificates" "/etc/millrace/tls/ca.crt" }}
+{{- $_ := set $own "gateway.port" "0" }}
+{{- else }}
+{{- $_ := set $own "gateway.certificate" "/etc/millrace/tls/tls.crt" }}
+{{- $_ := set $own "gateway.private-key" "/etc/millrace/tls/tls.key" }}
+{{- $_ := set $own "listen.insecure" "true" }}
+{{- end }}
+{{- if not .Values.authentication }}
+{{- $_ := set $own "gateway.authentication" "none" }}
+{{- $_ := set $own "security.authentication" "optional" }}
+{{- end }}
+{{- if .Values.console.enabled }}
+{{- $_ := set $own "console.port" 7405 }}
+{{- end }}
+{{- if eq .Values.logFormat "json" }}
+{{- $_ := set $own "log.format" "json" }}
+{{- end }}
+{{- if .Values.accessKey.enabled }}
+{{- $_ := set $own "gateway.access-keys" "$(FIRST_KEY_ID):$(FIRST_KEY_SECRET)" }}
+- name: FIRST_KEY_ID
+  valueFrom:
+    secretKeyRef:
+      name: {{ include "millrace.accessKeySecret" . | quote }}
+      key: access-key-id
+- name: FIRST_KEY_SECRET
+  valueFrom:
+    secretKeyRef:
+      name: {{ include "millrace.accessKeySecret" . | quote }}
+      key: secret-access-key
+{{- end }}
+{{- $fixed := list "cluster.secret" "node.id" "node.zone" "data.dir" "gateway.port" "console.port" }}
+{{- $known := .Files.Lines "settings.txt" }}
+{{- range $key, $_ := .Values.settings }}
+{{- if not (has $key $known) }}
+{{- fail (printf "settings: '%s' is not a server setting; docs/configuration.md lists them" $key) }}
+{{- end }}
+{{- if or (hasKey $own $key) (has $key $fixed) (hasPrefix "listen." $key) }}
+{{- fail (printf "settings: the chart controls '%s'; remove it, and use the chart's values instead" $key) }}
+{{- end }}
+{{- end }}
+{{- range $settings := list $own .Values.settings }}
+{{- range $key, $value := $settings }}
+- name: MILLRACE_{{ regexReplaceAll "[.-]" $key "_" | upper }}
+  value: {{ include "millrace.text" $value | quote }}
+{{- end }}
+{{- end }}
+- name: JDK_JAVA_OPTIONS
+  value: -XX:MaxRAMPercentage=50
+{{- end }}

@@ -1,0 +1,67 @@
+{{- if .Values.backup.schedule }}
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: millrace-backup
+  {{- include "millrace.metadata" . | nindent 2 }}
+spec:
+  schedule: {{ quote .Values.backup.schedule }}
+  timeZone: Etc/UTC
+  concurrencyPolicy: Forbid
+  successfulJobsHistoryLimit: 1
+  jobTemplate:
+    spec:
+      backoffLimit: 2
+      # A finished pod keeps its scratch volume.
+      ttlSecondsAfterFinished: 86400
+      template:
+        metadata:
+          labels:
+            # Not the servers' name, which the services and the disruption budget select.
+            app.kubernetes.io/name: millrace-backup
+            millrace.io/client: "true"
+        spec:
+          {{- include "millrace.pod" . | nindent 10 }}
+          restartPolicy: Never
+          containers:
+            - name: backup
+              {{- include "millrace.container" . | nindent 14 }}
+              args: [cluster, backup, --to, {{ include "millrace.place" .Values.backup.to | quote }}, --scratch, /var/lib/millrace]
+              env:
+                # The command needs the settings of any server.
+                - name: MILLRACE_NODE_ID
+                  value: millrace-0
+                {{- include "millrace.environment" . | nindent 16 }}
+              {{- include "millrace.envFrom" (append .Values.envSecrets .Values.backup.envSecret) | nindent 14 }}
+              resources:
+                requests: {cpu: 250m, memory: 1Gi}
+                limits: {memory: 1Gi}
+              volumeMounts:
+                {{- include "millrace.mounts" . | nindent 16 }}
+                {{- if .Values.backup.existingClaim }}
+                - name: backups
+                  mountPath: /mnt/backups
+                {{- end }}
+          volumes:
+            {{- include "millrace.volumes" . | nindent 12 }}
+            {{- if .Values.backup.existingClaim }}
+            - name: data
+              emptyDir: {}
+            - name: backups
+              persistentVolumeClaim:
+                claimName: {{ quote .Values.backup.existingClaim }}
+            {{- else }}
+            # Each replica group is stored here on its way to S3.
+            - name: data
+              ephemeral:
+                volumeClaimTemplate:
+                  spec:
+                    accessModes: [ReadWriteOnce]
+                    {{- with .Values.storage.className }}
+                    storageClassName: {{ quote . }}
+                    {{- end }}
+                    resources:
+                      requests:
+                        storage: {{ .Values.storage.size }}
+            {{- end }}
+{{- end }}

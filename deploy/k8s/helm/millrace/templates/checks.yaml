@@ -1,0 +1,54 @@
+{{- /* Rejects the combinations of values that the schema cannot explain. This file renders nothing. */}}
+{{- $v := .Values }}
+{{- if ne (eq $v.tls.source "certManager") (hasKey $v.tls.issuerRef "name") }}
+{{- fail "tls.source=certManager and tls.issuerRef.name belong together; set both or neither" }}
+{{- end }}
+{{- if and (eq $v.tls.source "secret") $v.tls.dnsNames }}
+{{- fail "tls.dnsNames has no effect with tls.source=secret; put the names into your certificate" }}
+{{- end }}
+{{- if and $v.accessKey.existingSecret (not $v.accessKey.enabled) }}
+{{- fail "accessKey.existingSecret requires accessKey.enabled=true" }}
+{{- end }}
+{{- if and $v.loadBalancer.enabled (not (and $v.authentication $v.tls.required)) }}
+{{- fail "loadBalancer.enabled exposes the cluster, so it requires authentication=true and tls.required=true" }}
+{{- end }}
+{{- if ne (empty $v.backup.schedule) (empty $v.backup.to) }}
+{{- fail "backup.schedule and backup.to belong together; set both or neither" }}
+{{- end }}
+{{- range $key, $place := dict "backup.to" $v.backup.to "restore.from" $v.restore.from }}
+{{- $section := splitList "." $key | first }}
+{{- $options := get $v $section }}
+{{- if not $place }}
+{{- if or $options.existingClaim $options.envSecret $options.nodeMap }}
+{{- fail (printf "the values in '%s' have no effect without %s" $section $key) }}
+{{- end }}
+{{- else if eq (hasPrefix "s3://" $place) (not (empty $options.existingClaim)) }}
+{{- fail (printf "%s is '%s'; give either s3://BUCKET/PREFIX, or a directory together with %s.existingClaim" $key $place $section) }}
+{{- else if has ".." (splitList "/" $place) }}
+{{- fail (printf "%s is '%s'; give a path without '..'" $key $place) }}
+{{- end }}
+{{- end }}
+{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace "millrace" }}
+{{- with $v.restore.from }}
+{{- if and (eq (clean .) (clean $v.backup.to)) (eq $v.restore.existingClaim $v.backup.existingClaim) }}
+{{- fail (printf "backup.to and restore.from are both '%s'; a restored cluster has a new ID, so back it up to a new location" .) }}
+{{- end }}
+{{- if and $.Release.IsInstall (lookup "v1" "PersistentVolumeClaim" $.Release.Namespace "data-millrace-0") }}
+{{- fail "restore.from requires new volumes, but the claim data-millrace-0 exists; use another namespace, or delete the old claims" }}
+{{- end }}
+{{- if and $live (ne . (dig "metadata" "annotations" "millrace.io/restored-from" "" $live)) }}
+{{- fail "restore.from works only with helm install; install a new release in another namespace" }}
+{{- end }}
+{{- end }}
+{{- if $live }}
+{{- $claim := (first $live.spec.volumeClaimTemplates).spec }}
+{{- $size := $claim.resources.requests.storage }}
+{{- /* Kubernetes normalizes sizes, so only whole numbers in the same unit can be compared. */}}
+{{- if and (ne $size $v.storage.size) (eq (regexReplaceAll "^[0-9]+" $size "") (regexReplaceAll "^[0-9]+" $v.storage.size "")) }}
+{{- fail (printf "storage.size is %s, but Kubernetes cannot change it in a StatefulSet; keep %s, and enlarge the volume claims themselves" $v.storage.size $size) }}
+{{- end }}
+{{- $class := $claim.storageClassName | default "" }}
+{{- if ne $class $v.storage.className }}
+{{- fail (printf "storage.className is '%s', but Kubernetes cannot change it; keep '%s'" $v.storage.className $class) }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,1 @@
+{{ include "millrace.statefulSet" (dict "root" . "name" "millrace" "component" "server" "replicas" 3) }}

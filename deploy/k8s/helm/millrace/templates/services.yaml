@@ -1,0 +1,62 @@
+apiVersion: v1
+kind: Service
+metadata:
+  name: millrace
+  {{- include "millrace.metadata" . | nindent 2 }}
+spec:
+  clusterIP: None
+  # Servers need each other to become ready.
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/name: millrace
+  ports:
+    - {name: grpc, port: 7400, targetPort: grpc}
+    - {name: raft, port: 7401, targetPort: raft}
+    - {name: admin, port: 7402, targetPort: admin}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: millrace-kinesis
+  {{- include "millrace.metadata" . | nindent 2 }}
+spec:
+  selector:
+    app.kubernetes.io/name: millrace
+  ports:
+    {{- if .Values.tls.required }}
+    - {name: kinesis, port: 443, targetPort: kinesis}
+    {{- else }}
+    - {name: kinesis, port: 4567, targetPort: kinesis}
+    - {name: kinesis-tls, port: 4568, targetPort: kinesis-tls}
+    {{- end }}
+{{- if .Values.console.enabled }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: millrace-console
+  {{- include "millrace.metadata" . | nindent 2 }}
+spec:
+  selector:
+    app.kubernetes.io/name: millrace
+  ports:
+    - {name: console, port: 7405, targetPort: console}
+{{- end }}
+{{- if .Values.loadBalancer.enabled }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: millrace-kinesis-public
+  {{- include "millrace.metadata" . | nindent 2 }}
+  {{- with .Values.loadBalancer.annotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
+spec:
+  type: LoadBalancer
+  externalTrafficPolicy: Local
+  selector:
+    app.kubernetes.io/name: millrace
+  ports:
+    - {name: kinesis, port: 443, targetPort: kinesis}
+{{- end }}

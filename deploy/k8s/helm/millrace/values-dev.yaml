@@ -1,0 +1,17 @@
+# Three small servers on one machine, such as kind or minikube. They accept any credentials and do not require TLS.
+resources:
+  requests:
+    cpu: 250m
+    memory: 1Gi
+  limits:
+    memory: 1Gi
+storage:
+  size: 2Gi
+zones:
+  source: pod
+tls:
+  required: false
+authentication: false
+accessKey:
+  enabled: false
+logFormat: text

@@ -1,0 +1,118 @@
+# The defaults describe a production cluster: three servers in three zones, with TLS and access keys.
+# values-dev.yaml changes them for a single machine. Object names are fixed, so a namespace holds one cluster.
+
+image:
+  repository: millrace
+  tag: latest
+  pullPolicy: IfNotPresent
+  # Names of secrets with registry credentials.
+  pullSecrets: []
+
+# For each server and extra node. Half of the memory limit is used for the heap.
+resources:
+  requests:
+    cpu: "4"
+    memory: 8Gi
+  limits:
+    memory: 8Gi
+
+# Kubernetes does not allow changing these after the installation.
+storage:
+  size: 200Gi
+  # Empty selects the default storage class.
+  className: ""
+
+zones:
+  # "machine" puts each pod on its own machine, spreads the pods over zones, and reads the zone from the machine's label.
+  # "pod" treats each pod as a zone and lets pods share a machine, so the loss of that machine can lose data.
+  source: machine
+  # On machines without zones, use kubernetes.io/hostname.
+  label: topology.kubernetes.io/zone
+
+nodeSelector: {}
+tolerations: []
+
+nodes:
+  # The number of nodes in addition to the three servers. If it is null, the current number is kept, which starts at 0.
+  replicas: null
+  # Installs an admission policy that rejects the removal of undrained nodes, also by kubectl scale and helm rollback.
+  scaleDownGuard: true
+
+tls:
+  # "generated" creates a certificate that is valid for ten years. "certManager" requests one from issuerRef. "secret" uses an
+  # existing secret with tls.crt, tls.key and ca.crt.
+  source: generated
+  secretName: millrace-tls
+  # For certManager, for example {kind: ClusterIssuer, name: internal-ca}. The issuer must provide ca.crt.
+  issuerRef: {}
+  # More names for a generated or requested certificate, such as that of the load balancer.
+  dnsNames: []
+  # If false, only the Kinesis port 4568 uses TLS, and the plain port 4567 is open too.
+  required: true
+
+# If false, every caller has full access.
+authentication: true
+
+clusterSecret:
+  # A secret with the key cluster-secret. If it is empty, the chart generates the secret "millrace".
+  existingSecret: ""
+
+# The first access key, which has full access.
+accessKey:
+  enabled: true
+  # A secret with the keys access-key-id and secret-access-key. If it is empty, the chart generates "millrace-access-key".
+  existingSecret: ""
+
+console:
+  enabled: true
+
+# Exposes the Kinesis endpoint on port 443 outside of Kubernetes.
+loadBalancer:
+  enabled: false
+  annotations: {}
+
+logFormat: json
+
+# More server settings by their dotted keys (docs/configuration.md), for example {limits.profile: unlimited}.
+settings: {}
+# Names of secrets whose keys become environment variables of the servers, such as MILLRACE_SECURITY_SEALING_KEYS.
+envSecrets: []
+
+serviceAccount:
+  # For example, the IAM role that deliveries and backups use.
+  annotations: {}
+
+monitoring:
+  # The namespace whose pods may read the metrics.
+  namespace: monitoring
+  # Requires the Prometheus Operator, as do the rules.
+  serviceMonitor: false
+  # Creates a PrometheusRule: --set-file monitoring.rules=deploy/prometheus/rules.yml
+  rules: ""
+  # The labels by which your Prometheus selects these two objects.
+  labels: {}
+
+backup:
+  # A cron schedule in UTC, such as "0 2 * * *". If it is empty, no backups are made.
+  schedule: ""
+  # Either s3://BUCKET/PREFIX, or a directory within the volume of existingClaim.
+  to: ""
+  existingClaim: ""
+  # A secret with variables such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL_S3.
+  envSecret: ""
+
+# Fills the new volumes from a backup during helm install.
+restore:
+  # As backup.to, for the newest backup there. Add a backup's name to select another one.
+  from: ""
+  # All servers mount this claim, so it must support ReadOnlyMany or ReadWriteMany.
+  existingClaim: ""
+  envSecret: ""
+  # New node IDs by old ID, for a backup that was made elsewhere, for example {n1: millrace-0, n2: millrace-1, n3: millrace-2}.
+  nodeMap: {}
+
+# Sends the logs of all containers to a stream. It runs in the namespace NAMESPACE-agent, which the chart creates.
+agent:
+  enabled: false
+  image: millrace-agent:latest
+  stream: containers

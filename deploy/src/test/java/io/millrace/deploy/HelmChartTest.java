@@ -1,0 +1,181 @@
+package io.millrace.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.server.config.ConfigLoader;
+import io.millrace.server.config.ServerConfig;
+import io.millrace.testkit.Needs;
+import io.millrace.testkit.Tool;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Renders the chart without a cluster, and keeps it equal to the overlays (ADR 0027). */
+class HelmChartTest {
+
+    private static final String OWN_SECRETS = "--set=tls.source=secret,clusterSecret.existingSecret=millrace";
+
+    /** Lists whose order has no meaning. {@link PodTemplate} checks that variables come after those that they refer to. */
+    private static final Set<String> KEYED_BY_NAME = Set.of("env", "ports", "volumes", "volumeMounts");
+
+    @TempDir
+    Path directory;
+
+    @Test
+    @Needs({Tool.HELM, Tool.KUBECTL})
+    void theChartEqualsTheProductionOverlay() {
+        List<Manifest> overlay = new ArrayList<>(Kubectl.overlay("production"));
+        overlay.addAll(Kubectl.overlay("production/monitoring"));
+        overlay.addAll(Manifest.all(Kubectl.render(Path.of("k8s/agent"))));
+        assertEqual(
+                overlay,
+                Helm.render(
+                        directory,
+                        "millrace",
+                        "--skip-tests",
+                        OWN_SECRETS,
+                        "--set=image.repository=registry.example.com/millrace,image.tag=0.1.0,accessKey.enabled=false",
+                        "--set=loadBalancer.enabled=true,monitoring.serviceMonitor=true,agent.enabled=true"));
+    }
+
+    @Test
+    @Needs({Tool.HELM, Tool.KUBECTL})
+    void theChartEqualsTheDevOverlayExceptThatItCanGrow() {
+        List<Manifest> overlay = new ArrayList<>(Kubectl.overlay("dev"));
+        overlay.addAll(Kubectl.overlay("dev/agent"));
+        List<Manifest> chart = Helm.render(
+                directory,
+                "millrace-dev",
+                "--skip-tests",
+                Helm.DEV,
+                OWN_SECRETS,
+                "--set=nodes.scaleDownGuard=false,agent.enabled=true");
+        assertEqual(
+                overlay,
+                chart.stream()
+                        .filter(object -> !object.name().equals("millrace-node"))
+                        .toList());
+    }
+
+    private static void assertEqual(List<Manifest> overlay, List<Manifest> chart) {
+        Set<String> inChart = fields(chart);
+        // Only the chart has a configuration that changes with values.
+        inChart.removeIf(field -> field.contains("env[CONFIGURATION]"));
+        assertThat(inChart).hasSizeGreaterThan(200).containsExactlyInAnyOrderElementsOf(fields(overlay));
+    }
+
+    /** Every value with its path, except for secrets and the servers' namespace, which the two provide in different ways. */
+    private static Set<String> fields(List<Manifest> objects) {
+        Set<String> fields = new TreeSet<>();
+        for (Manifest object : objects) {
+            boolean isOwnNamespace =
+                    object.kind().equals("Namespace") && !object.name().endsWith("-agent");
+            if (!isOwnNamespace && !object.kind().equals("Secret")) {
+                flatten(object.kind() + "/" + object.name(), object.content(), fields);
+            }
+        }
+        // Kustomize gives a namespace to kinds that it does not know, and the API server ignores it.
+        fields.removeIf(field -> field.matches("ValidatingAdmission.*\\.metadata\\.namespace=.*"));
+        return fields;
+    }
+
+    private static void flatten(String path, Object value, Set<String> fields) {
+        if (value instanceof Map<?, ?> map && !map.isEmpty()) {
+            map.forEach((key, child) -> flatten(path + "." + key, child, fields));
+        } else if (value instanceof List<?> list) {
+            boolean isKeyed = KEYED_BY_NAME.contains(path.substring(path.lastIndexOf('.') + 1));
+            for (int i = 0; i < list.size(); i++) {
+                Object key = isKeyed && list.get(i) instanceof Map<?, ?> entry && entry.containsKey("name")
+                        ? entry.get("name")
+                        : i;
+                flatten(path + "[" + key + "]", list.get(i), fields);
+            }
+        } else {
+            // Kustomize appends a hash to the names of generated secrets.
+            fields.add(path + "=" + String.valueOf(value).replaceFirst("^(millrace|millrace-tls)-[a-z0-9]{10}$", "$1"));
+        }
+    }
+
+    @Test
+    @Needs(Tool.HELM)
+    void optionalPartsAreValidAndSettingsReachTheServer() throws IOException {
+        Path values = Files.writeString(directory.resolve("values.yaml"), """
+                image: {tag: 20261225, pullSecrets: [registry]}
+                storage: {className: fast}
+                tls: {source: certManager, issuerRef: {name: ca}, dnsNames: [streams.example.com]}
+                settings: {limits.leases-per-cluster: 2000000, gateway.allowed-origins: ["https://a.test", "https://b.test"]}
+                envSecrets: [more]
+                backup: {schedule: "0 2 * * *", to: "s3://new/orders", envSecret: s3}
+                restore: {from: "s3://old/orders", envSecret: s3, nodeMap: {n1: millrace-0}}
+                monitoring: {labels: {release: prometheus}}
+                """);
+        List<Manifest> chart = Helm.render(
+                directory, "shop", "--values=" + values, "--set-file=monitoring.rules=prometheus/rules.yml");
+        assertThat(chart)
+                .filteredOn(object -> !object.kind().equals("Certificate"))
+                .allSatisfy(object -> assertThat(object.error()).isEmpty());
+        assertThat(PodTemplate.strings(
+                        Manifest.find(chart, "Certificate", "millrace").at("spec", "dnsNames")))
+                .contains("*.millrace.shop.svc.cluster.local", "localhost", "streams.example.com");
+        assertThat(Manifest.find(chart, "PrometheusRule", "millrace").at("spec"))
+                .isEqualTo(Manifest.all(Files.readString(Path.of("prometheus/rules.yml")))
+                        .get(0)
+                        .content());
+
+        PodTemplate pod = new PodTemplate(Manifest.find(chart, "StatefulSet", "millrace-node"), "millrace-node-0");
+        assertThat(pod.container().get("image")).isEqualTo("millrace:20261225");
+        Map<String, String> environment = pod.environment(pod.container(), reference -> "sixteen-characters");
+        assertThat(environment).containsEntry("MILLRACE_LIMITS_LEASES_PER_CLUSTER", "2000000");
+        ServerConfig config = ConfigLoader.load(environment);
+        assertThat(config.gateway().allowedOrigins()).containsExactly("https://a.test", "https://b.test");
+        assertThat(config.gateway().secrets()).containsOnlyKeys("sixteen-characters");
+    }
+
+    @ParameterizedTest
+    @Needs(Tool.HELM)
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "kafka.enabled=true                                | kafka",
+                "storage.sise=1Gi                                  | sise",
+                "storage.size=200GB                                | 200GB",
+                "nodes.replicas=-1                                 | replicas",
+                "tls.source=certManager                            | tls.issuerRef.name",
+                "backup.schedule=@daily                            | backup.to",
+                "backup.schedule=@daily,backup.to=orders           | backup.existingClaim",
+                "restore.envSecret=s3                              | without restore.from",
+                "restore.from=../tmp,restore.existingClaim=c       | without '..'",
+                "restore.from=s3://b/,backup.to=s3://b,backup.schedule=@daily | new location",
+                "loadBalancer.enabled=true,authentication=false    | requires authentication=true",
+                "settings.limits\\.profil=classic                  | 'limits.profil' is not a server setting",
+                "settings.listen\\.grpc-port=1                     | the chart controls 'listen.grpc-port'"
+            })
+    void badValuesAreRejectedByName(String values, String message) {
+        assertThat(Helm.template(directory, "millrace", OWN_SECRETS, "--set=" + values)
+                        .failure())
+                .contains(message);
+    }
+
+    /** A server ignores an unknown environment variable, so the chart checks the names of settings itself. */
+    @Test
+    void theChartKnowsEverySetting() throws IOException {
+        List<String> documented = Pattern.compile("^\\| `([a-z0-9.-]+)` \\|", Pattern.MULTILINE)
+                .matcher(Files.readString(Path.of("../docs/configuration.md")))
+                .results()
+                .map(row -> row.group(1))
+                .toList();
+        assertThat(Files.readAllLines(Path.of(Helm.CHART, "settings.txt")))
+                .as("deploy/%s/settings.txt lists the keys of docs/configuration.md", Helm.CHART)
+                .containsExactlyInAnyOrderElementsOf(documented);
+    }
+}
