@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the image of a Millrace server from the jars of the last build (./mvnw package, with or without -Dquick).
+# Builds the image of a Millrace server from the jars of the last build (./mvnw package), and runs a build if there is none.
 #   build-image.sh [--commit REV]
 #   --commit     builds that commit of this repository instead, from its own sources and with its own script
 #   IMAGE        name and tag of the result (default millrace:latest; with --commit millrace: and the short hash)
@@ -61,8 +61,9 @@ copy_rocksdb() (
     "$tool" cfM "$target" "${files[@]}"
 )
 
+[ -n "$(newest_jar || true)" ] || (cd "$home" && ./mvnw -q -B -ntp -Dquick -pl cli -am package)
 jar=$(newest_jar || true)
-[ -n "$jar" ] || die 'nothing is built; run "./mvnw -Dquick -pl cli -am package" first'
+[ -n "$jar" ] || die "the build left no jar in $home/cli/target"
 libraries=$(dirname "$jar")/lib
 [ -d "$libraries" ] || die "there is no $libraries; run \"./mvnw -Dquick -pl cli -am package\" first"
 

@@ -94,6 +94,18 @@ services:
       MILLRACE_LISTEN_ADVERTISED_HOST: 10.74.0.16
     volumes: ["data-f:/var/lib/millrace"]
     networks: {cluster: {ipv4_address: 10.74.0.16}}
+  # Run by backup.sh. The command needs the settings of any server.
+  backup:
+    <<: *server
+    profiles: [backup]
+    restart: "no"
+    command: [cluster, backup, --to, /backups]
+    environment:
+      <<: *settings
+      MILLRACE_NODE_ID: millrace-a
+      MILLRACE_LISTEN_ADVERTISED_HOST: 10.74.0.11
+    # A fixed address, so that it does not take that of a stopped server.
+    networks: {cluster: {ipv4_address: 10.74.0.20}}
   prometheus:
     image: prom/prometheus:v3.7.3
     volumes: ["./prometheus.yml:/etc/prometheus/prometheus.yml:ro", "prometheus:/prometheus"]
