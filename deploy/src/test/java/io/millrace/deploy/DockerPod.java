@@ -2,6 +2,7 @@ package io.millrace.deploy;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,10 @@ import java.util.Map;
  * volumes are Docker's, which outlive the container and belong to the image's user, as the file system group has it.
  */
 final class DockerPod {
+
+    /** The files of the dev overlay's TLS secret, without their extensions. */
+    private static final Path DEV_CERTIFICATE =
+            Path.of("k8s/overlays/dev/development").toAbsolutePath();
 
     private final PodTemplate template;
     private final DockerNetwork network;
@@ -60,11 +65,16 @@ final class DockerPod {
     }
 
     private void addMounts(List<String> command) {
-        template.mounts()
-                .forEach((volume, path) -> command.addAll(
-                        template.claims().contains(volume)
-                                ? List.of("-v", claimed(volume) + ":" + path)
-                                : List.of("--tmpfs", path + ":rw,exec,mode=1777")));
+        template.mounts().forEach((volume, path) -> {
+            if (template.claims().contains(volume)) {
+                command.addAll(List.of("-v", claimed(volume) + ":" + path));
+            } else if (volume.equals("tls")) {
+                command.addAll(List.of("-v", DEV_CERTIFICATE + ".crt:" + path + "/tls.crt:ro"));
+                command.addAll(List.of("-v", DEV_CERTIFICATE + ".key:" + path + "/tls.key:ro"));
+            } else {
+                command.addAll(List.of("--tmpfs", path + ":rw,exec,mode=1777"));
+            }
+        });
     }
 
     private String claimed(String volume) {
