@@ -1,5 +1,7 @@
 package io.millrace.client;
 
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -69,10 +71,13 @@ public interface DeliveryClient {
      *     ones. The current access key is passed as {@code ***}. Returning that value keeps the key, but the key must be
      *     supplied again if the host changes.
      * @return the delivery, whose status is UPDATING until a server has checked the bucket and the remote system
-     * @throws io.millrace.common.error.MillraceException with INVALID_ARGUMENT if the delivery has no such destination
+     * @throws MillraceException with INVALID_ARGUMENT if the delivery has no such destination
      */
-    DeliveryDescription updateRemote(
-            String name, UnaryOperator<ObjectDestination> change, UnaryOperator<RemoteDestination> remoteChange);
+    default DeliveryDescription updateRemote(
+            String name, UnaryOperator<ObjectDestination> change, UnaryOperator<RemoteDestination> remoteChange) {
+        // Implementations that were written before this method existed must still compile.
+        throw new MillraceException(ErrorCode.UNSUPPORTED, getClass().getName() + " does not implement updateRemote");
+    }
 
     /**
      * Pauses a delivery. The delivery keeps its position in the stream.
