@@ -24,9 +24,11 @@ class ManualCommandsTest {
     private static final Pattern BLOCK =
             Pattern.compile("^ *```(\\w*)\n(.*?)^ *```|^ {4,}(\\S[^\n]*\n)", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern INLINE = Pattern.compile("`([^`\n]+)`");
+    /** What precedes the word when it names a namespace, a container, a secret or a Helm release. */
+    private static final String BEFORE_A_NAME = "-[nc] |generic |helm install |helm test |\\.sh ";
     /** From the program's name to the end of its command, where that is not in quotes. */
-    private static final Pattern COMMAND =
-            Pattern.compile("(?<![\\w/-])(?<!-n )(?:\\./)?millrace ((?:'[^']*'|\"[^\"]*\"|\\\\\n|[^'\"|;&#>)\n])+)");
+    private static final Pattern COMMAND = Pattern.compile(
+            "(?<![\\w/-])(?<!" + BEFORE_A_NAME + ")(?:\\./)?millrace ((?:'[^']*'|\"[^\"]*\"|\\\\\n|[^'\"|;&#>)\n])+)");
 
     private static final Pattern WORD = Pattern.compile("(?:'[^']*'|\"[^\"]*\"|[^\\s'\"\\\\])+");
 
