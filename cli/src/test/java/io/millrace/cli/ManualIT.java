@@ -10,6 +10,7 @@ import io.millrace.client.StreamReader;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.server.config.ConfigLoader;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.LocalPostgres;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.Tool;
 import java.io.IOException;
@@ -38,6 +39,8 @@ class ManualIT {
 
     /** Their Java is compiled by GuideSnippetsTest and, with Amazon's libraries, by KinesisPageIT. */
     private static final List<String> COMPILED = List.of("docs/client-sdk.md", "docs/kinesis.md");
+
+    private static final String POSTGRESQL_PAGE = "docs/postgresql.md";
 
     private static final Pattern OTHER_CLIENTS =
             Pattern.compile("^(?:\\w+\\(\\) \\{ )?(?:aws|python3|node) ", Pattern.MULTILINE);
@@ -131,6 +134,7 @@ class ManualIT {
         return ManualPage.all().stream()
                 .filter(page -> page.blocks().stream().anyMatch(Block::isTyped))
                 .filter(page -> !OperatorManualIT.PAGES.contains(page.name()))
+                .filter(page -> !page.name().equals(POSTGRESQL_PAGE))
                 .filter(page -> OTHER_CLIENTS.matcher(page.script()).find() == withOtherClients)
                 .toList();
     }
@@ -164,9 +168,23 @@ class ManualIT {
         shell.type(page, cluster.login("n1"), places());
     }
 
+    @Test
+    @Needs(Tool.POSTGRESQL)
+    void commandsWorkWithPostgresql() throws Exception {
+        try (LocalPostgres database = new LocalPostgres()) {
+            Map<String, String> places = places();
+            places.put("postgresql://db.example.com:5432/shop", "'" + database.url() + "'");
+            places.put("the password of writer", LocalPostgres.PASSWORD);
+            shell.type(ManualPage.read(POSTGRESQL_PAGE), cluster.login("n1"), places);
+            assertThat(database.sql("SELECT count(*) FROM orders")).isEqualToIgnoringWhitespace("0");
+        }
+    }
+
     private Map<String, String> places() {
         Map<String, String> places = cluster.places();
         places.put("https://search.example.com:9200", neighbours.url());
+        places.put("https://splunk.example.com:8088", neighbours.url());
+
         return places;
     }
 }
