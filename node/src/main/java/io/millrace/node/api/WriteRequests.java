@@ -1,5 +1,6 @@
 package io.millrace.node.api;
 
+import io.millrace.common.record.ByteViews;
 import com.google.protobuf.ByteString;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.hash.HashKey;

@@ -1,5 +1,6 @@
 package io.millrace.node.partition;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.millrace.common.batch.BatchBuilder;
 import io.millrace.common.batch.BatchCompression;
@@ -78,29 +79,20 @@ record PartitionRead(
             RecordBatch.of(marker).setBaseOffset(baseOffset + page.next() - 1);
             return result.setData(UnsafeByteOperations.unsafeWrap(marker)).build();
         }
-        List<ByteBuffer> batches = new ArrayList<>(page.slices().size());
-        int size = 0;
-        for (BlockSlice slice : page.slices()) {
-            ByteBuffer batch =
-                    BatchBlocks.asBatch(slice.block().header(), slice.block().bytes());
-            batches.add(batch);
-            size += batch.remaining();
-        }
-        ByteBuffer out = ByteBuffer.allocate(size);
+        // The response refers to the records where they are, so that they are copied only into network buffers.
+        List<ByteString> parts = new ArrayList<>(2 * page.slices().size());
         long records = 0;
-        for (int i = 0; i < batches.size(); i++) {
-            StoredBlock block = page.slices().get(i).block();
-            RecordBatch batch = BatchBlocks.copy(
-                    batches.get(i),
-                    baseOffset + block.baseOffset(),
-                    block.header().arrivalMillis(),
-                    out);
+        for (BlockSlice slice : page.slices()) {
+            StoredBlock block = slice.block();
+            RecordBatch batch = RecordBatch.of(BatchBlocks.asBatch(block.header(), block.bytes()));
+            parts.add(UnsafeByteOperations.unsafeWrap(batch.headerForConsumer(baseOffset + block.baseOffset(), block.header().arrivalMillis())));
+            parts.add(UnsafeByteOperations.unsafeWrap(batch.storedRecords()));
             records += batch.count();
             if (batch.compression() == BatchCompression.ZSTD) {
                 result.setHasZstd(true);
             }
         }
         quotas.charge(partition.stream(), shard, ReadQuotas.SHARED, page.rawBytes(), records);
-        return result.setData(UnsafeByteOperations.unsafeWrap(out.array())).build();
+        return result.setData(ByteString.copyFrom(parts)).build();
     }
 }

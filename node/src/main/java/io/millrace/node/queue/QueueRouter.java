@@ -146,7 +146,8 @@ public final class QueueRouter {
                     .orElseThrow(() -> Refusals.notLeader(view, queue.group()));
             Channel channel = ClientInterceptors.intercept(
                     channels.to(leader), MetadataUtils.newAttachHeadersInterceptor(Callers.forwardingHeaders()));
-            CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(
+            // The response is only passed on, which is not worth a thread switch.
+            CallOptions options = CallOptions.DEFAULT.withExecutor(Runnable::run).withDeadlineAfter(
                     FORWARD_TIMEOUT.plus(call.extraTime()).toMillis(), TimeUnit.MILLISECONDS);
             return Reply.<A>to(reply ->
                             ClientCalls.asyncUnaryCall(channel.newCall(call.method(), options), request, reply))

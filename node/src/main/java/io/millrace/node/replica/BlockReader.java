@@ -321,6 +321,7 @@ final class BlockReader {
             while (!done()
                     && offset < end
                     && (!positioned || source.cached(offset).isEmpty())) {
+                cursor.readAtMost(blocks.isEmpty() ? Long.MAX_VALUE : maxBytes - bytes);
                 StoredBlock block;
                 try {
                     block = checked(source, offset, positioned ? cursor::next : () -> cursor.seek(offset));
@@ -332,7 +333,14 @@ final class BlockReader {
                     return false;
                 }
                 positioned = true;
-                source.cache().put(source.uid(), source.generation(), block);
+                if (block.bytes().length < BlockHeader.SIZE + block.header().bodyLength()) {
+                    full = true;
+                    return true;
+                }
+                // Older blocks would displace those that many readers want, and survive long enough to burden the collector.
+                if (block.endOffset() >= end) {
+                    source.cache().put(source.uid(), source.generation(), block);
+                }
                 take(block);
             }
             return true;

@@ -31,6 +31,7 @@ public final class BlockCursor implements AutoCloseable {
     private final boolean lenient;
 
     private long position;
+    private long maxReadBytes = Long.MAX_VALUE;
     /** Held, so that what a place names is still there when it is read. */
     private final Lock files;
     /** Null: headers are enough. */
@@ -78,6 +79,11 @@ public final class BlockCursor implements AutoCloseable {
         return step(it -> it.seek(Keys.block(shardUid, offset)));
     }
 
+    /** From now on, returns only the header of a block in the log that is longer than this. */
+    public void readAtMost(long bytes) {
+        maxReadBytes = bytes;
+    }
+
     /** Goes to the next block; only after a step that found one. */
     public Optional<RawBlock> next() {
         return lenient ? seekFrom(position + 1) : step(RocksIterator::next);
@@ -120,7 +126,7 @@ public final class BlockCursor implements AutoCloseable {
         }
         Place place = Place.decode(value);
         return Optional.of(
-                placed == null
+                placed == null || place.blockLength() > maxReadBytes
                         ? new RawBlock(baseOffset, place.header(), place.blockLength(), place)
                         : whole(baseOffset, placed.read(place), place));
     }

@@ -1,5 +1,6 @@
 package io.millrace.node.store;
 
+import java.util.concurrent.atomic.AtomicLong;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.millrace.common.file.DurableFiles;
@@ -52,6 +53,10 @@ final class EntryFiles {
 
     private final Path directory;
     private final ConcurrentSkipListMap<Long, Kept> files = new ConcurrentSkipListMap<>();
+
+    /** No file has ever had a higher index. */
+    private final AtomicLong highest = new AtomicLong(-1);
+
     private final ReentrantReadWriteLock inUse = new ReentrantReadWriteLock();
     private final Cache<Path, EntryFile> indexes = Caffeine.newBuilder()
             .maximumWeight(INDEX_BYTES)
@@ -97,6 +102,7 @@ final class EntryFiles {
         Matcher name = NAME.matcher(path.getFileName().toString());
         if (name.matches()) {
             Kept file = new Kept(path, Long.parseLong(name.group(1)), Long.parseLong(name.group(2)), Files.size(path));
+            highest.accumulateAndGet(file.last(), Math::max);
             files.merge(file.first(), file, (a, b) -> a.last() > b.last() ? a : b);
         }
     }
@@ -175,6 +181,10 @@ final class EntryFiles {
 
     /** The file that has an entry. Files may overlap: they hold the same. */
     Optional<EntryFile> holding(long index) {
+        if (index > highest.get()) {
+            // The entry is in the log's open file. The search below would visit every kept file.
+            return Optional.empty();
+        }
         for (Kept file : files.headMap(index, true).descendingMap().values()) {
             if (file.last() >= index) {
                 EntryFile entries = indexes.get(file.path(), EntryFiles::scan);

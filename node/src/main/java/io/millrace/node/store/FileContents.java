@@ -125,7 +125,9 @@ record FileContents(long last, List<Part> parts) {
                             .map(RawBlock::baseOffset)
                             .orElse(-1L)
                     + 1;
-            long middle = high - 1; // Mostly the file is the newest one.
+            // Mostly the file is one of the newest, so the search moves away from the end in growing steps.
+            long top = high;
+            long middle = high - 1;
             while (low < high) {
                 Optional<RawBlock> block = placedBefore(cursor, middle, floor);
                 if (block.isEmpty()) {
@@ -136,7 +138,7 @@ record FileContents(long last, List<Part> parts) {
                 } else {
                     high = block.get().baseOffset();
                 }
-                middle = low + (high - low) / 2;
+                middle = high - Math.min((high - low + 1) / 2, 1 + top - high);
             }
             return end;
         }

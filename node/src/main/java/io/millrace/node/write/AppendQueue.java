@@ -114,7 +114,9 @@ final class AppendQueue {
             chargedBytes -= bytes;
             boolean alone = waiting.isEmpty() && callsInEntry < 2;
             lingerUntil = tookAt + (alone ? 0 : linger.get().toNanos());
-            work.signal();
+            if (!waiting.isEmpty()) {
+                work.signal();
+            }
         } finally {
             lock.unlock();
         }

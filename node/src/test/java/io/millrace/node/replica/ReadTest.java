@@ -208,6 +208,20 @@ class ReadTest {
     }
 
     @Test
+    void ofTheBlocksThatAreReadFromDiskOnlyTheNewestIsKept() {
+        try (ReplicaRig rig = new ReplicaRig(directory)) {
+            rig.apply(Commands.open(1));
+            for (int i = 0; i < 5; i++) {
+                rig.append(1, Commands.block(1, Commands.random(i, 1, 50_000)));
+            }
+            assertThat(rig.replica.records().read(1, 0, ALL, 220_000).blocks()).hasSize(4);
+            assertThat(rig.storage.cache().bytes()).isZero();
+            assertThat(rig.replica.records().read(1, 0, ALL, ALL).blocks()).hasSize(5);
+            assertThat(rig.storage.cache().bytes()).isBetween(50_000L, 51_000L);
+        }
+    }
+
+    @Test
     void theTailCacheStaysUnderItsBound() {
         try (ReplicaRig rig = new ReplicaRig(directory, 1_000_000)) {
             rig.apply(Commands.open(1));

@@ -1,5 +1,7 @@
 package io.millrace.server.grpc;
 
+import io.millrace.proto.api.v1.SendMessagesRequest;
+import io.millrace.proto.api.v1.QueueServiceGrpc;
 import com.google.protobuf.MessageLite;
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Handles small puts on the thread that received them, and all other calls on a pool. Passing a call to the pool and back takes several
  * thread switches, which cost more than validating and queuing a few records. The handlers of puts never block.
+ * Sending, receiving and deleting messages count as puts, because they too only queue an entry for the log.
  */
 final class InlinePuts implements ServerCallExecutorSupplier, ServerInterceptor {
     /** Larger requests would keep a thread from its other connections for too long. */
@@ -28,7 +31,10 @@ final class InlinePuts implements ServerCallExecutorSupplier, ServerInterceptor 
     private static final Set<String> PUTS = Set.of(
             StreamServiceGrpc.getPutRecordMethod().getFullMethodName(),
             StreamServiceGrpc.getPutRecordsMethod().getFullMethodName(),
-            StreamServiceGrpc.getAppendBlocksMethod().getFullMethodName());
+            StreamServiceGrpc.getAppendBlocksMethod().getFullMethodName(),
+QueueServiceGrpc.getSendMessagesMethod().getFullMethodName(),
+QueueServiceGrpc.getReceiveMessagesMethod().getFullMethodName(),
+QueueServiceGrpc.getDeleteMessagesMethod().getFullMethodName());
 
     private final Executor pool;
 
@@ -60,8 +66,14 @@ final class InlinePuts implements ServerCallExecutorSupplier, ServerInterceptor 
 
     private static boolean isSmall(Object request) {
         return ((MessageLite) request).getSerializedSize() <= MAX_INLINE_BYTES
+                && !(request instanceof SendMessagesRequest send && mayReadState(send))
                 && !(request instanceof AppendBlocksRequest blocks
                         && blocks.getBlocksList().stream().anyMatch(InlinePuts::mayExpand));
+    }
+
+    /** An ordered queue may look up a group on disk. */
+    private static boolean mayReadState(SendMessagesRequest send) {
+        return send.getMessagesList().stream().anyMatch(message -> !message.getGroupId().isEmpty());
     }
 
     private static boolean mayExpand(ShardBlock block) {

@@ -1,5 +1,8 @@
 package io.millrace.server.grpc;
 
+import io.millrace.proto.api.v1.QueueServiceGrpc;
+import io.millrace.proto.api.v1.SendMessagesRequest;
+import io.millrace.proto.api.v1.SendMessagesResponse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -57,7 +60,13 @@ class InlinePutsTest {
                 respond(observer, GetRecordsResponse.getDefaultInstance());
             }
         };
-        endpoint = new InProcessEndpoint("inline-puts", List.of(service.bindService()), List.of(), pool);
+        QueueServiceGrpc.QueueServiceImplBase queues = new QueueServiceGrpc.QueueServiceImplBase() {
+            @Override
+            public void sendMessages(SendMessagesRequest request, StreamObserver<SendMessagesResponse> observer) {
+                respond(observer, SendMessagesResponse.getDefaultInstance());
+            }
+        };
+        endpoint = new InProcessEndpoint("inline-puts", List.of(service.bindService(), queues.bindService()), List.of(), pool);
     }
 
     @AfterEach
@@ -76,6 +85,16 @@ class InlinePutsTest {
         assertThat(isInline(() -> stub().appendBlocks(block(BlockCodec.ZSTD)))).isFalse();
         assertThat(isInline(() -> stub().getRecords(GetRecordsRequest.getDefaultInstance())))
                 .isFalse();
+    }
+
+    @Test
+    void onlyMessagesWithoutAGroupAreSentOnTheReceivingThread() {
+        var queues = QueueServiceGrpc.newBlockingStub(endpoint.channel()).withDeadlineAfter(1, TimeUnit.MINUTES);
+        for (String group : List.of("", "orders")) {
+            SendMessagesRequest.Builder request = SendMessagesRequest.newBuilder();
+            request.addMessagesBuilder().setGroupId(group);
+            assertThat(isInline(() -> queues.sendMessages(request.build()))).isEqualTo(group.isEmpty());
+        }
     }
 
     @Test

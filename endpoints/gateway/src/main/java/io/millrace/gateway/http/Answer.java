@@ -1,5 +1,6 @@
 package io.millrace.gateway.http;
 
+import java.nio.ByteBuffer;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpHeaders;
@@ -20,10 +21,18 @@ import java.nio.charset.StandardCharsets;
  * @param contentType empty for none
  * @param error the code for metrics, {@link GatewayMetrics#NO_ERROR} for none
  */
-record Answer(int status, String contentType, byte[] body, String error) {
+record Answer(int status, String contentType, HttpData body, String error) {
 
     private static final byte[] NOTHING = new byte[0];
     private static final int BAD_REQUEST = 400;
+
+    Answer(int status, String contentType, byte[] body, String error) {
+        this(status, contentType, HttpData.wrap(body), error);
+    }
+
+    static Answer success(BodyFormat format, HttpData body) {
+        return new Answer(200, format.answerType(), body, GatewayMetrics.NO_ERROR);
+    }
 
     static Answer success(BodyFormat format, byte[] body) {
         return new Answer(200, format.answerType(), body, GatewayMetrics.NO_ERROR);
@@ -109,7 +118,7 @@ record Answer(int status, String contentType, byte[] body, String error) {
             // Clients take nothing else for an answer.
             headers.set("smithy-protocol", "rpc-v2-cbor");
         }
-        headers.contentLength(body.length);
-        return HttpResponse.of(headers.build(), HttpData.wrap(body));
+        headers.contentLength(body.length());
+        return HttpResponse.of(headers.build(), body);
     }
 }

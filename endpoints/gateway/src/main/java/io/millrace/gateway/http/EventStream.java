@@ -140,9 +140,9 @@ final class EventStream implements EventSink {
         if (response.tryWrite(ResponseHeaders.builder(answer.status())
                 .add(common)
                 .set(HttpHeaderNames.CONTENT_TYPE, answer.contentType())
-                .contentLength(answer.body().length)
+                .contentLength(answer.body().length())
                 .build())) {
-            write(answer.body());
+            write(answer.body().array());
         }
     }
 

@@ -179,7 +179,7 @@ final class KinesisService implements HttpService {
 
     /** The query protocol names the operation in the body, so the headers cannot provide the label for metrics. */
     private HttpResponse respondSqs(Exchange exchange, String target, Answer answer, HttpHeaders more) {
-        exchange.reservation().add(answer.body().length);
+        exchange.reservation().add(answer.body().length());
         String operation = operations.model(target).map(GatewayMetrics::label).orElse(GatewayMetrics.NO_OPERATION);
         metrics.answered(operation, answer.error(), time.monotonicNanos() - exchange.startNanos());
         return LambdaRoutes.adapt(exchange.headers(), answer)
@@ -269,7 +269,9 @@ final class KinesisService implements HttpService {
             return Answer.empty(call.format(), model.name());
         }
         try {
-            return Answer.success(call.format(), OutputWriter.write(call.format(), output, model.output()));
+            ChunkedBody body = new ChunkedBody();
+            OutputWriter.write(call.format(), output, model.output(), body);
+            return Answer.success(call.format(), body.finish());
         } catch (RuntimeException failure) {
             return failed(exchange, call, failure);
         }
@@ -303,7 +305,7 @@ final class KinesisService implements HttpService {
     }
 
     private HttpResponse respond(Exchange exchange, Answer answer) {
-        exchange.reservation().add(answer.body().length);
+        exchange.reservation().add(answer.body().length());
         count(exchange, answer.error());
         return answer.toResponse(commonHeaders(exchange));
     }

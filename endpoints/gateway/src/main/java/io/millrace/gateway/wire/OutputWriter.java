@@ -1,5 +1,10 @@
 package io.millrace.gateway.wire;
 
+import java.io.OutputStream;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -39,17 +44,35 @@ public final class OutputWriter {
 
     /** The bytes of the tree. Throws {@link IllegalArgumentException} for a tree that is not of the shape. */
     public static byte[] write(BodyFormat format, ObjectNode tree, StructureShape shape) {
-        if (format == BodyFormat.FORM) {
-            return XmlAnswers.result(shape.name().replaceFirst("Output$", ""), tree);
-        }
-        try (ByteArrayBuilder bytes = new ByteArrayBuilder();
-                JsonGenerator out = format.factory().createGenerator(bytes)) {
-            new OutputWriter(out).structure(tree, shape);
-            out.flush();
+        try (ByteArrayBuilder bytes = new ByteArrayBuilder()) {
+            write(format, tree, shape, bytes);
             return bytes.toByteArray();
+        }
+    }
+
+    /** Writes the tree to a stream in memory, which stays open. */
+    public static void write(BodyFormat format, ObjectNode tree, StructureShape shape, OutputStream bytes) {
+        try (JsonGenerator out = format.factory().createGenerator(bytes).disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET)) {
+            if (format == BodyFormat.FORM) {
+                bytes.write(XmlAnswers.result(shape.name().replaceFirst("Output$", ""), tree));
+            } else {
+                new OutputWriter(out).structure(tree, shape);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private void lazyList(LazyList list, ListShape shape) throws IOException {
+        out.writeStartArray();
+        list.forEach(element -> {
+            try {
+                value(element, shape.element());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        out.writeEndArray();
     }
 
     private void structure(JsonNode node, StructureShape shape) throws IOException {
@@ -81,6 +104,10 @@ public final class OutputWriter {
     }
 
     private void list(JsonNode node, ListShape shape) throws IOException {
+        if (node instanceof POJONode wrapper && wrapper.getPojo() instanceof LazyList list) {
+            lazyList(list, shape);
+            return;
+        }
         require(node.isArray(), node, shape);
         out.writeStartArray(node, node.size());
         for (JsonNode element : node) {

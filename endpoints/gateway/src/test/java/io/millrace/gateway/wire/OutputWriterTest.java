@@ -31,6 +31,18 @@ class OutputWriterTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(value = BodyFormat.class, names = {"JSON", "CBOR"})
+    void aLazyListIsReadBackAsAList(BodyFormat format) throws Exception {
+        var shape = ServiceModel.kinesis().operation("GetRecords").orElseThrow().output();
+        ObjectNode tree = SampleInputs.full(shape);
+        LazyList records = writer -> tree.get("Records").forEach(record -> writer.accept((ObjectNode) record));
+
+        byte[] written = OutputWriter.write(format, tree.deepCopy().putPOJO("Records", records), shape);
+
+        assertThat(InputReader.read(format, written, shape)).isEqualTo(tree);
+    }
+
     @Test
     void refusesWhatTheOperationShouldNotSay() {
         OperationModel put = ServiceModel.kinesis().operation("PutRecord").orElseThrow();

@@ -104,8 +104,16 @@ public final class RequestContext {
      * the connection closes first.
      */
     public <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request, Duration timeout) {
-        ClientCall<Q, A> call = channel()
-                .newCall(method, CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS));
+        return call(method, request, timeout, CallOptions.DEFAULT);
+    }
+
+    /** Like {@link #call}, but the future completes on the connection's thread, which saves a thread switch. */
+    public <Q, A> CompletableFuture<A> callOnConnection(MethodDescriptor<Q, A> method, Q request, Duration timeout) {
+        return call(method, request, timeout, CallOptions.DEFAULT.withExecutor(client.executor()));
+    }
+
+    private <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request, Duration timeout, CallOptions threads) {
+        ClientCall<Q, A> call = channel().newCall(method, threads.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS));
         Response<A> response = new Response<>(() -> calls.remove(call));
         ClientCalls.asyncUnaryCall(call, request, response);
         calls.add(call);

@@ -1,5 +1,7 @@
 package io.millrace.kafka.net;
 
+import java.nio.ByteBuffer;
+import java.util.List;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.auth.ConnectionQuota;
 import io.millrace.common.error.ErrorCode;
@@ -374,7 +376,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
             return;
         }
         byte[] challenge = ((SaslAuthenticateResponseData) outcome.response()).authBytes();
-        write(channel.alloc().buffer().writeInt(challenge.length).writeBytes(challenge), false);
+        write(List.of(ByteBuffer.allocate(Integer.BYTES).putInt(0, challenge.length), ByteBuffer.wrap(challenge)), false);
     }
 
     /** Serves nothing more. After the delay for failed authentications, it sends the last response and closes. */
@@ -426,20 +428,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
     }
 
     private void write(Request request, ApiMessage message) {
-        Response response = new Response(request, message);
-        ByteBuf bytes = channel.alloc().ioBuffer(response.size());
-        try {
-            response.writeTo(bytes.nioBuffer(0, response.size()));
-        } catch (RuntimeException e) {
-            bytes.release();
-            throw e;
-        }
-        write(bytes.writerIndex(response.size()), request.key() == ApiKeys.FETCH);
+        write(Response.encode(request, message), request.key() == ApiKeys.FETCH);
     }
 
     /** @param fetched whether the size was limited by the budget for responses */
-    private void write(ByteBuf bytes, boolean fetched) {
-        shared.metrics.sentBytes.inc(bytes.readableBytes());
+    private void write(List<ByteBuffer> bytes, boolean fetched) {
         if (!memory.hasUnsent()) {
             writtenNanos = shared.nanos();
         }

@@ -1,5 +1,10 @@
 package io.millrace.kafka.net;
 
+import io.millrace.proto.api.v1.Account;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import io.netty.buffer.Unpooled;
 import io.millrace.common.auth.Callers;
 import io.millrace.kafka.api.ByteBudget;
 import io.millrace.kafka.protocol.BadRequestException;
@@ -128,8 +133,10 @@ final class ConnectionMemory {
      * @param fetched whether the size was limited by the budget for responses
      * @param written runs when the memory has been released
      */
-    void write(ByteBuf bytes, boolean fetched, Runnable written) {
-        int size = bytes.readableBytes();
+    void write(List<ByteBuffer> parts, boolean fetched, Runnable written) {
+        int size = parts.stream().mapToInt(ByteBuffer::remaining).sum();
+        List<ByteBuf> steps = copyInSteps(parts, size);
+        shared.metrics.sentBytes.inc(size);
         // A client without credentials gets only small responses, and must not make the others wait.
         Claim ofPort = Claim.take(authentication.isComplete() ? shared.responses : shared.unauthenticated.all, size);
         // Other responses can be as large as their requests, so unread ones hold back the owner's next requests.
@@ -137,10 +144,10 @@ final class ConnectionMemory {
         if (unsent++ == 0) {
             sending.restart(shared.nanos());
         }
-        while (bytes.readableBytes() > Progress.STEP_BYTES) {
-            var unused = channel.write(bytes.readRetainedSlice(Progress.STEP_BYTES))
-                    .addListener(step -> sending.restart(shared.nanos()));
+        for (ByteBuf step : steps.subList(0, steps.size() - 1)) {
+            var unused = channel.write(step).addListener(sent -> sending.restart(shared.nanos()));
         }
+        ByteBuf bytes = steps.get(steps.size() - 1);
         int rest = bytes.readableBytes();
         var unused = channel.write(bytes).addListener(last -> {
             ofPort.release();
@@ -149,6 +156,28 @@ final class ConnectionMemory {
             sending.moved(rest, shared.nanos());
             written.run();
         });
+    }
+
+    /** Netty reuses buffers of this size, whereas it would allocate and clear new memory for a whole response. */
+    private List<ByteBuf> copyInSteps(List<ByteBuffer> parts, int size) {
+        List<ByteBuf> steps = new ArrayList<>();
+        ByteBuf step = Unpooled.EMPTY_BUFFER;
+        int left = size;
+        for (ByteBuffer part : parts) {
+            while (part.hasRemaining()) {
+                if (!step.isWritable()) {
+                    int capacity = Math.min(left, Progress.STEP_BYTES);
+                    step = channel.alloc().ioBuffer(capacity, capacity);
+                    steps.add(step);
+                }
+                int count = Math.min(part.remaining(), step.writableBytes());
+                step.nioBuffer(step.writerIndex(), count).put(part.slice(part.position(), count));
+                step.writerIndex(step.writerIndex() + count);
+                part.position(part.position() + count);
+                left -= count;
+            }
+        }
+        return steps;
     }
 
     /** Schedules a check for a stall if a transfer holds memory. */

@@ -1,5 +1,6 @@
 package io.millrace.kafka.record;
 
+import io.millrace.kafka.protocol.FetchedRecords;
 import io.millrace.kafka.api.ByteBudget;
 import io.millrace.kafka.api.Handler;
 import io.millrace.kafka.api.RequestContext;
@@ -216,7 +217,7 @@ final class FetchHandler implements Handler<FetchRequestData> {
 
     private static CompletableFuture<FetchBatchesResponse> call(RequestContext context, FetchBatchesRequest fetch) {
         Duration timeout = RequestContext.DEFAULT_TIMEOUT.plusMillis(fetch.getWaitMillis());
-        return context.call(PartitionServiceGrpc.getFetchBatchesMethod(), fetch, timeout);
+        return context.callOnConnection(PartitionServiceGrpc.getFetchBatchesMethod(), fetch, timeout);
     }
 
     /** Applies a limit of the server. One batch may exceed it, as long as the client's own limit allows that. */
@@ -248,7 +249,7 @@ final class FetchHandler implements Handler<FetchRequestData> {
                         .setLastStableOffset(batches.getStableOffset())
                         .setLogStartOffset(batches.getStartOffset())
                         .setRecords(
-                                MemoryRecords.readableRecords(batches.getData().asReadOnlyByteBuffer()));
+                                new FetchedRecords(batches.getData()));
                 if (batches.getPreferredBrokerId() != 0) {
                     result.setPreferredReadReplica(batches.getPreferredBrokerId());
                     redirects(context).sent(reads.get(i).query(), now(context));

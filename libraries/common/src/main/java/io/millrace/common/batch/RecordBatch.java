@@ -209,6 +209,22 @@ public final class RecordBatch {
         updateChecksum();
     }
 
+    /**
+     * Returns a copy of the header with the values that are not stored in it. Followed by {@link #storedRecords}, it is the batch
+     * that a consumer gets.
+     */
+    public byte[] headerForConsumer(long baseOffset, long arrivalMillis) {
+        ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).put(0, bytes, 0, HEADER_BYTES);
+        new RecordBatch(header).setBaseOffset(baseOffset);
+        if (hasLogAppendTime() && maxTimestampMillis() != arrivalMillis) {
+            CRC32C crc = new CRC32C();
+            crc.update(header.putLong(MAX_TIMESTAMP, arrivalMillis).position(ATTRIBUTES));
+            crc.update(storedRecords());
+            header.putInt(CRC, (int) crc.getValue());
+        }
+        return header.array();
+    }
+
     /** Sets the highest timestamp, which some producers leave out. */
     public void setMaxTimestamp(long millis) {
         if (maxTimestampMillis() != millis) {

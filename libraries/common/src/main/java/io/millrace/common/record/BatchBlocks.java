@@ -74,7 +74,7 @@ public final class BatchBlocks {
 
     /**
      * Returns a block that has records as a batch with the same offsets. It may be a view of the block, and
-     * {@link #copy} prepares it for a consumer.
+     * {@link RecordBatch#headerForConsumer} prepares it for a consumer.
      *
      * @param header the verified header of the block
      */
@@ -92,14 +92,4 @@ public final class BatchBlocks {
         return batch.build(BatchCompression.NONE);
     }
 
-    /** Appends a batch to a response, sets what is not stored in it, and returns a view of the copy. */
-    public static RecordBatch copy(ByteBuffer batch, long baseOffset, long arrivalMillis, ByteBuffer out) {
-        int at = out.position();
-        RecordBatch copy = RecordBatch.of(out.put(batch.duplicate()).slice(at, batch.remaining()));
-        copy.setBaseOffset(baseOffset);
-        if (copy.hasLogAppendTime()) {
-            copy.setMaxTimestamp(arrivalMillis);
-        }
-        return copy;
-    }
 }

@@ -28,7 +28,7 @@ public record StoredRecord(
     }
 
     public String partitionKey() {
-        return StandardCharsets.UTF_8.decode(keyUtf8.duplicate()).toString();
+        return new String(keyBytes(), StandardCharsets.UTF_8);
     }
 
     /** A copy of the payload. */

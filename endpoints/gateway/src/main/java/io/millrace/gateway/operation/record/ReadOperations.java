@@ -67,8 +67,7 @@ public final class ReadOperations {
 
     private static ObjectNode page(GetRecordsResponse response) {
         ObjectNode output = NamedOperation.output();
-        ArrayNode records = output.putArray("Records");
-        response.getBlocksList().forEach(slice -> RecordTrees.add(response.getShard(), slice, records));
+        output.putPOJO("Records", RecordTrees.of(response.getShard(), response.getBlocksList()));
         if (!response.getNextShardIterator().isEmpty()) {
             output.put("NextShardIterator", response.getNextShardIterator());
         }

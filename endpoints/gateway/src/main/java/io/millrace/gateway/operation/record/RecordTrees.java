@@ -1,5 +1,11 @@
 package io.millrace.gateway.operation.record;
 
+import io.millrace.common.record.BlockHeader;
+import io.millrace.gateway.operation.backend.NamedOperation;
+import java.util.List;
+import java.util.function.Consumer;
+import io.millrace.gateway.wire.LazyList;
+import io.millrace.common.record.ByteViews;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.common.record.Block;
@@ -13,13 +19,13 @@ final class RecordTrees {
 
     private RecordTrees() {}
 
-    /**
-     * Appends the meant records of a slice.
-     *
-     * @throws io.millrace.common.error.MillraceException CORRUPT when the block fails its checksums
-     */
-    static void add(ShardIdentity shard, BlockSlice slice, ArrayNode records) {
-        Block block = Block.read(slice.getBlock().asReadOnlyByteBuffer());
+    /** Returns the records of some slices. Writing the list fails with CORRUPT if a block fails its checksums. */
+    static LazyList of(ShardIdentity shard, List<BlockSlice> slices) {
+        return records -> slices.forEach(slice -> add(shard, slice, records));
+    }
+
+    private static void add(ShardIdentity shard, BlockSlice slice, Consumer<ObjectNode> records) {
+        Block block = Block.read(ByteViews.of(slice.getBlock()));
         int end = slice.getSkip() + slice.getTake();
         for (StoredRecord record : block) {
             if (record.index() >= end) {
@@ -27,7 +33,7 @@ final class RecordTrees {
             }
             if (record.index() >= slice.getSkip()) {
                 long offset = slice.getBaseOffset() + record.index();
-                ObjectNode tree = records.addObject();
+                ObjectNode tree = NamedOperation.output();
                 tree.put(
                         "SequenceNumber",
                         new SequenceNumber(shard.getEpochSeconds(), shard.getNumber(), offset).toString());
@@ -35,6 +41,7 @@ final class RecordTrees {
                 tree.put("Data", record.dataBytes());
                 addKey(record.partitionKey(), tree);
                 Encryptions.add(slice.getEncryption(), tree);
+                records.accept(tree);
             }
         }
     }

@@ -107,8 +107,7 @@ final class ShardEvents implements ClientResponseObserver<SubscribeRequest, Subs
 
     private ObjectNode tree(SubscribeEvent event) {
         ObjectNode tree = NamedOperation.output();
-        ArrayNode records = tree.putArray("Records");
-        event.getBlocksList().forEach(slice -> RecordTrees.add(shard, slice, records));
+        tree.putPOJO("Records", RecordTrees.of(shard, event.getBlocksList()));
         if (event.getChildShardsCount() == 0) {
             // At the end of the shard there is nothing to continue with; the KCL takes an event that has both for
             // broken.

@@ -178,7 +178,7 @@ final class SqsReceiveOperations {
         if (receipts.isEmpty()) {
             return CompletableFuture.completedFuture(List.of());
         }
-        return backend.call(
+        return backend.callInline(
                         context,
                         change == Change.DELETE
                                 ? QueueServiceGrpc.getDeleteMessagesMethod()

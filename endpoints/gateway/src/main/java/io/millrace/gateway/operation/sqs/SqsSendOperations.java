@@ -106,7 +106,7 @@ final class SqsSendOperations {
                     .filter(message -> message.getTraceHeader().isEmpty())
                     .forEach(message -> message.setTraceHeader(trace));
         }
-        return backend.call(context, QueueServiceGrpc.getSendMessagesMethod(), request.build())
+        return backend.callInline(context, QueueServiceGrpc.getSendMessagesMethod(), request.build())
                 .thenApply(SendMessagesResponse::getResultsList);
     }
 

@@ -1,4 +1,4 @@
-package io.millrace.node.api;
+package io.millrace.common.record;
 
 import com.google.protobuf.ByteOutput;
 import com.google.protobuf.ByteString;
