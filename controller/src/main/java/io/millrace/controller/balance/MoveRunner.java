@@ -1,5 +1,6 @@
 package io.millrace.controller.balance;
 
+import io.millrace.common.id.GroupId;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.common.error.MillraceException;
@@ -256,6 +257,7 @@ public final class MoveRunner {
 
         /** The future succeeds on the serial executor. A group's rejection of the handover is final. */
         private CompletableFuture<MoveStepResponse> call(int group, MoveShards.Builder command, int maxBytes) {
+            trace("begins", command.getStep(), group);
             return ports.groups()
                     .apply(MoveStepRequest.newBuilder()
                             .setGroup(group)
@@ -264,6 +266,7 @@ public final class MoveRunner {
                             .build())
                     .thenApplyAsync(
                             response -> {
+                                trace("has finished", command.getStep(), group);
                                 if (!response.getProblem().isEmpty()) {
                                     cancellation = response.getProblem();
                                     throw new MillraceException(ErrorCode.RESOURCE_IN_USE, response.getProblem());
@@ -274,7 +277,16 @@ public final class MoveRunner {
         }
 
         private CompletableFuture<Duration> commit(MetadataEntry command) {
-            return ports.metadata().apply(command).thenApply(done -> POLL);
+            Enum<?> step = command.getBalance().getCommandCase();
+            trace("begins", step, GroupId.METADATA.value());
+            return ports.metadata().apply(command).thenApply(done -> {
+                trace("has finished", step, GroupId.METADATA.value());
+                return POLL;
+            });
+        }
+
+        private void trace(String event, Enum<?> step, int group) {
+            LOG.debug("Move {} {} the step {} in group {}", move.getId(), event, step, group);
         }
     }
 }

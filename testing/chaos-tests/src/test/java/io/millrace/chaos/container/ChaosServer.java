@@ -1,5 +1,9 @@
 package io.millrace.chaos.container;
 
+import java.io.Closeable;
+import java.util.function.Consumer;
+import com.github.dockerjava.api.async.ResultCallback;
+import com.github.dockerjava.api.model.Frame;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse.ContainerState;
 import com.github.dockerjava.api.exception.ConflictException;
@@ -276,6 +280,20 @@ final class ChaosServer implements HistoryCluster.Node, AutoCloseable {
         call.setConnectTimeout(TIMEOUT_MILLIS);
         call.setReadTimeout(TIMEOUT_MILLIS);
         return call;
+    }
+
+    /** Passes on what it prints from now on, until it stops or the result is closed. */
+    Closeable follow(Consumer<String> output) {
+        return DOCKER.logContainerCmd(container.getContainerId())
+                .withStdOut(true)
+                .withTail(0)
+                .withFollowStream(true)
+                .exec(new ResultCallback.Adapter<Frame>() {
+                    @Override
+                    public void onNext(Frame frame) {
+                        output.accept(new String(frame.getPayload(), StandardCharsets.UTF_8));
+                    }
+                });
     }
 
     /** Everything it printed. */

@@ -185,9 +185,6 @@ final class ContainerCluster implements HistoryCluster, AutoCloseable {
             settings.put("MILLRACE_KAFKA_PORT", String.valueOf(ChaosServer.KAFKA_PORT));
         }
         settings.put("MILLRACE_LIMITS_PROFILE", "unlimited");
-        if (MovingWorkload.IN_CONTAINERS) {
-            settings.put("MILLRACE_CLUSTER_GROUPS_PER_THREE_NODES", "2");
-        }
         // Small, so that flushes, new log segments and checkpoints happen within a minute.
         settings.put("MILLRACE_MEMORY_WRITE_BUFFERS", "64MiB");
         settings.put("MILLRACE_MEMORY_GROUP_WRITE_BUFFER", "4MiB");

@@ -87,11 +87,16 @@ final class EvenLoad {
         }
     }
 
-    /** Stops writing, checks that both protocols get each record once and in order, and returns the number of records. */
-    long verify(KinesisClient kinesis) throws InterruptedException {
+    /** Stops writing, and checks that no write has failed. */
+    void stop() throws InterruptedException {
         stopped = true;
         thread.join();
         assertThat(failures).isEmpty();
+    }
+
+    /** Stops writing, checks that both protocols get each record once and in order, and returns the number of records. */
+    long verify(KinesisClient kinesis) throws InterruptedException {
+        stop();
         try (KafkaConsumer<String, byte[]> consumer =
                 new KafkaTopic(TOPIC, List.of(), settings).consumer(Map.of("auto.offset.reset", "earliest"))) {
             for (int partition = 0; partition < PARTITIONS; partition++) {

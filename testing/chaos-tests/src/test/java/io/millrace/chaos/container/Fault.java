@@ -304,7 +304,7 @@ enum Fault {
         }
     }
 
-    private static List<Link> around(ContainerCluster cluster, int zone, boolean out, boolean in) {
+    static List<Link> around(ContainerCluster cluster, int zone, boolean out, boolean in) {
         List<Link> links = new ArrayList<>();
         for (int other = 0; other < ContainerCluster.ZONES; other++) {
             if (other != zone && out) {

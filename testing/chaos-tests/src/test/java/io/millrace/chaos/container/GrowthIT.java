@@ -17,9 +17,21 @@ import org.junit.jupiter.api.condition.OS;
 @EnabledOnOs(OS.LINUX)
 @EnabledIfSystemProperty(named = "user.name", matches = "root", disabledReason = "network namespaces need root")
 class GrowthIT {
+    private static final String KAFKA_CLASS_PATH = "growth.kafka-class-path";
+
     @Test
     void oneTopicFollowsTheClusterAndLosesNothing() {
-        Path directory = HistoryDirectory.emptied("growth").toAbsolutePath();
+        run("growth", GrowthRun.class);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = KAFKA_CLASS_PATH, matches = ".+", disabledReason = "it needs the libraries of a Kafka broker")
+    void kafkaOnTheSameLinks() {
+        run("growth-kafka", KafkaGrowthRun.class);
+    }
+
+    private static void run(String name, Class<?> main) {
+        Path directory = HistoryDirectory.emptied(name).toAbsolutePath();
         Namespaces namespaces =
                 new Namespaces("millrace-" + ProcessHandle.current().pid());
         try {
@@ -30,10 +42,10 @@ class GrowthIT {
                     namespaces.java(
                             Namespaces.CLIENTS,
                             List.of(),
-                            GrowthRun.class.getName(),
+                            main.getName(),
                             namespaces.prefix(),
                             System.getProperty("growth.megabits", "24"),
-                            System.getProperty("growth.sizes", "4,6,9")))) {
+                            System.getProperty("growth.sizes", "4,6,9"), System.getProperty(KAFKA_CLASS_PATH, "")))) {
                 int exitCode = run.exitCode(Duration.ofMinutes(45));
                 run.output()
                         .lines()

@@ -16,18 +16,18 @@ import java.util.stream.Stream;
 import software.amazon.awssdk.services.kinesis.KinesisClient;
 
 /**
- * Writes one topic at the full speed of capped links while the cluster grows from 3 to 4, 6 and 9 servers, and then shrinks it under
- * a light load. After each step, the caps are lifted until the old records are copied, which would otherwise take most of an hour.
+ * Writes one topic at the full speed of capped links while the cluster grows from 3 to 4, 6 and 9 servers, and shrinks again.
+ * After each step, the load is light and the caps are lifted until the old records are copied, which would otherwise take most of an hour.
  * {@link GrowthIT} runs it in the clients' namespace.
  */
 final class GrowthRun {
     /** The beginning of each line with a result. */
     static final String FIGURE = "growth: ";
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(10);
-    private static final Duration WARM_UP = Duration.ofSeconds(3);
-    private static final Duration MEASUREMENT = Duration.ofSeconds(12);
-    private static final int UNCAPPED = 10_000;
+    static final Duration TIMEOUT = Duration.ofMinutes(10);
+    static final Duration WARM_UP = Duration.ofSeconds(3);
+    static final Duration MEASUREMENT = Duration.ofSeconds(12);
+    static final int UNCAPPED = 10_000;
 
     private final Namespaces namespaces;
     private final int megabits;
@@ -81,8 +81,7 @@ final class GrowthRun {
                             && client.operations().nodes().moves().isEmpty());
             measure(load, "after the copy");
         }
-        relax(load);
-        shrink();
+        shrink(load);
         measurePause(load);
         try (KinesisClient kinesis = KinesisWorkload.client("http://" + Namespaces.address(1) + ":4567")) {
             print("Kafka and Kinesis clients have read all " + load.verify(kinesis) + " records once and in order");
@@ -107,18 +106,25 @@ final class GrowthRun {
         namespaces.cap(UNCAPPED);
     }
 
-    private void shrink() {
+    private void shrink(EvenLoad load) {
         long began = System.nanoTime();
         while (servers > 3) {
             client.operations().drain("n" + servers--);
         }
+        measure(load, "while the others are drained");
+        relax(load);
+        await("the drained servers are empty", balance -> client.operations().nodes().nodes().stream()
+                .noneMatch(node -> node.draining() && node.status().replicas() > 0));
+        print("the drained ones are empty after " + (System.nanoTime() - began) / 1_000_000_000 + " s");
         await(
                 "three groups are left on three servers",
                 balance -> balance.groups().size() == 3
                         && client.operations().nodes().nodes().stream()
                                 .allMatch(node -> node.status().replicas() == (node.draining() ? 0 : 3))
                         && allLead(balance));
-        print("shrinking took " + (System.nanoTime() - began) / 1_000_000_000 + " s");
+        print("their groups are deleted after " + (System.nanoTime() - began) / 1_000_000_000 + " s");
+        measure(load, "after shrinking");
+        relax(load);
     }
 
     private void measurePause(EvenLoad load) {

@@ -65,6 +65,9 @@ final class HistoryRun {
 
     private Map<String, String> withWorkloadSettings(Map<String, String> settings) {
         Map<String, String> all = new HashMap<>(settings);
+        if (plan.scenario().movesPartitions()) {
+            all.putAll(MovingWorkload.SERVER_SETTINGS);
+        }
         if (plan.workloads().contains(WorkloadKind.TRANSACTIONS)) {
             all.putAll(TransactionWorkload.SERVER_SETTINGS);
         }
@@ -85,7 +88,7 @@ final class HistoryRun {
             for (int i = 0; i < recorders.size(); i++) {
                 Workload workload = plan.workloads().get(i).make(cluster, recorders.get(i), plan.seed());
                 workloads.add(
-                        MovingWorkload.IN_CONTAINERS && workload instanceof StreamWorkload
+                        plan.scenario().movesPartitions() && workload instanceof StreamWorkload
                                 ? new MovingWorkload(workload, plan.seed())
                                 : workload);
             }

@@ -1,5 +1,6 @@
 package io.millrace.chaos.container;
 
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.BalanceDescription;
@@ -12,8 +13,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Another workload, whose partitions move between the replica groups all the time. */
 final class MovingWorkload implements Workload {
-    /** Whether container histories have two replica groups, and move their streams. */
-    static final boolean IN_CONTAINERS = Boolean.getBoolean("chaos.moves");
+    /** The debug level logs the steps of each move. */
+    static final Map<String, String> SERVER_SETTINGS = Map.of("MILLRACE_CLUSTER_GROUPS_PER_THREE_NODES", "2", "MILLRACE_LOG_LEVEL", "debug");
 
     private static final long PAUSE_MILLIS = 300;
     private static final Duration TIMEOUT = Duration.ofMinutes(5);

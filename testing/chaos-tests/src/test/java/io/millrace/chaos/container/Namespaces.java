@@ -47,6 +47,10 @@ record Namespaces(String prefix) {
 
     /** Returns the command that runs a class of this JVM's class path in a namespace. */
     List<String> java(int number, List<String> environment, String... mainClassAndArguments) {
+        return javaWith(ProcessCluster.THIS_VERSION, number, environment, mainClassAndArguments);
+    }
+
+    List<String> javaWith(String classPath, int number, List<String> environment, String... mainClassAndArguments) {
         List<String> command = new ArrayList<>(
                 List.of("ip", "netns", "exec", name(number), "env", "-i", "PATH=" + System.getenv("PATH")));
         command.addAll(environment);
@@ -57,7 +61,7 @@ record Namespaces(String prefix) {
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
-                ProcessCluster.THIS_VERSION));
+                classPath));
         command.addAll(List.of(mainClassAndArguments));
         return command;
     }

@@ -11,6 +11,11 @@ interface Scenario {
     /** Whether servers run with the shim that can make clock and disk wrong. */
     boolean needsShim();
 
+    /** Whether the cluster has several replica groups, between which the workloads' partitions move. */
+    default boolean movesPartitions() {
+        return Boolean.getBoolean("chaos.moves");
+    }
+
     /** The image that servers begin with; built by this call if it is not there. */
     String firstImage();
 

@@ -1,5 +1,6 @@
 package io.millrace.kafkaclients.encryption;
 
+import java.util.function.IntSupplier;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -141,6 +142,32 @@ class KeyOutageIT {
             }
         }
         assertThat(EncryptedCluster.filesWith(tier, "secret")).isEmpty();
+    }
+
+    @Test
+    void aPartitionMovesWithoutItsKey() throws Exception {
+        try (FakeVault vault = new FakeVault("millrace")) {
+            Map<String, String> settings = new HashMap<>(vault.settings(directory.resolve("token")));
+            settings.put("cluster.groups-per-three-nodes", "2");
+            try (EncryptedCluster cluster = new EncryptedCluster(1, directory.resolve("data"), settings)) {
+                cluster.create("orders");
+                cluster.start("orders", "alias/aws/kinesis");
+                cluster.put("orders", "before");
+                IntSupplier group = () -> cluster.client.admin().listShards("orders").get(0).group();
+                int other = 3 - group.getAsInt();
+                vault.sealed = true;
+                restart(cluster, 0);
+                cluster.kafka.servers().awaitReady();
+
+                Await.until("the move begins", () -> cluster.millrace("cluster", "move", "orders", "0", "--to-group", "" + other).startsWith("0:"));
+                Await.until("the move ends", () -> cluster.client.operations().balance().moves().isEmpty(), () -> cluster.millrace("cluster", "balance"));
+                assertThat(group.getAsInt()).isEqualTo(other);
+
+                vault.sealed = false;
+                Await.until("the key", () -> EncryptedCluster.errorOf(() -> cluster.get("orders")).equals("none"));
+                assertThat(cluster.get("orders")).containsExactly("before*");
+            }
+        }
     }
 
     @Test
