@@ -107,14 +107,14 @@ public final class ShardReader {
     }
 
     /**
-     * Reads from the local replica if it has reached the position, and otherwise from another one, which may be behind too.
+     * Reads from the local replica if the position is stable there, and otherwise from another one, which may be behind too.
      *
      * @param executor verifies and decrypts blocks that come from another server
      */
     public CompletableFuture<Page> readAnywhere(ShardInfo shard, long position, ReadLimit limit, Executor executor) {
         return view.replica(shard.group())
                 .filter(replica -> replica.shard(shard.uid())
-                        .filter(local -> position < local.offsets().end())
+                        .filter(local -> position < local.offsets().stable())
                         .isPresent())
                 .map(replica -> read(replica, shard.uid(), position, limit))
                 .orElseGet(() -> peers.fromAnyReplica(shard, position, limit, executor)
