@@ -11,6 +11,7 @@ import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.Imports;
 import io.millrace.proto.api.v1.ImportState;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.FakeVault;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.TestSettings;
 import java.nio.file.Path;

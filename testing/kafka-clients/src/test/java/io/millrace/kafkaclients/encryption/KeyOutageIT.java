@@ -14,6 +14,7 @@ import io.millrace.client.ObjectDestination;
 import io.millrace.client.Producer;
 import io.millrace.client.StartPosition;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.FakeVault;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.millrace.kafkaclients.encryption;
+package io.millrace.testkit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -16,20 +16,20 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The calls of Vault's transit engine that servers make. A ciphertext is the key's name and the plaintext. */
-final class FakeVault implements AutoCloseable {
-    final Set<String> keys = ConcurrentHashMap.newKeySet();
-    volatile boolean sealed;
+public final class FakeVault implements AutoCloseable {
+    public final Set<String> keys = ConcurrentHashMap.newKeySet();
+    public volatile boolean sealed;
 
     private final ObjectMapper json = new ObjectMapper();
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
-    FakeVault(String... names) throws IOException {
+    public FakeVault(String... names) throws IOException {
         keys.addAll(Set.of(names));
         server.createContext("/v1/transit/", this::handle);
         server.start();
     }
 
-    Map<String, String> settings(Path tokenFile) throws IOException {
+    public Map<String, String> settings(Path tokenFile) throws IOException {
         return Map.of(
                 "encryption.key-service",
                 "vault",
