@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  *
  * <p>The JVM archives from jars alone. Where some module of the class path is a directory (in an IDE) servers start without.
  */
-final class ServerClasses {
+public final class ServerClasses {
 
     private static final ServerClasses CURRENT = new ServerClasses();
 
@@ -54,7 +54,7 @@ final class ServerClasses {
     }
 
     /** Options of a JVM that runs some other program of these classes or of the tests. Any thread. */
-    static List<String> options() {
+    public static List<String> options() {
         List<String> options = new ArrayList<>(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         if (CURRENT.jarsOnly) {
             CURRENT.makeOnce();

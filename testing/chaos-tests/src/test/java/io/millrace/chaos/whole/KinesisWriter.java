@@ -1,0 +1,69 @@
+package io.millrace.chaos.whole;
+
+import io.millrace.chaos.history.Outcome;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.stream.IntStream;
+import software.amazon.awssdk.core.SdkBytes;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.services.kinesis.KinesisClient;
+import software.amazon.awssdk.services.kinesis.model.PutRecordsRequestEntry;
+import software.amazon.awssdk.services.kinesis.model.PutRecordsResultEntry;
+
+/** Calls PutRecords on each gateway in turn, with one record for each of its keys. */
+final class KinesisWriter implements BatchWriter {
+    private static final int KEYS = 24;
+
+    private final String name;
+    private final Journal journal;
+    private final List<KinesisClient> clients;
+    private int calls;
+
+    KinesisWriter(String name, Cluster cluster, Journal journal) {
+        this.name = name;
+        this.journal = journal;
+        clients = AwsClients.of(cluster, KinesisClient::builder);
+    }
+
+    @Override
+    public boolean write() {
+        List<Draft> drafts = IntStream.range(0, KEYS)
+                .mapToObj(key -> journal.draft(Streams.CLICKS, name + "-" + key))
+                .toList();
+        List<PutRecordsResultEntry> results = put(drafts);
+        boolean complete = true;
+        for (int i = 0; i < KEYS; i++) {
+            boolean stored = i < results.size() && results.get(i).sequenceNumber() != null;
+            Draft draft = drafts.get(i);
+            journal.wrote(
+                    draft,
+                    draft.id(),
+                    stored ? Outcome.OK : Outcome.INFO,
+                    stored ? results.get(i).sequenceNumber() : "");
+            complete &= stored;
+        }
+        return complete;
+    }
+
+    private List<PutRecordsResultEntry> put(List<Draft> drafts) {
+        List<PutRecordsRequestEntry> entries = drafts.stream()
+                .map(draft -> PutRecordsRequestEntry.builder()
+                        .partitionKey(draft.key())
+                        .data(SdkBytes.fromUtf8String(draft.json()))
+                        .build())
+                .toList();
+        try {
+            return clients.get(calls++ % clients.size())
+                    .putRecords(request -> request.streamName(Streams.CLICKS).records(entries))
+                    .records();
+        } catch (SdkException | UncheckedIOException e) {
+            journal.note(name + ": " + e.getMessage());
+            return List.of();
+        }
+    }
+
+    @Override
+    public void close() {
+        clients.forEach(KinesisClient::close);
+    }
+}

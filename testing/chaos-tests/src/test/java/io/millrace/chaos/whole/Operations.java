@@ -1,0 +1,152 @@
+package io.millrace.chaos.whole;
+
+import io.millrace.client.BalanceDescription;
+import io.millrace.client.OperationsClient;
+import io.millrace.client.ShardDescription;
+import io.millrace.client.TopicDescription;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/** Reshards, moves and backs up streams. Faults reject some calls, so each is repeated until its effect shows. Thread-safe. */
+final class Operations {
+    private static final int MOST_SHARDS = 4;
+
+    private final Cluster cluster;
+    private final Backups backups;
+    private final Journal journal;
+    private final Waits waits;
+
+    Operations(Cluster cluster, Backups backups, Journal journal, Waits waits) {
+        this.cluster = cluster;
+        this.backups = backups;
+        this.journal = journal;
+        this.waits = waits;
+    }
+
+    /**
+     * Chooses the operation's subject while the cluster is healthy, and returns the task that performs it.
+     *
+     * @param choice a random number that is not negative
+     */
+    Runnable prepare(Round.Operation operation, int choice) {
+        String stream = Streams.ALL.get(choice % Streams.ALL.size());
+        int rest = choice / Streams.ALL.size();
+        Optional<BooleanSupplier> attempt = switch (operation) {
+            case SPLIT -> split(rest);
+            case MERGE -> merge(rest);
+            case ADD_PARTITION -> addPartition(Streams.TOPICS.get(rest % Streams.TOPICS.size()));
+            case MOVE -> Optional.of(move(stream, rest));
+            case BACKUP -> Optional.of(backups::take);
+            case REWRAP ->
+                Optional.of(() -> {
+                    cluster.client().encryption().rewrap(stream);
+                    return true;
+                });
+        };
+        return () -> attempt.ifPresent(step -> {
+            waits.until(operation + " is done", step);
+            journal.count(operation.name(), "");
+        });
+    }
+
+    private Optional<BooleanSupplier> split(int choice) {
+        List<ShardDescription> open = openShards();
+        ShardDescription shard = open.get(choice % open.size());
+        return open.size() >= MOST_SHARDS
+                ? Optional.empty()
+                : Optional.of(closing(
+                        List.of(shard),
+                        () -> cluster.client()
+                                .admin()
+                                .splitShard(
+                                        Streams.CLICKS,
+                                        shard.shardId(),
+                                        shard.range().middle())));
+    }
+
+    private Optional<BooleanSupplier> merge(int choice) {
+        List<ShardDescription> open = openShards();
+        if (open.size() <= 2) {
+            return Optional.empty();
+        }
+        int first = choice % (open.size() - 1);
+        List<ShardDescription> pair = open.subList(first, first + 2);
+        return Optional.of(closing(
+                pair,
+                () -> cluster.client()
+                        .admin()
+                        .mergeShards(
+                                Streams.CLICKS,
+                                pair.get(0).shardId(),
+                                pair.get(1).shardId())));
+    }
+
+    private BooleanSupplier closing(List<ShardDescription> parents, Runnable call) {
+        return () -> {
+            List<Long> open = openShards().stream().map(ShardDescription::uid).toList();
+            boolean done = parents.stream().anyMatch(parent -> !open.contains(parent.uid()));
+            if (!done) {
+                call.run();
+            }
+            return done;
+        };
+    }
+
+    private List<ShardDescription> openShards() {
+        return cluster.client().admin().listShards(Streams.CLICKS).stream()
+                .filter(ShardDescription::isOpen)
+                .sorted(Comparator.comparing(shard -> shard.range().start()))
+                .toList();
+    }
+
+    private Optional<BooleanSupplier> addPartition(String topic) {
+        int before = partitions(topic).size();
+        return before >= MOST_SHARDS
+                ? Optional.empty()
+                : Optional.of(() -> {
+                    boolean done = partitions(topic).size() > before;
+                    if (!done) {
+                        cluster.client().topics().grow(topic, before + 1);
+                    }
+                    return done;
+                });
+    }
+
+    /** The move counts once another group takes the writes. Its copy may last into the next round. */
+    private BooleanSupplier move(String stream, int choice) {
+        List<Integer> active = partitions(stream).stream()
+                .filter(partition -> !partition.idle())
+                .map(TopicDescription.Partition::number)
+                .toList();
+        int partition = active.get(choice % active.size());
+        int source = groupOf(stream, partition);
+        return () -> {
+            if (groupOf(stream, partition) != source) {
+                return true;
+            }
+            OperationsClient operations = cluster.client().operations();
+            List<Integer> targets = operations.balance().groups().stream()
+                    .filter(group -> group.number() != source && !group.retiring())
+                    .map(BalanceDescription.Group::number)
+                    .toList();
+            operations.movePartition(stream, partition, targets.get(choice / active.size() % targets.size()));
+            return false;
+        };
+    }
+
+    private int groupOf(String stream, int partition) {
+        List<TopicDescription.Shard> chain = partitions(stream).get(partition).shards();
+        String first = chain.get(0).shardId();
+        return cluster.client().admin().listShards(stream).stream()
+                .filter(shard -> shard.shardId().equals(first))
+                .findFirst()
+                .orElseThrow()
+                .group();
+    }
+
+    private List<TopicDescription.Partition> partitions(String stream) {
+        return cluster.client().topics().describe(stream).partitions();
+    }
+}

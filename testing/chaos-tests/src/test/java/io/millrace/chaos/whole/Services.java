@@ -1,0 +1,49 @@
+package io.millrace.chaos.whole;
+
+import io.millrace.testkit.FakeVault;
+import io.millrace.testkit.LocalPostgres;
+import io.millrace.testkit.S3Proxy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The systems on which the cluster depends. */
+record Services(Path directory, FakeVault vault, S3Proxy bucket, LocalPostgres postgres) {
+    static Services start(Path directory, Loops owner) throws IOException {
+        Path store = directory.resolve("data").resolve("store");
+        Files.createDirectories(store.resolve("records"));
+        Files.createDirectories(directory.resolve("delivered"));
+        return new Services(
+                directory,
+                owner.own(new FakeVault("millrace")),
+                owner.own(S3Proxy.start(store)),
+                owner.own(new LocalPostgres()));
+    }
+
+    /** Returns the settings that release 4654069 knows too. */
+    Map<String, String> releasedSettings() throws IOException {
+        Map<String, String> settings = new HashMap<>(vault.settings(directory.resolve("token")));
+        settings.put("encryption.encrypt-new-streams", "true");
+        settings.put("delivery.allowed-hosts", "['http://127.0.0.1:*']");
+        settings.put("delivery.places", "['" + directory.resolve("delivered") + "']");
+        // With short logs and a small cache, a light load also reaches checkpoints and reads from the disk.
+        settings.put("raft.flush-interval", "15s");
+        settings.put("raft.segment-size", "1MiB");
+        settings.put("raft.keep-log", "2MiB");
+        settings.put("memory.tail-cache", "1MiB");
+        return settings;
+    }
+
+    Map<String, String> settings() throws IOException {
+        Map<String, String> settings = releasedSettings();
+        settings.put("tier.place", "records=" + bucket.url());
+        settings.put("tier.local-retention", "15s");
+        settings.put("cleaner.interval", "5s");
+        settings.put("delivery.iceberg.catalog", postgres.url());
+        settings.put("delivery.iceberg.user", LocalPostgres.USER);
+        settings.put("delivery.iceberg.access-key", LocalPostgres.PASSWORD);
+        return settings;
+    }
+}

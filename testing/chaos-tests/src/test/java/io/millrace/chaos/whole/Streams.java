@@ -1,0 +1,50 @@
+package io.millrace.chaos.whole;
+
+import io.millrace.client.MillraceClient;
+import io.millrace.client.QueueSettings;
+import io.millrace.client.StartPosition;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** The streams of the history. The servers encrypt all of them. */
+final class Streams {
+    /** A tiered topic, which transactions write. */
+    static final String ORDERS = "orders";
+    /** A compacted topic, which the same transactions write. */
+    static final String BALANCES = "balances";
+    /** A tiered stream, which Kinesis clients write. */
+    static final String CLICKS = "clicks";
+    /** A standalone queue, which SQS clients write. */
+    static final String JOBS = "jobs.fifo";
+
+    static final List<String> TOPICS = List.of(ORDERS, BALANCES);
+    static final List<String> TIERED = List.of(ORDERS, CLICKS);
+    static final List<String> ALL = List.of(ORDERS, BALANCES, CLICKS);
+
+    private Streams() {}
+
+    static void create(MillraceClient client, Waits waits) {
+        Map<String, String> compacted =
+                Map.of("cleanup.policy", "compact", "segment.ms", "5000", "min.cleanable.dirty.ratio", "0.1");
+        waits.create(ORDERS, () -> client.topics().create(ORDERS, 2, Map.of()));
+        waits.create(BALANCES, () -> client.topics().create(BALANCES, 2, compacted));
+        waits.create(CLICKS, () -> client.admin().createStream(CLICKS, 2));
+        ALL.forEach(stream -> client.admin().awaitActive(stream, Waits.LIMIT));
+        QueueSettings ordered = QueueSettings.defaults()
+                .withOrdered(true)
+                .withMaxReceiveCount(0)
+                .withVisibilityTimeout(Duration.ofSeconds(10));
+        waits.create(JOBS, () -> client.queues().create(JOBS, ordered));
+        for (String stream : TIERED) {
+            waits.create(
+                    queueOver(stream),
+                    () -> client.queues()
+                            .createOverStream(queueOver(stream), stream, StartPosition.trimHorizon(), ordered));
+        }
+    }
+
+    static String queueOver(String stream) {
+        return stream + "-queue";
+    }
+}

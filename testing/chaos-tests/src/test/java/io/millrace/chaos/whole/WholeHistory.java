@@ -1,0 +1,221 @@
+package io.millrace.chaos.whole;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.chaos.accounting.LedgerChecker;
+import io.millrace.chaos.check.Finding;
+import io.millrace.client.TierDescription;
+import io.millrace.local.LocalCluster;
+import io.millrace.testkit.FileSearch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.regex.Pattern;
+
+/** The course of one history: load and faults, a check, a restore, more load, and a second check. For one thread. */
+final class WholeHistory {
+    /**
+     * What a history does.
+     *
+     * @param rounds the rounds to play, of which none begins once {@code duration} has passed
+     * @param release the class path of the release on which the cluster starts, if it is to be upgraded
+     */
+    record Plan(String name, long seed, Iterator<Round> rounds, Duration duration, Optional<String> release) {}
+
+    private static final int ROUNDS_PER_REPLAY = 3;
+    private static final Pattern CLEANED = Pattern.compile("(?m)^millrace_cleaner_removed_records_total\\S* [1-9]");
+
+    private final Plan plan;
+    private final Path directory;
+    private final Journal journal;
+    private final Waits waits;
+    private final SplittableRandom random;
+    private final Cluster cluster;
+    private final MirrorSite mirror;
+    private final Destinations destinations;
+    private final Backups backups;
+    private final Operations operations;
+    private final Faults faults;
+
+    private WholeHistory(Plan plan, Path directory, Journal journal, Loops owner) throws IOException {
+        this.plan = plan;
+        this.directory = directory;
+        this.journal = journal;
+        waits = new Waits(journal);
+        random = new SplittableRandom(plan.seed());
+        Services services = Services.start(directory, owner);
+        cluster = owner.own(new Cluster(services, waits));
+        mirror = owner.own(new MirrorSite(services, journal, waits));
+        destinations = owner.own(new Destinations(services, cluster, journal, waits));
+        backups = new Backups(directory, cluster, journal);
+        operations = new Operations(cluster, backups, journal, waits);
+        faults = new Faults(services, cluster, operations, journal, waits, random.split());
+    }
+
+    /** Returns the findings. A history that breaks off is still checked and summarized. */
+    static List<Finding> run(Plan plan) throws IOException {
+        String name = plan.name() + "-" + plan.seed();
+        Path directory = Path.of(System.getProperty("chaos.histories", "target/histories"), name)
+                .toAbsolutePath();
+        LocalCluster.deleteTree(directory);
+        Journal journal = new Journal(Files.createDirectories(directory));
+        Verdict verdict = new Verdict(journal);
+        Resources resources = new Resources(directory, journal);
+        try (Loops owner = new Loops(journal)) {
+            WholeHistory history = new WholeHistory(plan, directory, journal, owner);
+            history.runOriginal(verdict, resources);
+            history.runRestored(verdict);
+        } catch (Exception | AssertionError e) {
+            journal.fail("The history broke off", e);
+            verdict.check("After the error");
+        }
+        String summary = verdict.summary(name) + resources.report();
+        Files.writeString(directory.resolve("summary.txt"), summary);
+        System.out.println(summary);
+        return verdict.findings();
+    }
+
+    private void runOriginal(Verdict verdict, Resources resources) throws Exception {
+        cluster.launch(plan.release());
+        cluster.awaitHealthy();
+        journal.note("The cluster has started.");
+        Streams.create(cluster.client(), waits);
+        destinations.startFunctions();
+        destinations.startPostgres();
+        try (Readers readers = new Readers(cluster, journal)) {
+            readers.consume(kafkaProtocol());
+            if (plan.release().isPresent()) {
+                upgrade();
+            }
+            try (Load load = new Load(cluster, journal, true, random)) {
+                mirror.copyFrom(cluster);
+                destinations.startIceberg();
+                mirror.readCopies(readers);
+                waits.forWrites();
+                playRounds(resources);
+                awaitBackgroundWork();
+                load.finish(waits);
+            }
+            readBack(readers);
+        }
+        verdict.check("Before the restore");
+    }
+
+    private void upgrade() throws IOException {
+        try (Load load = new Load(cluster, journal, false, random)) {
+            waits.forWrites();
+            operations.prepare(Round.Operation.SPLIT, 0).run();
+            for (Server server : cluster.controllers()) {
+                awaitRecovery();
+                journal.count("UPGRADE", server.id());
+                cluster.upgrade(server);
+            }
+            waits.accepted(
+                    "the upgrade is finalized",
+                    () -> cluster.client().operations().finalizeUpgrade());
+            waits.accepted(
+                    "cleaning is confirmed", () -> cluster.client().topics().startCleaning(Streams.BALANCES));
+            awaitRecovery();
+            load.finish(waits);
+        }
+    }
+
+    private void playRounds(Resources resources) throws Exception {
+        long end = journal.now() + plan.duration().toMillis();
+        for (int number = 1; plan.rounds().hasNext() && journal.now() < end; number++) {
+            Round round = plan.rounds().next();
+            journal.note(number + ". " + round);
+            try (Readers replay = new Readers(cluster, journal)) {
+                if (number % ROUNDS_PER_REPLAY == 0) {
+                    replay.replay("replay " + number, Streams.ALL.get(random.nextInt(Streams.ALL.size())));
+                }
+                faults.play(round);
+                replay.cutOff(awaitRecovery());
+            }
+            for (Server server : cluster.members()) {
+                resources.sample(server);
+            }
+            mirror.sample(resources);
+        }
+        if (!journal.events().containsKey(Round.Operation.BACKUP.name())) {
+            operations.prepare(Round.Operation.BACKUP, 0).run();
+        }
+    }
+
+    /** Without this wait, the next restart could revive an output that has stopped, and hide the stall. */
+    private long awaitRecovery() {
+        cluster.awaitHealthy();
+        waits.forWrites();
+        return waits.forOutputs();
+    }
+
+    /** The check would say nothing about the tier and the cleaner if they had not removed any records. */
+    private void awaitBackgroundWork() {
+        waits.until(
+                "records have left the disks",
+                () -> cluster.client().operations().tier().streams().stream()
+                        .filter(stream -> stream.tieredBytes() > stream.localBytes())
+                        .map(TierDescription.TieredStream::name)
+                        .toList()
+                        .containsAll(Streams.TIERED));
+        waits.until(
+                "the cleaner has removed records",
+                () -> cluster.members().stream()
+                        .anyMatch(server ->
+                                CLEANED.matcher(server.page("/metrics")).find()));
+        waits.untilNone(
+                "all moves have ended",
+                () -> cluster.client().operations().balance().moves());
+    }
+
+    private void runRestored(Verdict verdict) throws IOException {
+
+        assertThat(FileSearch.filesWith(directory.resolve("data"), Draft.MARKER))
+                .as("plain text on disks, in the bucket or in backups")
+                .isEmpty();
+        backups.restore();
+        waits.accepted(
+                "the tier is adopted", () -> cluster.client().operations().adoptTier(true));
+        try (Readers readers = new Readers(cluster, journal)) {
+            readers.consume(kafkaProtocol());
+            try (Load load = new Load(cluster, journal, true, random)) {
+                mirror.startOver();
+                mirror.readCopies(readers);
+                waits.forWrites();
+                operations
+                        .prepare(Round.Operation.SPLIT, random.nextInt(Integer.MAX_VALUE))
+                        .run();
+                operations
+                        .prepare(Round.Operation.MOVE, random.nextInt(Integer.MAX_VALUE))
+                        .run();
+                load.finish(waits);
+            }
+            readBack(readers);
+        }
+        verdict.check("After the restore");
+    }
+
+    private void readBack(Readers readers) {
+        journal.note("The writers have finished.");
+        readers.readBack();
+        waits.forOutputs();
+        // Only the checker knows which restored records, and which records with unknown outcomes, are still due.
+        waits.untilNone(
+                "no record is outstanding",
+                () -> LedgerChecker.check(journal.ledger()).stream()
+                        .filter(finding -> Set.of("lost", "phantom").contains(finding.kind()))
+                        .toList());
+        destinations.scanIceberg();
+        cluster.awaitHealthy();
+    }
+
+    private String kafkaProtocol() {
+        return plan.seed() % 2 == 0 ? "consumer" : "classic";
+    }
+}

@@ -1,0 +1,57 @@
+package io.millrace.chaos.whole;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.testkit.Needs;
+import io.millrace.testkit.Tool;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/** Runs all features together under faults, and accounts for every record in every output. */
+@Needs(Tool.POSTGRESQL)
+@EnabledOnOs(OS.LINUX)
+class WholeProductIT {
+    private static final long SEED = Long.getLong("whole.seed", 1);
+    private static final Duration DURATION = Duration.ofMinutes(Long.getLong("whole.minutes", 20));
+
+    @Test
+    void shortHistory() throws IOException {
+        var plan = new WholeHistory.Plan(
+                "whole-short", SEED, Round.SHORT.iterator(), Duration.ofHours(1), Optional.empty());
+
+        assertThat(WholeHistory.run(plan)).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void longHistory() throws IOException {
+        assertThat(WholeHistory.run(seeded("whole-long", Optional.empty()))).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    @EnabledIfSystemProperty(named = "upgrade.class-path", matches = ".+")
+    void upgradeHistory() throws IOException {
+        Optional<String> release = Optional.of(System.getProperty("upgrade.class-path"));
+
+        assertThat(WholeHistory.run(seeded("whole-upgrade", release))).isEmpty();
+    }
+
+    private static WholeHistory.Plan seeded(String name, Optional<String> release) {
+        Random random = new Random(SEED);
+        Iterator<Round> rounds = Stream.generate(() -> Round.shuffled(random))
+                .flatMap(List::stream)
+                .iterator();
+        return new WholeHistory.Plan(name, SEED, rounds, DURATION, release);
+    }
+}
