@@ -31,6 +31,8 @@ final class Uploader {
     private static final Logger LOG = LoggerFactory.getLogger(Uploader.class);
     private static final int MAX_CHUNK_BYTES = 1 << 20;
     private static final int MIN_CHUNKS = 4;
+    /** A shard takes its objects along when it moves, and the logs of two groups have the same indexes. */
+    private static final long IDS_PER_GROUP = 10_000_000_000_000L;
 
     private final ClusterView view;
     private final DataKeys keys;
@@ -113,7 +115,9 @@ final class Uploader {
     }
 
     private Upload plan(GroupReplica replica, ObjectDraft draft, PlanObject.Builder plan) {
-        long id = log.commit(replica, TierCommand.newBuilder().setPlan(plan.setObject(draft.row())));
+        long base = Math.multiplyExact(IDS_PER_GROUP, replica.group().value());
+        plan.setObject(draft.row().toBuilder().setId(base));
+        long id = base + log.commit(replica, TierCommand.newBuilder().setPlan(plan));
         return new Upload(
                 draft, plan.setObject(draft.row().toBuilder().setId(id)).build());
     }

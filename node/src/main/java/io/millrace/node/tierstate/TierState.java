@@ -150,7 +150,9 @@ public final class TierState {
             Optional<String> rejection = check(plan, row.getTieredBelow());
             if (rejection.isEmpty()) {
                 PlanObject planned = plan.toBuilder()
-                        .setObject(object.toBuilder().setId(logIndex).setState(ObjectState.OBJECT_STATE_PLANNED))
+                        .setObject(object.toBuilder()
+                                .setId(object.getId() + logIndex)
+                                .setState(ObjectState.OBJECT_STATE_PLANNED))
                         .build();
                 if (plan.getReplacesId() == 0) {
                     abandon(row.getPlan());

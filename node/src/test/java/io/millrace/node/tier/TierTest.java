@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.node.fake.Samples;
 import io.millrace.node.reader.Page;
@@ -82,6 +83,23 @@ class TierTest {
         world.store.faults = () -> Fault.NONE;
         world.tierAll();
         assertThat(world.offsets().local()).isEqualTo(400);
+        assertAllReadable();
+    }
+
+    /** Caches, deletions and names rely on the ID, also after a shard has moved with its objects. */
+    @Test
+    void twoGroupsNeverGiveAShardTheSameObjectId() {
+        List<Long> ids = new ArrayList<>();
+        start(1);
+        world.tierAll();
+        world.rows().forEach(row -> ids.add(row.getId()));
+        world.close();
+
+        world = new TieredWorld(directory.resolve("other"), 1, 10_000, new GroupId(4));
+        write(40, 10, 100);
+        world.tierAll();
+
+        assertThat(world.rows()).extracting(ObjectRow::getId).hasSameSizeAs(ids).doesNotContainAnyElementsOf(ids);
         assertAllReadable();
     }
 

@@ -92,9 +92,7 @@ import java.util.function.UnaryOperator;
 
 /** A tiered shard on real replicas, whose log, leader, store and time a test controls. It remembers every record. */
 final class TieredWorld implements AutoCloseable {
-    static final GroupId GROUP = ReplicaRig.GROUP;
-    static final ShardInfo SHARD = new ShardInfo(10, new ShardId(0), HashKeyRange.ALL, GROUP, 1000, List.of(), 0, -1);
-    static final long UID = SHARD.uid();
+    static final long UID = 10;
     static final Duration LOCAL_RETENTION = Duration.ofMinutes(10);
     static final Duration DELETE_AFTER = Duration.ofHours(2);
     static final Duration RETENTION = Duration.ofHours(24);
@@ -115,6 +113,7 @@ final class TieredWorld implements AutoCloseable {
     double diskFill;
     int leader;
 
+    private final GroupId group;
     private final List<GroupCommand> log = new ArrayList<>();
     private final MasterKeys masterKeys =
             MasterKeys.ofKeyring(() -> List.of("the passphrase of the tests"), env.random("keyring"));
@@ -124,6 +123,12 @@ final class TieredWorld implements AutoCloseable {
     record Seen(long offset, String key, String value, long arrivalMillis, long timestampMillis) {}
 
     TieredWorld(Path directory, int replicas, int objectBytes) {
+        this(directory, replicas, objectBytes, ReplicaRig.GROUP);
+    }
+
+    TieredWorld(Path directory, int replicas, int objectBytes, GroupId group) {
+        this.group = group;
+        ShardInfo shard = new ShardInfo(UID, new ShardId(0), HashKeyRange.ALL, group, 1000, List.of(), 0, -1);
         settings = new TierSettings(64 << 20, 0, objectBytes);
         for (int i = 0; i < replicas; i++) {
             servers.add(new Server(i, directory.resolve("node" + i)));
@@ -131,11 +136,11 @@ final class TieredWorld implements AutoCloseable {
         learn(
                 MetadataRecords.cluster(cluster),
                 MetadataRecords.group(
-                        GROUP,
+                        group,
                         servers.stream().map(server -> server.view.self()).toList()),
                 Samples.stream(StreamStatus.ACTIVE),
-                Samples.record(SHARD));
-        commit(Samples.open(SHARD));
+                Samples.record(shard));
+        commit(Samples.open(shard));
     }
 
     void learn(MetadataRecord... records) {
@@ -335,11 +340,14 @@ final class TieredWorld implements AutoCloseable {
             rig = new ReplicaRig(directory);
             Object proposals = overriding(
                     CommandLog.class,
-                    new FakeLog(GROUP, view.self(), bytes -> new GroupResult.Done()),
+                    new FakeLog(group, view.self(), bytes -> new GroupResult.Done()),
                     Map.of(
                             "propose", arguments -> propose((ByteBuffer) arguments[0]),
                             "leadership", arguments -> new Leadership(1, new NodeId("n" + leader), leader == number)));
-            replica = overriding(GroupReplica.class, rig.replica, Map.of("log", arguments -> proposals));
+            replica = overriding(
+                    GroupReplica.class,
+                    rig.replica,
+                    Map.of("log", arguments -> proposals, "group", arguments -> group));
             view.replica(replica);
             keys = new DataKeys(view::image, masterKeys, env.time(), env.random("nonces" + number));
             tier = new Tier(
