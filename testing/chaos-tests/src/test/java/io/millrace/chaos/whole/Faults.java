@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Plays the rounds of a history. For one thread. */
 final class Faults {
@@ -47,22 +47,27 @@ final class Faults {
                 .toList();
         Server victim = candidates.get(random.nextInt(candidates.size()));
         cluster.awaitDispensable(victim);
-        ScheduledExecutorService operators =
-                Executors.newScheduledThreadPool(round.operations().size());
+        ExecutorService operators =
+                Executors.newFixedThreadPool(round.operations().size());
+        AtomicBoolean over = new AtomicBoolean();
         try {
-            List<Runnable> tasks = new ArrayList<>();
-            for (Round.Operation operation : round.operations()) {
-                int choice = random.nextInt(Integer.MAX_VALUE);
-                waits.accepted(operation + " is prepared", () -> tasks.add(operations.prepare(operation, choice)));
-            }
             List<Future<?>> running = new ArrayList<>();
-            tasks.forEach(task -> running.add(
-                    operators.schedule(task, random.nextInt(OPERATION_SPREAD_MILLIS), TimeUnit.MILLISECONDS)));
+            for (Round.Operation operation : round.operations()) {
+                SplittableRandom own = random.split();
+                running.add(operators.submit(() -> {
+                    do {
+                        Thread.sleep(own.nextInt(OPERATION_SPREAD_MILLIS));
+                        operations.perform(operation, own.nextInt(Integer.MAX_VALUE));
+                    } while (operation == Round.Operation.KEEP_MOVING && !over.get());
+                    return null;
+                }));
+            }
             // The fault strikes before some operations, and in the middle of others.
             Thread.sleep(random.nextInt(OPERATION_SPREAD_MILLIS));
             Runnable endOutage = begin(round.outage());
             strike(round.fault(), victim);
             endOutage.run();
+            over.set(true);
             for (Future<?> operation : running) {
                 operation.get();
             }

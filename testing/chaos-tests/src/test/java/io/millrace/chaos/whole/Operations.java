@@ -7,11 +7,13 @@ import io.millrace.client.TopicDescription;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /** Reshards, moves and backs up streams. Faults reject some calls, so each is repeated until its effect shows. Thread-safe. */
 final class Operations {
     private static final int MOST_SHARDS = 4;
+    private static final int LONGEST_MOVABLE_CHAIN = 64;
 
     private final Cluster cluster;
     private final Backups backups;
@@ -26,18 +28,28 @@ final class Operations {
     }
 
     /**
-     * Chooses the operation's subject while the cluster is healthy, and returns the task that performs it.
+     * Performs an operation, unless the streams have reached its limit.
      *
-     * @param choice a random number that is not negative
+     * @param choice a random number that is not negative, which selects the subject
      */
-    Runnable prepare(Round.Operation operation, int choice) {
+    void perform(Round.Operation operation, int choice) {
+        AtomicReference<Optional<BooleanSupplier>> attempt = new AtomicReference<>();
+        waits.accepted(operation + " has a subject", () -> attempt.set(choose(operation, choice)));
+        attempt.get().ifPresent(step -> {
+            waits.until(operation + " is done", step);
+            journal.count(operation == Round.Operation.KEEP_MOVING ? "MOVE" : operation.name(), "");
+        });
+    }
+
+    /** Returns one attempt at the operation, which tells whether it is done. */
+    private Optional<BooleanSupplier> choose(Round.Operation operation, int choice) {
         String stream = Streams.ALL.get(choice % Streams.ALL.size());
         int rest = choice / Streams.ALL.size();
-        Optional<BooleanSupplier> attempt = switch (operation) {
+        return switch (operation) {
             case SPLIT -> split(rest);
             case MERGE -> merge(rest);
             case ADD_PARTITION -> addPartition(Streams.TOPICS.get(rest % Streams.TOPICS.size()));
-            case MOVE -> Optional.of(move(stream, rest));
+            case MOVE, KEEP_MOVING -> move(stream, rest);
             case BACKUP -> Optional.of(backups::take);
             case REWRAP ->
                 Optional.of(() -> {
@@ -45,10 +57,6 @@ final class Operations {
                     return true;
                 });
         };
-        return () -> attempt.ifPresent(step -> {
-            waits.until(operation + " is done", step);
-            journal.count(operation.name(), "");
-        });
     }
 
     private Optional<BooleanSupplier> split(int choice) {
@@ -115,14 +123,17 @@ final class Operations {
     }
 
     /** The move counts once another group takes the writes. Its copy may last into the next round. */
-    private BooleanSupplier move(String stream, int choice) {
+    private Optional<BooleanSupplier> move(String stream, int choice) {
         List<Integer> active = partitions(stream).stream()
-                .filter(partition -> !partition.idle())
+                .filter(partition -> !partition.idle() && partition.shards().size() < LONGEST_MOVABLE_CHAIN)
                 .map(TopicDescription.Partition::number)
                 .toList();
+        if (active.isEmpty()) {
+            return Optional.empty();
+        }
         int partition = active.get(choice % active.size());
         int source = groupOf(stream, partition);
-        return () -> {
+        return Optional.of(() -> {
             if (groupOf(stream, partition) != source) {
                 return true;
             }
@@ -133,7 +144,7 @@ final class Operations {
                     .toList();
             operations.movePartition(stream, partition, targets.get(choice / active.size() % targets.size()));
             return false;
-        };
+        });
     }
 
     private int groupOf(String stream, int partition) {

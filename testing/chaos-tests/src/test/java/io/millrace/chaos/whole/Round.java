@@ -31,6 +31,8 @@ record Round(Fault fault, Outage outage, List<Operation> operations) {
         MERGE,
         ADD_PARTITION,
         MOVE,
+        /** One move follows another until the fault and the outage are over. */
+        KEEP_MOVING,
         BACKUP,
         REWRAP
     }
@@ -55,9 +57,15 @@ record Round(Fault fault, Outage outage, List<Operation> operations) {
     private static Round around(Fault fault, Random random) {
         boolean restarts = Set.of(Fault.KILL, Fault.RESTART, Fault.LOSE_DISK).contains(fault);
         List<Outage> outages = restarts ? List.of(Outage.values()) : List.of(Outage.NONE, Outage.BUCKET);
-        List<Operation> operations = new ArrayList<>(List.of(Operation.values()));
-        operations.add(Operation.MOVE);
-        Collections.shuffle(operations, random);
-        return new Round(fault, outages.get(random.nextInt(outages.size())), List.copyOf(operations.subList(0, 4)));
+        List<Operation> operations = List.of(
+                Operation.KEEP_MOVING,
+                oneOf(List.of(Operation.SPLIT, Operation.MERGE), random),
+                oneOf(List.of(Operation.ADD_PARTITION, Operation.REWRAP), random),
+                oneOf(List.of(Operation.BACKUP, Operation.REWRAP), random));
+        return new Round(fault, oneOf(outages, random), operations);
+    }
+
+    private static <T> T oneOf(List<T> choices, Random random) {
+        return choices.get(random.nextInt(choices.size()));
     }
 }

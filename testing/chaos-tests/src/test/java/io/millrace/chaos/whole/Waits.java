@@ -42,7 +42,7 @@ final class Waits {
                     } catch (MillraceException | UncheckedIOException e) {
                         last.set(List.of(e));
                     }
-                    if (journal.now() - noted.get() > NOTE_MILLIS) {
+                    if (!last.get().isEmpty() && journal.now() - noted.get() > NOTE_MILLIS) {
                         noted.set(journal.now());
                         journal.note("Waiting until " + what + ": " + last);
                     }

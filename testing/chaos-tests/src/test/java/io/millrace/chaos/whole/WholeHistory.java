@@ -110,7 +110,7 @@ final class WholeHistory {
     private void upgrade() throws IOException {
         try (Load load = new Load(cluster, journal, false, random)) {
             waits.forWrites();
-            operations.prepare(Round.Operation.SPLIT, 0).run();
+            operations.perform(Round.Operation.SPLIT, 0);
             for (Server server : cluster.controllers()) {
                 awaitRecovery();
                 journal.count("UPGRADE", server.id());
@@ -144,7 +144,7 @@ final class WholeHistory {
             mirror.sample(resources);
         }
         if (!journal.events().containsKey(Round.Operation.BACKUP.name())) {
-            operations.prepare(Round.Operation.BACKUP, 0).run();
+            operations.perform(Round.Operation.BACKUP, 0);
         }
     }
 
@@ -188,12 +188,8 @@ final class WholeHistory {
                 mirror.startOver();
                 mirror.readCopies(readers);
                 waits.forWrites();
-                operations
-                        .prepare(Round.Operation.SPLIT, random.nextInt(Integer.MAX_VALUE))
-                        .run();
-                operations
-                        .prepare(Round.Operation.MOVE, random.nextInt(Integer.MAX_VALUE))
-                        .run();
+                operations.perform(Round.Operation.SPLIT, random.nextInt(Integer.MAX_VALUE));
+                operations.perform(Round.Operation.MOVE, random.nextInt(Integer.MAX_VALUE));
                 load.finish(waits);
             }
             readBack(readers);
