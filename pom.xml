@@ -197,6 +197,11 @@
     <it.order>reversealphabetical</it.order>
     <!-- No class twice on a class path: "validate" in modules whose libraries no later module has. It opens every jar. -->
     <duplicate-classes.phase>none</duplicate-classes.phase>
+    <!-- Writes target/THIRD-PARTY.txt: "prepare-package" in modules whose libraries are distributed. -->
+    <third-party.phase>none</third-party.phase>
+    <third-party.skip>false</third-party.skip>
+    <!-- A jar that is distributed although it is not on the module's class path. -->
+    <third-party.extra-jar>none</third-party.extra-jar>
     <!-- The *IT classes that run besides ReleasedDataIT. The profiles system-tests, chaos and external-tools select all. -->
     <it.classes>**/*SmokeIT.java</it.classes>
     <!-- Tags of the integration tests that run only in the profiles chaos and external-tools. -->
@@ -866,6 +871,28 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
           <version>${maven-antrun-plugin.version}</version>
+          <executions>
+            <execution>
+              <id>third-party</id>
+              <phase>${third-party.phase}</phase>
+              <goals>
+                <goal>run</goal>
+              </goals>
+              <configuration>
+                <skip>${third-party.skip}</skip>
+                <target>
+                  <exec executable="${java.home}/bin/java" failonerror="true" taskname="licenses">
+                    <arg value="-XX:TieredStopAtLevel=1" />
+                    <arg file="${maven.multiModuleProjectDirectory}/deploy/licenses/ThirdParty.java" />
+                    <arg file="${maven.multiModuleProjectDirectory}" />
+                    <arg file="${project.build.directory}/THIRD-PARTY.txt" />
+                    <arg pathref="maven.runtime.classpath" />
+                    <arg value="${third-party.extra-jar}" />
+                  </exec>
+                </target>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -1092,13 +1119,6 @@
         </plugins>
       </build>
     </profile>
-    <!-- -Pdist package: the archive for plain servers, deploy/target/millrace-VERSION-dist.tar.gz. It is built, not tested. -->
-    <profile>
-      <id>dist</id>
-      <properties>
-        <maven.test.skip>true</maven.test.skip>
-      </properties>
-    </profile>
     <!-- -Dquick: plain javac, no tests, no checks; for the inner loop and the launcher. -->
     <profile>
       <id>quick</id>
@@ -1109,11 +1129,21 @@
       </activation>
       <properties>
         <maven.test.skip>true</maven.test.skip>
+        <third-party.skip>true</third-party.skip>
       </properties>
       <build>
         <!-- Its own directory: classes compiled without the checks must not pass for checked ones. -->
         <directory>${project.basedir}/target/quick</directory>
       </build>
+    </profile>
+    <!-- -Pdist package: the archive for plain servers, deploy/target/millrace-VERSION-dist.tar.gz. It is built, not tested. -->
+    <profile>
+      <id>dist</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <!-- An archive needs its licenses even with -Dquick, so this profile comes after that one. -->
+        <third-party.skip>false</third-party.skip>
+      </properties>
     </profile>
 
     <!-- Everything else. -->

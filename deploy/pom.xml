@@ -11,6 +11,10 @@
   <name>Millrace :: Deployment files</name>
   <description>Tests of the Kubernetes manifests, alert rules and dashboards beside this file, and the distribution for plain servers.</description>
 
+  <properties>
+    <third-party.phase>prepare-package</third-party.phase>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
@@ -33,6 +37,15 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+      </plugin>
+    </plugins>
+  </build>
 
   <profiles>
     <!-- ./mvnw -Pdist package: deploy/target/millrace-VERSION-dist.tar.gz -->

@@ -12,6 +12,11 @@
   <name>Millrace :: SQL</name>
   <description>The program behind "millrace sql", which runs queries on Apache Flink.</description>
 
+  <properties>
+    <third-party.phase>prepare-package</third-party.phase>
+    <third-party.extra-jar>${project.build.directory}/lib/frocksdbjni.jar</third-party.extra-jar>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
@@ -134,7 +139,7 @@
             <goals>
               <goal>copy</goal>
             </goals>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <configuration>
               <artifactItems>
                 <artifactItem>
@@ -157,6 +162,10 @@
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

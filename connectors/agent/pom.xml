@@ -12,6 +12,10 @@
   <name>Millrace :: Agent</name>
   <description>Sends the lines of log files and the messages of MQTT brokers to streams.</description>
 
+  <properties>
+    <third-party.phase>prepare-package</third-party.phase>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
@@ -43,6 +47,15 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+      </plugin>
+    </plugins>
+  </build>
 
   <profiles>
     <!-- ./mvnw -Pdist package: connectors/agent/target/millrace-agent-VERSION-dist.tar.gz -->

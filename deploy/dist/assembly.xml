@@ -77,6 +77,10 @@
       <source>../NOTICE</source>
     </file>
     <file>
+      <source>${project.build.directory}/THIRD-PARTY.txt</source>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>../CHANGELOG.md</source>
     </file>
     <file>

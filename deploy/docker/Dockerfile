@@ -8,6 +8,7 @@ COPY --chown=0:0 lib /opt/millrace/lib
 COPY --chown=0:0 app /opt/millrace/app
 # The class-data archive about halves the start time. It is valid for exactly this Java and these jars.
 RUN ["java", "@/opt/millrace/app/classes.options", "-Xshare:dump", "-Xmx512m", "-XX:+UseG1GC", "-XX:-UsePerfData", "-XX:SharedClassListFile=/opt/millrace/app/classes.list"]
+COPY --chown=0:0 licenses /opt/millrace
 # For people; the server itself needs no shell.
 COPY --chown=0:0 bin /usr/local/bin
 # An empty directory: a new volume takes its owner from it.

@@ -69,7 +69,7 @@ libraries=$(dirname "$jar")/lib
 
 context=$(mktemp -d)
 trap 'rm -rf "$context"' EXIT
-mkdir -p "$context/lib" "$context/app" "$context/bin" "$context/data"
+mkdir -p "$context/lib" "$context/app" "$context/bin" "$context/data" "$context/licenses"
 cp "$here/Dockerfile" "$context/"
 cp "$here/millrace.sh" "$context/bin/millrace"
 cp "$jar" "$home/tools/support/src/main/resources/io/millrace/local/jvm.options" "$context/app/"
@@ -80,6 +80,9 @@ for library in "$libraries"/*.jar; do
         *) cp "$library" "$context/lib/" ;;
     esac
 done
+cp "$home/LICENSE" "$home/NOTICE" "$context/licenses/"
+"${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 "$home/deploy/licenses/ThirdParty.java" \
+    "$home" "$context/licenses/THIRD-PARTY.txt" "$libraries"/*.jar
 cp "$home/deploy/dist/classes.list" "$context/app/"
 # The class-data archive needs the jars in one order, and the order of a wildcard depends on the host's file system.
 class_path=$(cd "$context" && printf '/opt/millrace/%s:' app/*.jar lib/*.jar)

@@ -54,5 +54,9 @@
     <file>
       <source>../../NOTICE</source>
     </file>
+    <file>
+      <source>${project.build.directory}/THIRD-PARTY.txt</source>
+      <fileMode>0644</fileMode>
+    </file>
   </files>
 </assembly>

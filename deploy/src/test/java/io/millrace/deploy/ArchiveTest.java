@@ -25,6 +25,7 @@ import org.w3c.dom.NodeList;
 /** The archives for plain servers, by their descriptions in dist/assembly.xml. */
 class ArchiveTest {
 
+    private static final String THIRD_PARTY = "THIRD-PARTY.txt";
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#]+)[^)]*\\)");
     /** Programs and files of the archive as a reader types them. */
     private static final Pattern TYPED =
@@ -125,7 +126,12 @@ class ArchiveTest {
         for (Map.Entry<String, Path> file : archive.files.entrySet()) {
             Path copy = unpacked.resolve(file.getKey());
             Files.createDirectories(copy.getParent());
-            Files.copy(file.getValue(), copy);
+            if (file.getKey().equals(THIRD_PARTY)) {
+                // The build writes it after the tests.
+                Files.createFile(copy);
+            } else {
+                Files.copy(file.getValue(), copy);
+            }
         }
         Files.createDirectories(unpacked.resolve("lib"));
         Path root = directory.resolve("root");
@@ -134,6 +140,7 @@ class ArchiveTest {
                 Map.of("DESTDIR", root.toString()),
                 List.of("sh", unpacked.resolve("install.sh").toString()));
         assertThat(installed).isEmpty();
+        assertThat(root.resolve("usr/share/doc")).isDirectoryRecursivelyContaining("glob:**/" + THIRD_PARTY);
 
         Path java = Files.createDirectories(directory.resolve("jdk/bin")).resolve("java");
         Files.writeString(java, """

@@ -42,6 +42,9 @@ final class ManualShell implements AutoCloseable {
         link("cli", ManualPage.ROOT.resolve("cli"));
         link("tools", ManualPage.ROOT.resolve("tools"));
         link("deploy/dist", ManualPage.ROOT.resolve("deploy/dist"));
+        link("deploy/licenses", ManualPage.ROOT.resolve("deploy/licenses"));
+        link("LICENSE", ManualPage.ROOT.resolve("LICENSE"));
+        link("NOTICE", ManualPage.ROOT.resolve("NOTICE"));
         link("deploy/k8s", ManualPage.ROOT.resolve("deploy/k8s"));
     }
 
