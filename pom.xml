@@ -127,8 +127,8 @@
     <slf4j.version>2.0.20</slf4j.version>
     <!-- That of jackson-dataformat-yaml, which tests use. -->
     <snakeyaml.version>2.5</snakeyaml.version>
-    <!-- The version that kafka-clients names. Nodes check with it that Kafka consumers can read a batch. -->
-    <zstd-jni.version>1.5.7-17</zstd-jni.version>
+    <!-- The latest patch of the version that kafka-clients names. Nodes check with it that Kafka consumers can read a batch. -->
+    <zstd-jni.version>1.5.7-29</zstd-jni.version>
     <!-- The newest generator with binaries for every platform; its code runs on newer gRPC. -->
     <grpc-codegen.version>1.83.1</grpc-codegen.version>
     <!-- Not ours: pinned so that every path of the dependency graph agrees. -->
