@@ -106,7 +106,7 @@
     <micrometer.version>1.15.12</micrometer.version>
     <pcollections.version>5.0.0</pcollections.version>
     <re2j.version>1.8</re2j.version>
-    <netty.version>4.2.20.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <!-- nimbus-jose-jwt: tokens of identity providers, their keys and signatures. Has no dependencies of its own. -->
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <!-- Parquet's writer has methods with classes of Hadoop in them, which only the compiler needs to see. -->
