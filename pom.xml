@@ -102,7 +102,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <!-- The Kafka port uses its generated message classes, which are not a supported API. Update it by hand. -->
     <kafka.version>4.4.0</kafka.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <micrometer.version>1.15.12</micrometer.version>
     <pcollections.version>5.0.0</pcollections.version>
     <re2j.version>1.8</re2j.version>
