@@ -90,7 +90,7 @@
     <guava.version>33.8.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <!-- For calls to hosts that users name: it lets the caller choose the addresses that it connects to. -->
-    <httpclient5.version>5.6.4</httpclient5.version>
+    <httpclient5.version>5.6.6</httpclient5.version>
     <iceberg.version>1.12.0</iceberg.version>
     <jackson.version>2.22.4</jackson.version>
     <!-- 2 goes with Jackson 3. -->
