@@ -116,7 +116,7 @@
     <prometheus.version>0.16.0</prometheus.version>
     <!-- As old as the Spring Boot lines in use have it: an application's newer one fits. -->
     <prometheus-metrics.version>1.3.10</prometheus-metrics.version>
-    <postgresql.version>42.7.13</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <protobuf.version>4.36.2</protobuf.version>
     <reactive-streams.version>1.0.4</reactive-streams.version>
     <!-- The generator. Its code runs with this version of protobuf-java and newer ones of the same major version, so the client goes with
