@@ -82,7 +82,7 @@
     <aircompressor.version>2.0.3</aircompressor.version>
     <armeria.version>1.40.0</armeria.version>
     <avro.version>1.12.2</avro.version>
-    <aws-sdk.version>2.57.8</aws-sdk.version>
+    <aws-sdk.version>2.57.13</aws-sdk.version>
     <caffeine.version>3.3.1</caffeine.version>
     <commons-io.version>2.22.0</commons-io.version>
     <eventstream.version>1.0.1</eventstream.version>
