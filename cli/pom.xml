@@ -107,17 +107,17 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>
-    <!-- The codecs of that consumer, in the versions that it names. "millrace migrate" reads with it too. -->
+    <!-- The codecs of that consumer, in the latest patches of the versions that it names. "millrace migrate" reads with it too. -->
     <dependency>
       <groupId>at.yawk.lz4</groupId>
       <artifactId>lz4-java</artifactId>
-      <version>1.11.2</version>
+      <version>1.11.4</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
-      <version>1.1.10.7</version>
+      <version>1.1.10.12</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
