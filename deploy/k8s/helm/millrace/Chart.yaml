@@ -1,6 +1,6 @@
 apiVersion: v2
 name: millrace
-description: A replicated stream store for Kinesis, Kafka and SQS clients
+description: A self-hosted stream store that serves Kafka and Kinesis clients from the same streams, with SQS queues and a schema registry
 type: application
 version: 0.1.0
 appVersion: 0.1.0-SNAPSHOT

@@ -39,19 +39,19 @@ create_namespace() {
     kube create secret generic jvm --from-literal='JAVA_TOOL_OPTIONS=-XX:MaxRAM=1g -XX:TieredStopAtLevel=1'
 }
 
-# The claim "backups", for a directory that all machines and namespaces share.
-create_backup_claim() {
-    install -d -o 10001 "$WORK/backups"
+# A claim with the given name, for a directory that all machines and namespaces share.
+create_claim() {
+    install -d -o 10001 "$WORK/$1"
     kube create -f - <<EOF
 apiVersion: v1
 kind: PersistentVolume
-metadata: {name: backups-$namespace}
-spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteMany], hostPath: {path: $WORK/backups}}
+metadata: {name: $1-$namespace}
+spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteMany], hostPath: {path: $WORK/$1}}
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim
-metadata: {name: backups}
-spec: {volumeName: backups-$namespace, storageClassName: "", accessModes: [ReadWriteMany], resources: {requests: {storage: 1Gi}}}
+metadata: {name: $1}
+spec: {volumeName: $1-$namespace, storageClassName: "", accessModes: [ReadWriteMany], resources: {requests: {storage: 1Gi}}}
 EOF
 }
 
@@ -64,13 +64,47 @@ uninstall() {
 # The production defaults: TLS, access keys, and one pod on each machine.
 step_install() {
     create_namespace millrace
-    create_backup_claim
+    create_claim backups
     helm install millrace $CHART -n "$namespace" "${WAIT[@]}" "${SMALL[@]}" \
         --set backup.schedule=@yearly,backup.to=test,backup.existingClaim=backups
 }
 
 step_test() {
     helm test millrace -n "$namespace" --logs
+}
+
+secret_value() {
+    kubectl -n millrace get secret "$1" -o "go-template={{index .data \"$2\" | base64decode}}"
+}
+
+# A second cluster, with a tier, a quota and an extra volume, mirrors the first.
+step_mirror() {
+    millrace stream create mirrored --shards 1
+    millrace put mirrored hello --key k
+    create_namespace copy
+    create_claim tier
+    kube create secret generic source-ca --from-literal="ca.crt=$(secret_value millrace-tls ca.crt)"
+    kube create secret generic source-key \
+        --from-literal="MILLRACE_FROM_ACCESS_KEY_ID=$(secret_value millrace-access-key access-key-id)" \
+        --from-literal="MILLRACE_FROM_SECRET_ACCESS_KEY=$(secret_value millrace-access-key secret-access-key)"
+    kube create secret generic vault --from-literal=token=dummy
+    helm install millrace $CHART -n "$namespace" "${WAIT[@]}" "${SMALL[@]}" --hide-notes -f - <<EOF
+tier: {existingClaim: tier}
+quotas: {users: {reports: {write: 5MiB/s}}}
+mirrors: {dr: {from: ["millrace-0.millrace.millrace.svc.cluster.local:7400"], envSecret: source-key, caSecret: source-ca}}
+extraVolumes: [{name: vault, secret: {secretName: vault}}]
+extraVolumeMounts: [{name: vault, mountPath: /etc/vault}]
+EOF
+    local end=$((SECONDS + 300))
+    until [ "$(millrace get mirrored --output raw --quiet)" = hello ]; do
+        [ $SECONDS -lt $end ] || { kube logs deployment/millrace-mirror-dr && false; }
+        sleep 5
+    done
+    expect "the quotas of reports" "$(millrace quota list | grep -c reports)" 1
+    expect "the tier's marker" "$(find "$WORK/tier" -type f -printf found -quit)" found
+    kube exec millrace-0 -c millrace -- sh -c '[ -r /etc/vault/token ]'
+    uninstall
+    namespace=millrace
 }
 
 step_load() {
@@ -137,7 +171,7 @@ step_restore() {
     uninstall
 
     create_namespace restored
-    create_backup_claim
+    create_claim backups
     helm install millrace $CHART -n "$namespace" "${WAIT[@]}" "${SMALL[@]}" --set restore.from=test,restore.existingClaim=backups --hide-notes
     expect "the restored records" "$(millrace get grpc --output raw --quiet | sort | cksum)" "$before"
     uninstall
@@ -151,7 +185,7 @@ step_dev() {
 }
 
 trap '[ $BASH_SUBSHELL -ne 0 ] || kubectl get events,pods -A -o wide >"$WORK/logs/objects.log"' ERR
-[ $# -ne 0 ] || set -- install test load grow upgrade shrink verify restore dev
+[ $# -ne 0 ] || set -- install test mirror load grow upgrade shrink verify restore dev
 for step; do
     echo "== $step (after $SECONDS s)"
     "step_$step"

@@ -48,6 +48,14 @@
 {{- if (.Values.registry).enabled }}
 {{- $_ := set $own "registry.port" 8081 }}
 {{- end }}
+{{- with .Values.tier }}
+{{- if or .place .existingClaim }}
+{{- $_ := set $own "tier.place" (.place | default "/mnt/tier") }}
+{{- end }}
+{{- with .localRetention }}
+{{- $_ := set $own "tier.local-retention" . }}
+{{- end }}
+{{- end }}
 {{- if eq .Values.logFormat "json" }}
 {{- $_ := set $own "log.format" "json" }}
 {{- end }}

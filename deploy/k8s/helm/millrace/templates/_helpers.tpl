@@ -122,6 +122,10 @@ envFrom:
   mountPath: /etc/millrace/external-tls
   readOnly: true
 {{- end }}
+{{- if (.Values.tier).existingClaim }}
+- name: tier
+  mountPath: /mnt/tier
+{{- end }}
 {{- range .Values.extraVolumeMounts }}
 - {{ toJson . }}
 {{- end }}
@@ -147,6 +151,11 @@ envFrom:
   secret:
     secretName: {{ quote . }}
     defaultMode: 288
+{{- end }}
+{{- with (.Values.tier).existingClaim }}
+- name: tier
+  persistentVolumeClaim:
+    claimName: {{ quote . }}
 {{- end }}
 {{- range .Values.extraVolumes }}
 - {{ toJson . }}

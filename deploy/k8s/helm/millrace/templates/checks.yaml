@@ -34,6 +34,18 @@
 {{- else if or $v.kafka.domain $v.kafka.annotations $v.kafka.bootstrapService }}
 {{- fail "kafka.domain, kafka.annotations and kafka.bootstrapService have no effect unless kafka.external is loadBalancer or nodePort" }}
 {{- end }}
+{{- with $v.tier }}
+{{- if and .place .existingClaim }}
+{{- fail "tier.place and tier.existingClaim exclude each other; set only one" }}
+{{- else if and .localRetention (not (or .place .existingClaim)) }}
+{{- fail "tier.localRetention has no effect without tier.place or tier.existingClaim" }}
+{{- end }}
+{{- end }}
+{{- range $name, $mirror := $v.mirrors }}
+{{- if and $mirror.caSecret (not (dig "tls" true $mirror)) }}
+{{- fail (printf "mirrors.%s.caSecret has no effect with tls=false; remove one of them" $name) }}
+{{- end }}
+{{- end }}
 {{- if ne (empty $v.backup.schedule) (empty $v.backup.to) }}
 {{- fail "backup.schedule and backup.to belong together; set both or neither" }}
 {{- end }}

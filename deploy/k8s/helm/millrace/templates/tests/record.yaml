@@ -28,43 +28,11 @@ spec:
           echo "read: $record"
           [ "$record" = hello ]
       env:
-        - name: MILLRACE_ENDPOINT
-          value: {{ include "millrace.endpoints" . }}
-        {{- if .Values.accessKey.enabled }}
-        - name: MILLRACE_ACCESS_KEY_ID
-          valueFrom:
-            secretKeyRef:
-              name: {{ include "millrace.accessKeySecret" . | quote }}
-              key: access-key-id
-        - name: MILLRACE_SECRET_ACCESS_KEY
-          valueFrom:
-            secretKeyRef:
-              name: {{ include "millrace.accessKeySecret" . | quote }}
-              key: secret-access-key
-        {{- else if .Values.authentication }}
-        - name: MILLRACE_CLUSTER_SECRET
-          valueFrom:
-            secretKeyRef:
-              name: {{ .Values.clusterSecret.existingSecret | default "millrace" | quote }}
-              key: cluster-secret
-        {{- end }}
+        {{- include "millrace.clientEnvironment" . | nindent 8 }}
       resources:
         requests: {cpu: 100m, memory: 512Mi}
         limits: {memory: 512Mi}
       volumeMounts:
-        - name: tmp
-          mountPath: /tmp
-        {{- if .Values.tls.required }}
-        - name: tls
-          mountPath: /etc/millrace/tls
-          readOnly: true
-        {{- end }}
+        {{- include "millrace.clientMounts" . | nindent 8 }}
   volumes:
-    - name: tmp
-      emptyDir: {}
-    {{- if .Values.tls.required }}
-    - name: tls
-      secret:
-        secretName: {{ quote .Values.tls.secretName }}
-        items: [{key: ca.crt, path: ca.crt}]
-    {{- end }}
+    {{- include "millrace.clientVolumes" . | nindent 4 }}

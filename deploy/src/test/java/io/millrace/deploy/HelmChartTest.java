@@ -156,6 +156,31 @@ class HelmChartTest {
         assertThat(fields(chart)).noneMatch(field -> field.contains("cluster.local"));
     }
 
+    @Test
+    @Needs(Tool.HELM)
+    void aTierQuotasAndMirrorsComeFromValues() throws IOException {
+        Path values = Files.writeString(directory.resolve("values.yaml"), """
+                accessKey: {enabled: false}
+                tier: {existingClaim: shared, localRetention: 6h}
+                quotas: {default: {write: 50MiB/s}, users: {reports: {streams: 2000000}}}
+                mirrors: {dr: {from: ["a.test:7400", "b.test:7400"], extraArgs: [--skip-schemas]}}
+                """);
+        List<Manifest> chart = Helm.render(directory, "shop", OWN_SECRETS, "--values=" + values);
+
+        assertThat(chart).allSatisfy(object -> assertThat(object.error()).isEmpty());
+        Manifest servers = Manifest.find(chart, "StatefulSet", "millrace");
+        assertThat(new PodTemplate(servers, "millrace-0").environment())
+                .containsEntry("MILLRACE_TIER_PLACE", "/mnt/tier")
+                .containsEntry("MILLRACE_TIER_LOCAL_RETENTION", "6h");
+        assertThat(servers.content().toString()).contains("claimName=shared", "mountPath=/mnt/tier");
+        Manifest quotas = Manifest.find(chart, "Job", "millrace-quotas");
+        assertThat(quotas.content().toString())
+                .contains("quota set '--default' --write 50MiB/s", "quota set 'reports' --streams 2000000");
+        Manifest mirror = Manifest.find(chart, "Deployment", "millrace-mirror-dr");
+        assertThat(mirror.content().toString())
+                .contains("mirror, run, dr, --from=a.test:7400,b.test:7400, --from-tls, --tls,", "--skip-schemas");
+    }
+
     private static void assertEqual(List<Manifest> overlay, List<Manifest> chart) {
         Set<String> inChart = fields(chart);
         // Only the chart has a configuration that changes with values.
@@ -243,6 +268,10 @@ class HelmChartTest {
                 "kafka.domain=example.com                          | no effect",
                 "kafka.external=portForward,kafka.enabled=false    | requires kafka.enabled",
                 "kafka.external=loadBalancer,kafka.domain=a.b,tls.required=false | exposes the cluster",
+                "tier.place=/a,tier.existingClaim=b                | set only one",
+                "tier.localRetention=1h                            | no effect",
+                "quotas.default.write=fast                         | fast",
+                "mirrors.dr.tls=false                              | from",
                 "storage.sise=1Gi                                  | sise",
                 "storage.size=200GB                                | 200GB",
                 "nodes.replicas=-1                                 | replicas",
