@@ -25,6 +25,7 @@ class BuiltInPolicyTest {
             "kinesis:PutRecord",
             "kinesis:PutRecords",
             "millrace:DescribeSchema",
+            "millrace:DescribeTransaction",
             "millrace:RegisterSchema",
             "millrace:WriteTransaction",
             "sqs:GetQueueAttributes",

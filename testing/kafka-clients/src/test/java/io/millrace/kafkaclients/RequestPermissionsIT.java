@@ -38,6 +38,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -212,6 +213,18 @@ class RequestPermissionsIT {
             }
         }
         assertThat(faults).isEmpty();
+    }
+
+    @Test
+    void theBuiltInProducerFindsItsTransactionCoordinator() {
+        NewAccessKey key = user("transactional");
+        operator.access().putIdentity(new IdentityDescription("user/transactional", List.of("Producer"), List.of()));
+        FindCoordinatorRequestData find = new FindCoordinatorRequestData();
+        find.setKey("payments").setKeyType(CoordinatorType.TRANSACTION.id());
+
+        try (RawClient client = connect(key)) {
+            assertThat(client.send(find, 3).orElseThrow().toString()).contains("errorCode=0");
+        }
     }
 
     @Test
