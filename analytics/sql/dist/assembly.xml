@@ -37,6 +37,9 @@
       <source>../../docs/sql-operations.md</source>
     </file>
     <file>
+      <source>../../docs/flink.md</source>
+    </file>
+    <file>
       <source>../../LICENSE</source>
     </file>
     <file>

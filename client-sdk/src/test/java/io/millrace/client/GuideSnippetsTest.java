@@ -58,7 +58,7 @@ class GuideSnippetsTest {
 
     /** These have none today; a new one needs a name above. */
     @ParameterizedTest
-    @ValueSource(strings = {"docs/migrating.md", "docs/concepts.md"})
+    @ValueSource(strings = {"docs/client-equivalents.md", "docs/concepts.md"})
     void guidesWithoutJavaHaveNone(String guide) throws IOException {
         assertThat(snippets(Files.readString(ROOT.resolve(guide)))).isEmpty();
     }

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/migrating.md against a real Kafka broker with TLS and SASL, and kills the copy ten times. */
+/** Runs the commands of docs/migrate-from-kafka.md against a real Kafka broker with TLS and SASL, and kills the copy ten times. */
 @Tag("long")
 class MigrationIT {
     private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -122,7 +122,7 @@ class MigrationIT {
     }
 
     private List<List<String>> commandsOfThePage(RealKafka kafka, KafkaCluster registry) throws IOException {
-        return Files.readAllLines(Path.of("../../docs/migrating.md")).stream()
+        return Files.readAllLines(Path.of("../../docs/migrate-from-kafka.md")).stream()
                 .map(String::strip)
                 .filter(line -> line.startsWith("millrace migrate --from kafka://"))
                 .map(line -> line.replace("millrace ", "")

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Moves a KCL application on a resharded stream from kinesalite to a cluster, with the command of docs/migrating.md, and from
+ * Moves a KCL application on a resharded stream from kinesalite to a cluster, with the command of docs/migrate-from-kinesis.md, and from
  * there to a mirror.
  */
 @Needs(Tool.NODE)
@@ -71,7 +71,7 @@ class KclMoveIT {
                             BigInteger.TWO.pow(127).toString()));
             put(url);
 
-            String migrate = Files.readAllLines(Path.of("../../docs/migrating.md")).stream()
+            String migrate = Files.readAllLines(Path.of("../../docs/migrate-from-kinesis.md")).stream()
                     .filter(line -> line.startsWith("millrace migrate --from kinesis://"))
                     .findFirst()
                     .orElseThrow();

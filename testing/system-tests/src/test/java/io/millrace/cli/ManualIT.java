@@ -49,8 +49,9 @@ class ManualIT {
     /** ConnectIT runs it, with Kafka Connect. */
     private static final String DEBEZIUM_PAGE = "docs/debezium.md";
 
-    /** MigrationIT and KclMoveIT run it, with Kafka and kinesalite. */
-    private static final String MIGRATION_PAGE = "docs/migrating.md";
+    /** MigrationIT and KclMoveIT run them, with Kafka and kinesalite. */
+    private static final List<String> MIGRATION_PAGES =
+            List.of("docs/migrate-from-kafka.md", "docs/migrate-from-kinesis.md");
 
     private static final String MIRROR_PAGE = "docs/disaster-recovery.md";
 
@@ -151,7 +152,7 @@ class ManualIT {
                 .filter(page -> !page.name().equals(ICEBERG_PAGE))
                 .filter(page -> !page.name().equals(SQL_PAGE))
                 .filter(page -> !page.name().equals(DEBEZIUM_PAGE))
-                .filter(page -> !page.name().equals(MIGRATION_PAGE))
+                .filter(page -> !MIGRATION_PAGES.contains(page.name()))
                 .filter(page -> !page.name().equals(MIRROR_PAGE))
                 .filter(page -> OTHER_CLIENTS.matcher(page.script()).find() == withOtherClients)
                 .toList();

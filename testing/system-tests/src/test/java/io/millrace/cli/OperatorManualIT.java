@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OperatorManualIT {
 
-    static final List<String> PAGES = List.of("docs/deploy.md", "docs/operate.md", "docs/security.md");
+    static final List<String> PAGES =
+            List.of("docs/deploy.md", "docs/kubernetes.md", "docs/operate.md", "docs/backup.md", "docs/security.md");
 
     private final SystemEnvironment environment = new SystemEnvironment();
     private Path directory;
@@ -47,6 +48,7 @@ class OperatorManualIT {
     @Test
     void operate() throws Exception {
         shell.type(ManualPage.read("docs/operate.md"), cluster.login("n1"), places());
+        shell.type(ManualPage.read("docs/backup.md"), cluster.login("n1"), places());
     }
 
     @Test
@@ -56,6 +58,7 @@ class OperatorManualIT {
             Map<String, String> places = new LinkedHashMap<>(pod.places());
             places.putAll(places());
             shell.type(ManualPage.read("docs/deploy.md"), cluster.login("n1"), places);
+            shell.type(ManualPage.read("docs/kubernetes.md"), cluster.login("n1"), places);
             places.put(ManualCluster.SETTINGS, pod.settings().toString());
             shell.type(ManualPage.read("docs/security.md"), pod.login(), places);
         }
