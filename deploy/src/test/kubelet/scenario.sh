@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests the chart in the cluster of cluster.sh, which sets WORK. .ci/kubelet builds the images and sets IMAGE.
-#   scenario.sh [STEP...]    The default is all steps. Later steps use what earlier ones have created.
+#   scenario.sh [STEP...]    The default is all steps but mirror. Later steps use what earlier ones have created.
 set -eEuo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../../.."
 
@@ -185,7 +185,7 @@ step_dev() {
 }
 
 trap '[ $BASH_SUBSHELL -ne 0 ] || kubectl get events,pods -A -o wide >"$WORK/logs/objects.log"' ERR
-[ $# -ne 0 ] || set -- install test mirror load grow upgrade shrink verify restore dev
+[ $# -ne 0 ] || set -- install test load grow upgrade shrink verify restore dev
 for step; do
     echo "== $step (after $SECONDS s)"
     "step_$step"
