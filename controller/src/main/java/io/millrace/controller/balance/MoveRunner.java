@@ -1,10 +1,10 @@
 package io.millrace.controller.balance;
 
-import io.millrace.common.id.GroupId;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.command.BalanceCommands;
 import io.millrace.proto.internal.v1.MoveStepRequest;

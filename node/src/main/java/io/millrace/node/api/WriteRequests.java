@@ -1,6 +1,5 @@
 package io.millrace.node.api;
 
-import io.millrace.common.record.ByteViews;
 import com.google.protobuf.ByteString;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.hash.HashKey;
@@ -8,6 +7,7 @@ import io.millrace.common.id.ProducerId;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.metadata.RecordDistribution;
 import io.millrace.common.metadata.StreamInfo;
+import io.millrace.common.record.ByteViews;
 import io.millrace.node.catalog.Constraints;
 import io.millrace.node.catalog.Refusals;
 import io.millrace.node.catalog.StreamCatalog;

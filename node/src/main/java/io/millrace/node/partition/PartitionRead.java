@@ -85,7 +85,8 @@ record PartitionRead(
         for (BlockSlice slice : page.slices()) {
             StoredBlock block = slice.block();
             RecordBatch batch = RecordBatch.of(BatchBlocks.asBatch(block.header(), block.bytes()));
-            parts.add(UnsafeByteOperations.unsafeWrap(batch.headerForConsumer(baseOffset + block.baseOffset(), block.header().arrivalMillis())));
+            parts.add(UnsafeByteOperations.unsafeWrap(batch.headerForConsumer(
+                    baseOffset + block.baseOffset(), block.header().arrivalMillis())));
             parts.add(UnsafeByteOperations.unsafeWrap(batch.storedRecords()));
             records += batch.count();
             if (batch.compression() == BatchCompression.ZSTD) {

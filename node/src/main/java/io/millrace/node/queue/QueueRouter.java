@@ -147,8 +147,9 @@ public final class QueueRouter {
             Channel channel = ClientInterceptors.intercept(
                     channels.to(leader), MetadataUtils.newAttachHeadersInterceptor(Callers.forwardingHeaders()));
             // The response is only passed on, which is not worth a thread switch.
-            CallOptions options = CallOptions.DEFAULT.withExecutor(Runnable::run).withDeadlineAfter(
-                    FORWARD_TIMEOUT.plus(call.extraTime()).toMillis(), TimeUnit.MILLISECONDS);
+            CallOptions options = CallOptions.DEFAULT
+                    .withExecutor(Runnable::run)
+                    .withDeadlineAfter(FORWARD_TIMEOUT.plus(call.extraTime()).toMillis(), TimeUnit.MILLISECONDS);
             return Reply.<A>to(reply ->
                             ClientCalls.asyncUnaryCall(channel.newCall(call.method(), options), request, reply))
                     .exceptionallyCompose(failure -> CompletableFuture.failedFuture(ofForwarding(failure)));

@@ -337,7 +337,8 @@ final class BlockReader {
                     full = true;
                     return true;
                 }
-                // Older blocks would displace those that many readers want, and survive long enough to burden the collector.
+                // Older blocks would displace those that many readers want, and survive long enough to burden the
+                // collector.
                 if (block.endOffset() >= end) {
                     source.cache().put(source.uid(), source.generation(), block);
                 }

@@ -1,7 +1,5 @@
 package io.millrace.server.grpc;
 
-import io.millrace.proto.api.v1.SendMessagesRequest;
-import io.millrace.proto.api.v1.QueueServiceGrpc;
 import com.google.protobuf.MessageLite;
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -12,6 +10,8 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.proto.api.v1.AppendBlocksRequest;
+import io.millrace.proto.api.v1.QueueServiceGrpc;
+import io.millrace.proto.api.v1.SendMessagesRequest;
 import io.millrace.proto.api.v1.ShardBlock;
 import io.millrace.proto.api.v1.StreamServiceGrpc;
 import java.util.Set;
@@ -32,9 +32,9 @@ final class InlinePuts implements ServerCallExecutorSupplier, ServerInterceptor 
             StreamServiceGrpc.getPutRecordMethod().getFullMethodName(),
             StreamServiceGrpc.getPutRecordsMethod().getFullMethodName(),
             StreamServiceGrpc.getAppendBlocksMethod().getFullMethodName(),
-QueueServiceGrpc.getSendMessagesMethod().getFullMethodName(),
-QueueServiceGrpc.getReceiveMessagesMethod().getFullMethodName(),
-QueueServiceGrpc.getDeleteMessagesMethod().getFullMethodName());
+            QueueServiceGrpc.getSendMessagesMethod().getFullMethodName(),
+            QueueServiceGrpc.getReceiveMessagesMethod().getFullMethodName(),
+            QueueServiceGrpc.getDeleteMessagesMethod().getFullMethodName());
 
     private final Executor pool;
 
@@ -73,7 +73,8 @@ QueueServiceGrpc.getDeleteMessagesMethod().getFullMethodName());
 
     /** An ordered queue may look up a group on disk. */
     private static boolean mayReadState(SendMessagesRequest send) {
-        return send.getMessagesList().stream().anyMatch(message -> !message.getGroupId().isEmpty());
+        return send.getMessagesList().stream()
+                .anyMatch(message -> !message.getGroupId().isEmpty());
     }
 
     private static boolean mayExpand(ShardBlock block) {

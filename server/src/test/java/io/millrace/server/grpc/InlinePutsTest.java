@@ -1,8 +1,5 @@
 package io.millrace.server.grpc;
 
-import io.millrace.proto.api.v1.QueueServiceGrpc;
-import io.millrace.proto.api.v1.SendMessagesRequest;
-import io.millrace.proto.api.v1.SendMessagesResponse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -20,6 +17,9 @@ import io.millrace.proto.api.v1.GetRecordsRequest;
 import io.millrace.proto.api.v1.GetRecordsResponse;
 import io.millrace.proto.api.v1.PutRecordRequest;
 import io.millrace.proto.api.v1.PutRecordResponse;
+import io.millrace.proto.api.v1.QueueServiceGrpc;
+import io.millrace.proto.api.v1.SendMessagesRequest;
+import io.millrace.proto.api.v1.SendMessagesResponse;
 import io.millrace.proto.api.v1.ShardBlock;
 import io.millrace.proto.api.v1.StreamServiceGrpc;
 import java.io.IOException;
@@ -66,7 +66,8 @@ class InlinePutsTest {
                 respond(observer, SendMessagesResponse.getDefaultInstance());
             }
         };
-        endpoint = new InProcessEndpoint("inline-puts", List.of(service.bindService(), queues.bindService()), List.of(), pool);
+        endpoint = new InProcessEndpoint(
+                "inline-puts", List.of(service.bindService(), queues.bindService()), List.of(), pool);
     }
 
     @AfterEach

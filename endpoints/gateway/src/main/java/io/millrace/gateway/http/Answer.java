@@ -1,6 +1,5 @@
 package io.millrace.gateway.http;
 
-import java.nio.ByteBuffer;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpHeaders;

@@ -1,11 +1,12 @@
 package io.millrace.gateway.http;
 
 import com.linecorp.armeria.common.HttpData;
+import io.netty.buffer.Unpooled;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import io.netty.buffer.Unpooled;
+
 /** Collects a response in chunks, because each array of several megabytes would make the garbage collector mark the whole heap. */
 final class ChunkedBody extends OutputStream {
     private static final int FIRST_CHUNK_BYTES = 512;

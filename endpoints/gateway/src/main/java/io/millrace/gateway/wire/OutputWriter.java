@@ -1,14 +1,10 @@
 package io.millrace.gateway.wire;
 
-import java.io.OutputStream;
-import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
-import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.dataformat.cbor.CBORGenerator;
 import io.millrace.gateway.model.Shape;
 import io.millrace.gateway.model.Shape.BlobShape;
@@ -23,6 +19,7 @@ import io.millrace.gateway.model.Shape.StringShape;
 import io.millrace.gateway.model.Shape.StructureShape;
 import io.millrace.gateway.model.Shape.TimestampShape;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -52,7 +49,8 @@ public final class OutputWriter {
 
     /** Writes the tree to a stream in memory, which stays open. */
     public static void write(BodyFormat format, ObjectNode tree, StructureShape shape, OutputStream bytes) {
-        try (JsonGenerator out = format.factory().createGenerator(bytes).disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET)) {
+        try (JsonGenerator out =
+                format.factory().createGenerator(bytes).disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET)) {
             if (format == BodyFormat.FORM) {
                 bytes.write(XmlAnswers.result(shape.name().replaceFirst("Output$", ""), tree));
             } else {

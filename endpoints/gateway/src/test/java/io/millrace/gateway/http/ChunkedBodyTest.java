@@ -1,9 +1,11 @@
 package io.millrace.gateway.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
+
 class ChunkedBodyTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 512, 513, 2560, 1_000_000})

@@ -32,7 +32,9 @@ class OutputWriterTest {
     }
 
     @ParameterizedTest
-    @EnumSource(value = BodyFormat.class, names = {"JSON", "CBOR"})
+    @EnumSource(
+            value = BodyFormat.class,
+            names = {"JSON", "CBOR"})
     void aLazyListIsReadBackAsAList(BodyFormat format) throws Exception {
         var shape = ServiceModel.kinesis().operation("GetRecords").orElseThrow().output();
         ObjectNode tree = SampleInputs.full(shape);

@@ -112,8 +112,10 @@ public final class RequestContext {
         return call(method, request, timeout, CallOptions.DEFAULT.withExecutor(client.executor()));
     }
 
-    private <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request, Duration timeout, CallOptions threads) {
-        ClientCall<Q, A> call = channel().newCall(method, threads.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS));
+    private <Q, A> CompletableFuture<A> call(
+            MethodDescriptor<Q, A> method, Q request, Duration timeout, CallOptions threads) {
+        ClientCall<Q, A> call =
+                channel().newCall(method, threads.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS));
         Response<A> response = new Response<>(() -> calls.remove(call));
         ClientCalls.asyncUnaryCall(call, request, response);
         calls.add(call);

@@ -1,7 +1,5 @@
 package io.millrace.kafka.net;
 
-import java.nio.ByteBuffer;
-import java.util.List;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.auth.ConnectionQuota;
 import io.millrace.common.error.ErrorCode;
@@ -27,10 +25,12 @@ import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -376,7 +376,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
             return;
         }
         byte[] challenge = ((SaslAuthenticateResponseData) outcome.response()).authBytes();
-        write(List.of(ByteBuffer.allocate(Integer.BYTES).putInt(0, challenge.length), ByteBuffer.wrap(challenge)), false);
+        write(
+                List.of(ByteBuffer.allocate(Integer.BYTES).putInt(0, challenge.length), ByteBuffer.wrap(challenge)),
+                false);
     }
 
     /** Serves nothing more. After the delay for failed authentications, it sends the last response and closes. */

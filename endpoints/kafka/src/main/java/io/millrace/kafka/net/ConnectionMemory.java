@@ -1,18 +1,17 @@
 package io.millrace.kafka.net;
 
-import io.millrace.proto.api.v1.Account;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
-import io.netty.buffer.Unpooled;
 import io.millrace.common.auth.Callers;
 import io.millrace.kafka.api.ByteBudget;
 import io.millrace.kafka.protocol.BadRequestException;
 import io.millrace.kafka.protocol.Request;
 import io.millrace.kafka.sasl.Authentication;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.millrace.kafka.record;
 
-import io.millrace.kafka.protocol.FetchedRecords;
 import io.millrace.kafka.api.ByteBudget;
 import io.millrace.kafka.api.Handler;
 import io.millrace.kafka.api.RequestContext;
 import io.millrace.kafka.api.TopicRef;
+import io.millrace.kafka.protocol.FetchedRecords;
 import io.millrace.proto.api.v1.FetchBatchesRequest;
 import io.millrace.proto.api.v1.FetchBatchesResponse;
 import io.millrace.proto.api.v1.PartitionBatches;
@@ -248,8 +248,7 @@ final class FetchHandler implements Handler<FetchRequestData> {
                 result.setHighWatermark(batches.getEndOffset())
                         .setLastStableOffset(batches.getStableOffset())
                         .setLogStartOffset(batches.getStartOffset())
-                        .setRecords(
-                                new FetchedRecords(batches.getData()));
+                        .setRecords(new FetchedRecords(batches.getData()));
                 if (batches.getPreferredBrokerId() != 0) {
                     result.setPreferredReadReplica(batches.getPreferredBrokerId());
                     redirects(context).sent(reads.get(i).query(), now(context));

@@ -91,5 +91,4 @@ public final class BatchBlocks {
         }
         return batch.build(BatchCompression.NONE);
     }
-
 }

@@ -25,7 +25,10 @@ class GrowthIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = KAFKA_CLASS_PATH, matches = ".+", disabledReason = "it needs the libraries of a Kafka broker")
+    @EnabledIfSystemProperty(
+            named = KAFKA_CLASS_PATH,
+            matches = ".+",
+            disabledReason = "it needs the libraries of a Kafka broker")
     void kafkaOnTheSameLinks() {
         run("growth-kafka", KafkaGrowthRun.class);
     }
@@ -45,7 +48,8 @@ class GrowthIT {
                             main.getName(),
                             namespaces.prefix(),
                             System.getProperty("growth.megabits", "24"),
-                            System.getProperty("growth.sizes", "4,6,9"), System.getProperty(KAFKA_CLASS_PATH, "")))) {
+                            System.getProperty("growth.sizes", "4,6,9"),
+                            System.getProperty(KAFKA_CLASS_PATH, "")))) {
                 int exitCode = run.exitCode(Duration.ofMinutes(45));
                 run.output()
                         .lines()

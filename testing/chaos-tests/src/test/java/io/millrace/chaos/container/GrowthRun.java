@@ -113,8 +113,10 @@ final class GrowthRun {
         }
         measure(load, "while the others are drained");
         relax(load);
-        await("the drained servers are empty", balance -> client.operations().nodes().nodes().stream()
-                .noneMatch(node -> node.draining() && node.status().replicas() > 0));
+        await(
+                "the drained servers are empty",
+                balance -> client.operations().nodes().nodes().stream()
+                        .noneMatch(node -> node.draining() && node.status().replicas() > 0));
         print("the drained ones are empty after " + (System.nanoTime() - began) / 1_000_000_000 + " s");
         await(
                 "three groups are left on three servers",

@@ -1,5 +1,7 @@
 package io.millrace.chaos.container;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.testkit.Await;
 import io.millrace.testkit.Program;
 import java.io.IOException;
@@ -14,13 +16,13 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.kafka.common.TopicPartition;
-import static org.assertj.core.api.Assertions.assertThat;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+
 /** The growth of {@link GrowthRun} on Apache Kafka, which is measured before, during and after an even reassignment. */
 final class KafkaGrowthRun {
     private static final String BOOTSTRAP = Namespaces.address(1) + ":9092";
@@ -41,7 +43,9 @@ final class KafkaGrowthRun {
     public static void main(String[] arguments) {
         try {
             new KafkaGrowthRun(new Namespaces(arguments[0]), Integer.parseInt(arguments[1]), arguments[3])
-                    .run(Stream.of(arguments[2].split(",")).map(Integer::valueOf).toList());
+                    .run(Stream.of(arguments[2].split(","))
+                            .map(Integer::valueOf)
+                            .toList());
             System.exit(0);
         } catch (IOException | InterruptedException | RuntimeException | AssertionError e) {
             e.printStackTrace();
@@ -51,20 +55,30 @@ final class KafkaGrowthRun {
 
     private void run(List<Integer> sizes) throws IOException, InterruptedException {
         growTo(3);
-        join(admin.createTopics(List.of(new NewTopic(EvenLoad.TOPIC, assignment()))).all());
+        join(admin.createTopics(List.of(new NewTopic(EvenLoad.TOPIC, assignment())))
+                .all());
         EvenLoad load = new EvenLoad(BOOTSTRAP);
         measure(load, "at first");
         for (int size : sizes) {
             growTo(size);
             measure(load, "before the reassignment");
             Map<TopicPartition, Optional<NewPartitionReassignment>> plan = new HashMap<>();
-            assignment().forEach((partition, replicas) -> plan.put(new TopicPartition(EvenLoad.TOPIC, partition), Optional.of(new NewPartitionReassignment(replicas))));
+            assignment()
+                    .forEach((partition, replicas) -> plan.put(
+                            new TopicPartition(EvenLoad.TOPIC, partition),
+                            Optional.of(new NewPartitionReassignment(replicas))));
             join(admin.alterPartitionReassignments(plan).all());
             measure(load, "while old records are copied");
             load.setFullSpeed(false);
             namespaces.cap(GrowthRun.UNCAPPED);
-            await("the copies end", () -> join(admin.listPartitionReassignments().reassignments()).isEmpty());
-            await("the preferred replicas lead", () -> join(admin.electLeaders(ElectionType.PREFERRED, null).partitions()).isEmpty());
+            await(
+                    "the copies end",
+                    () -> join(admin.listPartitionReassignments().reassignments())
+                            .isEmpty());
+            await(
+                    "the preferred replicas lead",
+                    () -> join(admin.electLeaders(ElectionType.PREFERRED, null).partitions())
+                            .isEmpty());
             measure(load, "after the reassignment");
         }
         load.stop();
@@ -72,16 +86,22 @@ final class KafkaGrowthRun {
 
     /** Every broker leads and follows the same number of partitions. */
     private Map<Integer, List<Integer>> assignment() {
-        return IntStream.range(0, EvenLoad.PARTITIONS).boxed().collect(Collectors.toMap(
-                partition -> partition,
-                partition -> IntStream.range(partition, partition + 3).mapToObj(place -> place % brokers + 1).toList()));
+        return IntStream.range(0, EvenLoad.PARTITIONS)
+                .boxed()
+                .collect(Collectors.toMap(
+                        partition -> partition,
+                        partition -> IntStream.range(partition, partition + 3)
+                                .mapToObj(place -> place % brokers + 1)
+                                .toList()));
     }
 
     private void measure(EvenLoad load, String when) {
         namespaces.cap(megabits);
         load.setFullSpeed(true);
         load.megabytesPerSecond(GrowthRun.WARM_UP);
-        System.out.printf("%s%d Kafka brokers: %.1f MB/s %s%n", GrowthRun.FIGURE, brokers, load.megabytesPerSecond(GrowthRun.MEASUREMENT), when);
+        System.out.printf(
+                "%s%d Kafka brokers: %.1f MB/s %s%n",
+                GrowthRun.FIGURE, brokers, load.megabytesPerSecond(GrowthRun.MEASUREMENT), when);
     }
 
     private void growTo(int size) throws IOException {
@@ -97,9 +117,18 @@ final class KafkaGrowthRun {
                     log.dirs=n%1$d
                     log.cleaner.enable=false
                     min.insync.replicas=2
-                    """.formatted(number, number == 1 ? ",controller" : "", address, number == 1 ? ",CONTROLLER://" + address + ":9093" : "", Namespaces.address(1))).toString();
-            try (Program format = start(number, "kafka.tools.StorageTool", "format", "-t", "A".repeat(21) + "w", "-c", settings)) {
-                assertThat(format.exitCode(GrowthRun.TIMEOUT)).as(format::logTail).isZero();
+                    """.formatted(
+                                    number,
+                                    number == 1 ? ",controller" : "",
+                                    address,
+                                    number == 1 ? ",CONTROLLER://" + address + ":9093" : "",
+                                    Namespaces.address(1)))
+                    .toString();
+            try (Program format =
+                    start(number, "kafka.tools.StorageTool", "format", "-t", "A".repeat(21) + "w", "-c", settings)) {
+                assertThat(format.exitCode(GrowthRun.TIMEOUT))
+                        .as(format::logTail)
+                        .isZero();
             }
             start(number, "kafka.Kafka", settings);
         }
@@ -108,7 +137,10 @@ final class KafkaGrowthRun {
 
     private Program start(int number, String... mainClassAndArguments) {
         Path directory = Path.of("").toAbsolutePath();
-        return Program.start(directory.resolve("n" + number + ".log"), directory, namespaces.javaWith(classPath, number, List.of(), mainClassAndArguments));
+        return Program.start(
+                directory.resolve("n" + number + ".log"),
+                directory,
+                namespaces.javaWith(classPath, number, List.of(), mainClassAndArguments));
     }
 
     private static void await(String what, BooleanSupplier condition) {

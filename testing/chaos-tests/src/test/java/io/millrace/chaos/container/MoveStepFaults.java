@@ -1,5 +1,7 @@
 package io.millrace.chaos.container;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.chaos.history.Op;
 import io.millrace.common.id.GroupId;
 import io.millrace.testkit.Await;
@@ -8,15 +10,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import static org.assertj.core.api.Assertions.assertThat;
+
 /**
  * Interrupts each step of a move, by killing or cutting off the leader of the group that is committing it. The two faults take
  * turns, and the next seed exchanges them. Slow disks make a step last long enough to be hit.
  */
 final class MoveStepFaults implements Course {
     /** Moves are canceled only if a workload reshards its stream. */
-    private static final List<String> STEPS =
-            List.of("FREEZE", "ADOPT", "SWITCH_GROUP", "ACTIVATE", "BACKFILL", "COPIED", "RELEASE", "END", "CANCEL", "UNDO");
+    private static final List<String> STEPS = List.of(
+            "FREEZE", "ADOPT", "SWITCH_GROUP", "ACTIVATE", "BACKFILL", "COPIED", "RELEASE", "END", "CANCEL", "UNDO");
 
     private static final int SYNC_MILLIS = 400;
     private static final int MAX_ATTEMPTS = 8;
@@ -63,9 +65,20 @@ final class MoveStepFaults implements Course {
                 cluster.router().cut(Fault.around(cluster, victim.spec().zone(), true, true));
             }
             hit = !watch.hasFinished(step);
-            record(Op.FAULT, began, "%s %s %s %s of move %d".formatted(kill ? "kill" : "cut off", victim.id(), hit ? "during" : "after", name, step.move()));
+            record(
+                    Op.FAULT,
+                    began,
+                    "%s %s %s %s of move %d"
+                            .formatted(
+                                    kill ? "kill" : "cut off",
+                                    victim.id(),
+                                    hit ? "during" : "after",
+                                    name,
+                                    step.move()));
             cluster.servers().forEach(ChaosServer::healDevices);
-            List<ChaosServer> others = cluster.servers().stream().filter(server -> !server.equals(victim)).toList();
+            List<ChaosServer> others = cluster.servers().stream()
+                    .filter(server -> !server.equals(victim))
+                    .toList();
             await("another server leads", () -> leader(step.group(), others).isPresent());
         }
         long ended = recorders.get(0).now();
@@ -78,13 +91,15 @@ final class MoveStepFaults implements Course {
     /** Asks the servers themselves, because the controllers' status waits for the slow disks. */
     private static Optional<ChaosServer> leader(int group, List<ChaosServer> servers) {
         String sample = "millrace_raft_leader{group=\"" + new GroupId(group) + "\",} 1";
-        return servers.parallelStream().filter(server -> {
-            try {
-                return server.metrics().contains(sample);
-            } catch (IOException notNow) {
-                return false;
-            }
-        }).findAny();
+        return servers.parallelStream()
+                .filter(server -> {
+                    try {
+                        return server.metrics().contains(sample);
+                    } catch (IOException notNow) {
+                        return false;
+                    }
+                })
+                .findAny();
     }
 
     private void await(String what, BooleanSupplier condition) {

@@ -1,6 +1,7 @@
 package io.millrace.chaos.container;
 
 import io.millrace.testkit.Await;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -9,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
-import java.io.Closeable;
+
 /** Follows the controllers' logs to see when one kind of step of any move begins and finishes. */
 final class MoveStepWatch implements AutoCloseable {
     private final Pattern line;
@@ -22,7 +23,9 @@ final class MoveStepWatch implements AutoCloseable {
 
     MoveStepWatch(ContainerCluster cluster, String step) {
         line = Pattern.compile("Move (\\d+) (begins|has finished) the step " + step + " in group (\\d+)");
-        logs = cluster.controllers().stream().map(server -> server.follow(this::read)).toList();
+        logs = cluster.controllers().stream()
+                .map(server -> server.follow(this::read))
+                .toList();
     }
 
     private void read(String text) {

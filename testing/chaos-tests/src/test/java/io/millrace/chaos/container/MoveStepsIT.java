@@ -1,20 +1,24 @@
 package io.millrace.chaos.container;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Tag;
+
 /** Container histories in which partitions move all the time, with {@linkplain MoveStepFaults a fault in each step of a move}. */
 @Tag("long")
 class MoveStepsIT {
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     void nothingIsLostDuplicatedOrReordered(long seed) {
-        RunPlan plan = new RunPlan(Layout.COMBINED, new Steps(), List.of(WorkloadKind.KAFKA, WorkloadKind.RESHARD), seed, 0);
+        RunPlan plan =
+                new RunPlan(Layout.COMBINED, new Steps(), List.of(WorkloadKind.KAFKA, WorkloadKind.RESHARD), seed, 0);
         assertThat(new HistoryRun(plan).run())
                 .hasSize(2)
-                .allSatisfy(summary -> assertThat(summary.isGood()).as(summary::text).isTrue());
+                .allSatisfy(summary ->
+                        assertThat(summary.isGood()).as(summary::text).isTrue());
     }
 
     private static final class Steps implements Scenario {

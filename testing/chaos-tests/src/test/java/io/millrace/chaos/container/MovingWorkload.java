@@ -1,12 +1,12 @@
 package io.millrace.chaos.container;
 
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.BalanceDescription;
 import io.millrace.client.OperationsClient;
 import io.millrace.testkit.Await;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,7 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Another workload, whose partitions move between the replica groups all the time. */
 final class MovingWorkload implements Workload {
     /** The debug level logs the steps of each move. */
-    static final Map<String, String> SERVER_SETTINGS = Map.of("MILLRACE_CLUSTER_GROUPS_PER_THREE_NODES", "2", "MILLRACE_LOG_LEVEL", "debug");
+    static final Map<String, String> SERVER_SETTINGS =
+            Map.of("MILLRACE_CLUSTER_GROUPS_PER_THREE_NODES", "2", "MILLRACE_LOG_LEVEL", "debug");
 
     private static final long PAUSE_MILLIS = 300;
     private static final Duration TIMEOUT = Duration.ofMinutes(5);

@@ -1,6 +1,5 @@
 package io.millrace.kafkaclients.encryption;
 
-import java.util.function.IntSupplier;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -26,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.function.IntSupplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -154,18 +154,28 @@ class KeyOutageIT {
                 cluster.create("orders");
                 cluster.start("orders", "alias/aws/kinesis");
                 cluster.put("orders", "before");
-                IntSupplier group = () -> cluster.client.admin().listShards("orders").get(0).group();
+                IntSupplier group =
+                        () -> cluster.client.admin().listShards("orders").get(0).group();
                 int other = 3 - group.getAsInt();
                 vault.sealed = true;
                 restart(cluster, 0);
                 cluster.kafka.servers().awaitReady();
 
-                Await.until("the move begins", () -> cluster.millrace("cluster", "move", "orders", "0", "--to-group", "" + other).startsWith("0:"));
-                Await.until("the move ends", () -> cluster.client.operations().balance().moves().isEmpty(), () -> cluster.millrace("cluster", "balance"));
+                Await.until(
+                        "the move begins",
+                        () -> cluster.millrace("cluster", "move", "orders", "0", "--to-group", "" + other)
+                                .startsWith("0:"));
+                Await.until(
+                        "the move ends",
+                        () -> cluster.client.operations().balance().moves().isEmpty(),
+                        () -> cluster.millrace("cluster", "balance"));
                 assertThat(group.getAsInt()).isEqualTo(other);
 
                 vault.sealed = false;
-                Await.until("the key", () -> EncryptedCluster.errorOf(() -> cluster.get("orders")).equals("none"));
+                Await.until(
+                        "the key",
+                        () -> EncryptedCluster.errorOf(() -> cluster.get("orders"))
+                                .equals("none"));
                 assertThat(cluster.get("orders")).containsExactly("before*");
             }
         }

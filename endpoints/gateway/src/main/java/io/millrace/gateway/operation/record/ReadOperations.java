@@ -1,6 +1,5 @@
 package io.millrace.gateway.operation.record;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.gateway.operation.Operation;

@@ -1,18 +1,16 @@
 package io.millrace.gateway.operation.record;
 
-import io.millrace.common.record.BlockHeader;
-import io.millrace.gateway.operation.backend.NamedOperation;
-import java.util.List;
-import java.util.function.Consumer;
-import io.millrace.gateway.wire.LazyList;
-import io.millrace.common.record.ByteViews;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.common.record.Block;
+import io.millrace.common.record.ByteViews;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.common.record.StoredRecord;
+import io.millrace.gateway.operation.backend.NamedOperation;
+import io.millrace.gateway.wire.LazyList;
 import io.millrace.proto.api.v1.BlockSlice;
 import io.millrace.proto.api.v1.ShardIdentity;
+import java.util.List;
+import java.util.function.Consumer;
 
 /** Records in the words of the Kinesis API; their bytes are what was put, aggregated or not. */
 final class RecordTrees {
