@@ -16,11 +16,14 @@ import java.util.function.BooleanSupplier;
  * turns, and the next seed exchanges them. Slow disks make a step last long enough to be hit.
  */
 final class MoveStepFaults implements Course {
-    /** Moves are canceled only if a workload reshards its stream. */
     private static final List<String> STEPS = List.of(
-            "FREEZE", "ADOPT", "SWITCH_GROUP", "ACTIVATE", "BACKFILL", "COPIED", "RELEASE", "END", "CANCEL", "UNDO");
+            "CANCEL", "UNDO", "FREEZE", "ADOPT", "SWITCH_GROUP", "ACTIVATE", "BACKFILL", "COPIED", "RELEASE", "END");
 
-    private static final int SYNC_MILLIS = 400;
+    private static final int SYNC_MILLIS = 700;
+
+    /** The three commits of a handover then exceed its timeout, which cancels it. */
+    private static final int CANCELING_SYNC_MILLIS = 4000;
+
     private static final int MAX_ATTEMPTS = 8;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
@@ -49,7 +52,8 @@ final class MoveStepFaults implements Course {
 
     /** Returns whether the step was still running when the fault had taken effect. */
     private boolean interrupt(String name, boolean kill) {
-        cluster.servers().forEach(server -> server.slowDisk(SYNC_MILLIS));
+        int millis = name.equals("CANCEL") || name.equals("UNDO") ? CANCELING_SYNC_MILLIS : SYNC_MILLIS;
+        cluster.servers().forEach(server -> server.slowDisk(millis));
         boolean hit;
         try (MoveStepWatch watch = new MoveStepWatch(cluster, name)) {
             MoveStepWatch.Step step = watch.awaitBeginning();
