@@ -7,7 +7,7 @@ import io.millrace.common.id.ProducerId;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.metadata.RecordDistribution;
 import io.millrace.common.metadata.StreamInfo;
-import io.millrace.common.record.ByteViews;
+import io.millrace.common.grpc.ByteViews;
 import io.millrace.node.catalog.Constraints;
 import io.millrace.node.catalog.Refusals;
 import io.millrace.node.catalog.StreamCatalog;

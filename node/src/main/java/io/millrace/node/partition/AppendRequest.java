@@ -3,7 +3,7 @@ package io.millrace.node.partition;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
-import io.millrace.common.record.ByteViews;
+import io.millrace.common.grpc.ByteViews;
 import io.millrace.node.partition.ResumingProducers.Attempt;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.node.shard.AppendOutcome;

@@ -1,4 +1,4 @@
-package io.millrace.common.record;
+package io.millrace.common.grpc;
 
 import com.google.protobuf.ByteOutput;
 import com.google.protobuf.ByteString;
