@@ -44,6 +44,8 @@ cache=${XDG_CACHE_HOME:-${HOME:+$HOME/.cache}}
 use_class_archive "${1:-}" "${CACHE_DIRECTORY:-${cache:+$cache/millrace}}" "$java_home" "$lib/*" "$lib/classes.list" "$lib"/*.jar
 
 flags=
+# Before Java 22, G1 reports that memory has run out if native calls, as for gzip, delay a collection twice.
+[ "$version" -ge 22 ] || flags="$flags -XX:+UnlockDiagnosticVMOptions -XX:GCLockerRetryAllocationCount=100"
 [ "$version" -lt 24 ] || flags="$flags --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
 [ "$version" -lt 25 ] || flags="$flags -Xlog:aot*=off"
 case ${1:-} in

@@ -2,12 +2,12 @@ package io.millrace.node.api;
 
 import com.google.protobuf.ByteString;
 import io.millrace.common.env.RandomSource;
+import io.millrace.common.grpc.ByteViews;
 import io.millrace.common.hash.HashKey;
 import io.millrace.common.id.ProducerId;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.metadata.RecordDistribution;
 import io.millrace.common.metadata.StreamInfo;
-import io.millrace.common.grpc.ByteViews;
 import io.millrace.node.catalog.Constraints;
 import io.millrace.node.catalog.Refusals;
 import io.millrace.node.catalog.StreamCatalog;

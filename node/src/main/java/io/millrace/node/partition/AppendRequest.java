@@ -2,8 +2,8 @@ package io.millrace.node.partition;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.grpc.ByteViews;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.node.partition.ResumingProducers.Attempt;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.node.shard.AppendOutcome;

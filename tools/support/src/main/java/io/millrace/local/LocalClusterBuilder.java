@@ -202,6 +202,11 @@ public final class LocalClusterBuilder {
         command.add(javaHome.resolve("bin").resolve("java").toString());
         command.addAll(serverOptions());
         command.add(HEAP);
+        if (Runtime.version().feature() < 22 && javaHome.equals(OWN_JAVA_HOME)) {
+            // G1 would report that memory has run out if native calls, as for gzip, delay a collection twice.
+            command.add("-XX:+UnlockDiagnosticVMOptions");
+            command.add("-XX:GCLockerRetryAllocationCount=100");
+        }
         if (Runtime.version().feature() >= 24) {
             command.add("--enable-native-access=ALL-UNNAMED");
             command.add("--sun-misc-unsafe-memory-access=allow");

@@ -1,8 +1,8 @@
 package io.millrace.gateway.operation.record;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.millrace.common.record.Block;
 import io.millrace.common.grpc.ByteViews;
+import io.millrace.common.record.Block;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.common.record.StoredRecord;
 import io.millrace.gateway.operation.backend.NamedOperation;
