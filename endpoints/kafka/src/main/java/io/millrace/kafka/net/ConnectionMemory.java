@@ -134,7 +134,14 @@ final class ConnectionMemory {
      */
     void write(List<ByteBuffer> parts, boolean fetched, Runnable written) {
         int size = parts.stream().mapToInt(ByteBuffer::remaining).sum();
-        List<ByteBuf> steps = copyInSteps(parts, size);
+        List<ByteBuf> steps = new ArrayList<>();
+        try {
+            copyInSteps(parts, size, steps);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            // A lack of direct memory does not end the process.
+            steps.forEach(ByteBuf::release);
+            throw e;
+        }
         shared.metrics.sentBytes.inc(size);
         // A client without credentials gets only small responses, and must not make the others wait.
         Claim ofPort = Claim.take(authentication.isComplete() ? shared.responses : shared.unauthenticated.all, size);
@@ -158,8 +165,7 @@ final class ConnectionMemory {
     }
 
     /** Netty reuses buffers of this size, whereas it would allocate and clear new memory for a whole response. */
-    private List<ByteBuf> copyInSteps(List<ByteBuffer> parts, int size) {
-        List<ByteBuf> steps = new ArrayList<>();
+    private void copyInSteps(List<ByteBuffer> parts, int size, List<ByteBuf> steps) {
         ByteBuf step = Unpooled.EMPTY_BUFFER;
         int left = size;
         for (ByteBuffer part : parts) {
@@ -176,7 +182,6 @@ final class ConnectionMemory {
                 left -= count;
             }
         }
-        return steps;
     }
 
     /** Schedules a check for a stall if a transfer holds memory. */
