@@ -6,9 +6,9 @@ import java.util.List;
 /** The medians of the first, middle and last third of a series of measurements, and its peak. */
 public record Growth(long early, long middle, long late, long peak) {
     /** The shortest series that has three thirds. */
-    public static final int LEAST_SAMPLES = 3;
+    public static final int MIN_SAMPLES = 3;
 
-    /** Summarizes at least {@link #LEAST_SAMPLES} measurements, oldest first. */
+    /** Summarizes at least {@link #MIN_SAMPLES} measurements, oldest first. */
     public static Growth of(List<Long> samples) {
         int third = samples.size() / 3;
         int last = samples.size() - third;

@@ -13,7 +13,7 @@ import java.util.Map;
 /** Compares each output with the writes and with its own guarantees. */
 public final class LedgerChecker {
     /** The controller reports a stall after two minutes, and measures twice a minute. This leaves it another minute. */
-    public static final Duration LONGEST_SILENCE = Duration.ofMinutes(4);
+    public static final Duration MAX_SILENCE = Duration.ofMinutes(4);
 
     private static final int EXAMPLES = 3;
 
@@ -132,12 +132,12 @@ public final class LedgerChecker {
     }
 
     private static boolean isSilent(Output output, long from, long to) {
-        long deadline = from + LONGEST_SILENCE.toMillis();
+        long deadline = from + MAX_SILENCE.toMillis();
         for (long report : output.reports()) {
             if (deadline >= to || report > deadline) {
                 break;
             }
-            deadline = Math.max(deadline, report + LONGEST_SILENCE.toMillis());
+            deadline = Math.max(deadline, report + MAX_SILENCE.toMillis());
         }
         return deadline < to;
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class LedgerCheckerTest {
     private static final Set<Guarantee> EXACT = Set.of(COMPLETE, UNIQUE, ORDERED);
     private static final Set<Guarantee> STREAM = Set.of(COMPLETE, UNIQUE, ORDERED, REFERENCE);
-    private static final long SILENCE = LedgerChecker.LONGEST_SILENCE.toMillis();
+    private static final long SILENCE = LedgerChecker.MAX_SILENCE.toMillis();
 
     private final List<Write> writes = new ArrayList<>();
     private Set<String> compacted = Set.of();

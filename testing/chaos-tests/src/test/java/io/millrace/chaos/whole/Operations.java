@@ -12,8 +12,8 @@ import java.util.function.BooleanSupplier;
 
 /** Reshards, moves and backs up streams. Faults reject some calls, so each is repeated until its effect shows. Thread-safe. */
 final class Operations {
-    private static final int MOST_SHARDS = 4;
-    private static final int LONGEST_MOVABLE_CHAIN = 64;
+    private static final int MAX_SHARDS = 4;
+    private static final int MAX_MOVABLE_CHAIN = 64;
 
     private final Cluster cluster;
     private final Backups backups;
@@ -62,7 +62,7 @@ final class Operations {
     private Optional<BooleanSupplier> split(int choice) {
         List<ShardDescription> open = openShards();
         ShardDescription shard = open.get(choice % open.size());
-        return open.size() >= MOST_SHARDS
+        return open.size() >= MAX_SHARDS
                 ? Optional.empty()
                 : Optional.of(closing(
                         List.of(shard),
@@ -111,7 +111,7 @@ final class Operations {
 
     private Optional<BooleanSupplier> addPartition(String topic) {
         int before = partitions(topic).size();
-        return before >= MOST_SHARDS
+        return before >= MAX_SHARDS
                 ? Optional.empty()
                 : Optional.of(() -> {
                     boolean done = partitions(topic).size() > before;
@@ -125,7 +125,7 @@ final class Operations {
     /** The move counts once another group takes the writes. Its copy may last into the next round. */
     private Optional<BooleanSupplier> move(String stream, int choice) {
         List<Integer> active = partitions(stream).stream()
-                .filter(partition -> !partition.idle() && partition.shards().size() < LONGEST_MOVABLE_CHAIN)
+                .filter(partition -> !partition.idle() && partition.shards().size() < MAX_MOVABLE_CHAIN)
                 .map(TopicDescription.Partition::number)
                 .toList();
         if (active.isEmpty()) {

@@ -89,7 +89,7 @@ final class Resources {
         StringBuilder text =
                 new StringBuilder(row.formatted("Resource", "samples", "early", "middle", "late", "peak", ""));
         series.forEach((name, samples) -> {
-            if (samples.size() >= Growth.LEAST_SAMPLES) {
+            if (samples.size() >= Growth.MIN_SAMPLES) {
                 Growth growth = Growth.of(samples);
                 text.append(row.formatted(
                         name,

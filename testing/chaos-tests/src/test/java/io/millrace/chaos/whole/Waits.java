@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 /** Waits for conditions in a cluster whose calls may fail, and notes in the journal what takes long. Thread-safe. */
 final class Waits {
     /** It exceeds the longest silence, so that the checker can tell a silent stall from a reported one. */
-    static final Duration LIMIT = LedgerChecker.LONGEST_SILENCE.plusMinutes(1);
+    static final Duration LIMIT = LedgerChecker.MAX_SILENCE.plusMinutes(1);
 
     private static final Duration POLL = Duration.ofMillis(500);
     private static final long NOTE_MILLIS = 15_000;
