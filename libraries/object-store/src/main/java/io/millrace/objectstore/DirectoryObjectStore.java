@@ -5,22 +5,23 @@ import io.millrace.common.hash.MessageDigests;
 import io.millrace.objectstore.ObjectStore.Traits;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -115,8 +116,9 @@ public final class DirectoryObjectStore implements ObjectStore {
             return List.of();
         }
         int known = withoutEndSlash(from.toUri().getPath()).length() + 1;
-        try (Stream<Path> files = Files.walk(from)) {
-            List<String> keys = files.filter(file -> Files.isRegularFile(file)
+        try {
+            List<String> keys = filesBelow(from).stream()
+                    .filter(file -> Files.isRegularFile(file)
                             && !isPart(file.getFileName().toString()))
                     .map(file -> folder + file.toUri().getPath().substring(known))
                     .filter(key -> key.startsWith(prefix) && key.compareTo(after) > 0)
@@ -126,9 +128,27 @@ public final class DirectoryObjectStore implements ObjectStore {
             return withSizes(keys);
         } catch (IOException e) {
             throw failure("list", from, e);
-        } catch (UncheckedIOException e) {
-            throw failure("list", from, Objects.requireNonNull(e.getCause()));
         }
+    }
+
+    /** Unlike {@link Files#walk}, this tolerates writers that rename or delete files meanwhile. */
+    private static List<Path> filesBelow(Path folder) throws IOException {
+        List<Path> files = new ArrayList<>();
+        Files.walkFileTree(folder, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                files.add(file);
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException cause) throws IOException {
+                return cause instanceof NoSuchFileException
+                        ? FileVisitResult.CONTINUE
+                        : super.visitFileFailed(file, cause);
+            }
+        });
+        return files;
     }
 
     /** Skips files that were deleted since they were listed. */

@@ -7,6 +7,7 @@ import io.millrace.objectstore.ObjectStore.Traits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,28 @@ class DirectoryObjectStoreTest extends ObjectStoreContractTest {
         try (Stream<Path> files = Files.list(folder)) {
             assertThat(files.map(file -> file.getFileName().toString()))
                     .containsExactlyInAnyOrder("a.gz", ".b.gz.17.part");
+        }
+    }
+
+    @Test
+    void listsWhileOtherObjectsComeAndGo() {
+        ObjectStore store = objects();
+        store.write("logs/stays", text("a"), Traits.NONE);
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < 300; i++) {
+                store.write("logs/" + i, text("b"), Traits.NONE);
+                store.delete("logs/" + Math.max(0, i - 50));
+            }
+        });
+
+        try {
+            do {
+                assertThat(store.entries("logs/", "", 100))
+                        .extracting(ObjectStore.Entry::key)
+                        .contains("logs/stays");
+            } while (!writer.isDone());
+        } finally {
+            writer.join();
         }
     }
 
