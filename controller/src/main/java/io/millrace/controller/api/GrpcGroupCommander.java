@@ -26,6 +26,8 @@ import io.millrace.proto.internal.v1.SetMembersRequest;
 import io.millrace.proto.internal.v1.SetMembersResponse;
 import java.time.Duration;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -150,7 +152,8 @@ public final class GrpcGroupCommander implements GroupCommander {
         private final Call call;
         private final Deque<String> left;
         private final CompletableFuture<Void> result = new CompletableFuture<>();
-        private boolean redirected;
+        private final Map<String, MillraceException> failures = new HashMap<>();
+        private Optional<String> namedLeader = Optional.empty();
 
         Attempt(Call call, Deque<String> left) {
             this.call = call;
@@ -160,26 +163,26 @@ public final class GrpcGroupCommander implements GroupCommander {
         void tryNext(MillraceException lastFailure) {
             String endpoint = left.poll();
             if (endpoint == null) {
-                result.completeExceptionally(lastFailure);
+                // A follower only names the leader, whose own failure has the cause.
+                result.completeExceptionally(namedLeader.map(failures::get).orElse(lastFailure));
                 return;
             }
             CompletableFuture<Void> unused = call.at(channels.to(endpoint)).whenComplete((done, failure) -> {
                 if (failure == null) {
                     result.complete(null);
                 } else {
-                    failed(GrpcErrors.fromStatus(failure));
+                    failed(endpoint, GrpcErrors.fromStatus(failure));
                 }
             });
         }
 
-        private void failed(MillraceException failure) {
+        private void failed(String endpoint, MillraceException failure) {
+            failures.put(endpoint, failure);
             switch (failure.code()) {
                 case NOT_LEADER, NO_LEADER, UNAVAILABLE, RESOURCE_NOT_FOUND, TIMEOUT -> {
-                    if (!redirected) {
-                        failure.leaderEndpoint().ifPresent(leader -> {
-                            redirected = true;
-                            left.addFirst(leader);
-                        });
+                    if (namedLeader.isEmpty()) {
+                        namedLeader = failure.leaderEndpoint();
+                        namedLeader.ifPresent(left::addFirst);
                     }
                     tryNext(failure);
                 }

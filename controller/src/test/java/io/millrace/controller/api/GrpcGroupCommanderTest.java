@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.NodeId;
 import io.millrace.controller.InProcessMembers;
@@ -99,5 +100,28 @@ class GrpcGroupCommanderTest {
                 .withThrowableThat()
                 .withMessageContaining("VALIDATION");
         assertThat(asked).containsExactly("a");
+    }
+
+    @Test
+    void theFollowersDoNotHideWhyTheLeaderFailed() {
+        failing("a", new MillraceException(ErrorCode.UNAVAILABLE, "The disk is nearly full."));
+        String leader = members.image().node(new NodeId("a")).orElseThrow().endpoint();
+        for (String follower : List.of("b", "c")) {
+            failing(follower, new MillraceException(ErrorCode.NOT_LEADER, "Ask a.").withLeaderEndpoint(leader));
+        }
+
+        assertThat(drop())
+                .failsWithin(Duration.ofSeconds(60))
+                .withThrowableThat()
+                .withMessageContaining("nearly full");
+    }
+
+    private void failing(String name, MillraceException failure) {
+        members.add(name, new NodeServiceGrpc.NodeServiceImplBase() {
+            @Override
+            public void propose(ProposeRequest request, StreamObserver<ProposeResponse> caller) {
+                caller.onError(GrpcErrors.toStatus(failure));
+            }
+        });
     }
 }
