@@ -52,7 +52,8 @@ final class ConnectionArguments {
     @Option(
             names = "--tls-ca",
             paramLabel = "FILE",
-            description = "Trust the certificates in this PEM file instead of the JDK's.")
+            defaultValue = "${env:MILLRACE_TLS_CA}",
+            description = "Trust the certificates in this PEM file instead of the JDK's (default: MILLRACE_TLS_CA).")
     private @Nullable Path authorities;
 
     @Option(
@@ -99,7 +100,7 @@ final class ConnectionArguments {
     }
 
     private static void putFile(Map<String, String> options, ConfigOption<String> option, @Nullable Path file) {
-        if (file != null) {
+        if (file != null && !file.toString().isBlank()) {
             options.put(option.key(), file.toAbsolutePath().toString());
         }
     }

@@ -94,7 +94,7 @@ public final class ConnectionOptions {
     }
 
     Optional<TlsOptions> tls() {
-        return Optional.ofNullable(tls).filter(TlsOptions::isEnabled);
+        return TlsOptions.resolve(tls, System.getenv());
     }
 
     CredentialOptions credentials() {

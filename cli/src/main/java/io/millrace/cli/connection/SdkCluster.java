@@ -24,7 +24,6 @@ import io.millrace.common.net.Endpoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -55,26 +54,13 @@ public final class SdkCluster implements Cluster {
         options.endpoints().forEach(endpoint -> builder.endpoint(endpoint.toString()));
         options.tls()
                 .ifPresentOrElse(
-                        tls -> secure(builder, tls),
+                        tls -> tls.secure(builder),
                         () -> options.credentials()
                                 .server(System.getenv())
                                 .flatMap(server -> server.tls().trustedCertificates())
                                 .ifPresent(builder::tls));
         options.credentials().prove(builder, System.getenv());
         return new SdkCluster(builder.build());
-    }
-
-    private static void secure(MillraceClientBuilder builder, TlsOptions tls) {
-        Path authorities = tls.authorities();
-        Path certificate = tls.certificate();
-        Path key = tls.key();
-        if (authorities == null) {
-            builder.tls();
-        } else if (certificate == null || key == null) {
-            builder.tls(authorities);
-        } else {
-            builder.tls(authorities, certificate, key);
-        }
     }
 
     private static void requireListener(List<Endpoint> endpoints, Duration timeout) {
