@@ -57,7 +57,7 @@ tls:
   # If false, only the Kinesis port 4568 uses TLS, and the plain port 4567 is open too.
   required: true
   # A secret with tls.crt and tls.key for the Kinesis port and the console, such as a certificate from a public authority.
-  # Servers and the Kafka ports keep the certificate above.
+  # It also serves Kafka's load balancers or node ports, and must then be valid for *.DOMAIN of kafka.domain.
   externalSecretName: ""
 
 # If false, every caller has full access.

@@ -72,7 +72,7 @@
       name: {{ include "millrace.accessKeySecret" . | quote }}
       key: secret-access-key
 {{- end }}
-{{- $fixed := list "cluster.secret" "node.id" "node.zone" "data.dir" "gateway.port" "console.port" "registry.port" "kafka.port" "kafka.advertised-address" "kafka.external-port" "kafka.external-address" }}
+{{- $fixed := list "cluster.secret" "node.id" "node.zone" "data.dir" "gateway.port" "console.port" "registry.port" "kafka.port" "kafka.advertised-address" "kafka.external-port" "kafka.external-address" "kafka.external-certificate" "kafka.external-private-key" }}
 {{- $known := .Files.Lines "settings.txt" }}
 {{- range $key, $_ := .Values.settings }}
 {{- if not (has $key $known) }}

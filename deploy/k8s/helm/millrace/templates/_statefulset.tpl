@@ -226,6 +226,12 @@ spec:
 {{- if ne .root.Values.kafka.external "none" }}
 - name: MILLRACE_KAFKA_EXTERNAL_PORT
   value: "9094"
+{{- if and .root.Values.tls.externalSecretName (ne .root.Values.kafka.external "portForward") }}
+- name: MILLRACE_KAFKA_EXTERNAL_CERTIFICATE
+  value: /etc/millrace/external-tls/tls.crt
+- name: MILLRACE_KAFKA_EXTERNAL_PRIVATE_KEY
+  value: /etc/millrace/external-tls/tls.key
+{{- end }}
 {{- if ne .root.Values.kafka.external "loadBalancer" }}
 - name: POD_INDEX
   valueFrom:

@@ -139,6 +139,8 @@ class HelmChartTest {
                     .containsExactly(config.kafka().externalAddress());
             assertThat(config.listen().advertised()).endsWith(".svc.corp.test");
             assertThat(config.gateway().certificate()).contains(Path.of("/etc/millrace/external-tls/tls.crt"));
+            assertThat(config.kafka().externalCertificate())
+                    .isEqualTo(config.gateway().certificate());
         });
         for (Object pod : List.of(
                 Manifest.find(chart, "StatefulSet", "millrace").at("spec", "template"),

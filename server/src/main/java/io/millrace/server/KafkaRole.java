@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.grpc.ServerServiceDefinition;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.tls.TlsFiles;
 import io.millrace.kafka.KafkaPort;
 import io.millrace.kafka.KafkaSettings;
 import io.millrace.kafka.api.Backend;
@@ -9,8 +10,9 @@ import io.millrace.server.config.KafkaConfig;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.grpc.InProcessEndpoint;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -61,11 +63,18 @@ final class KafkaRole implements AutoCloseable {
 
     private static KafkaSettings settings(ServerConfig config, ServerCertificates certificates) {
         KafkaConfig kafka = config.kafka();
-        Optional<KafkaSettings.Tls> tls = certificates
-                .ofServers()
-                .filter(files -> !kafka.plaintext())
-                .map(files -> new KafkaSettings.Tls(
-                        files.keys().orElseThrow(), files.trust(), config.tls().maxConnectionAge()));
+        Map<String, KafkaSettings.Tls> tls = new HashMap<>();
+        for (String listener : kafka.ports().keySet()) {
+            certificates
+                    .ofExternalKafka()
+                    .filter(files -> listener.equals(KafkaConfig.EXTERNAL_LISTENER))
+                    .or(() -> certificates.ofServers().filter(files -> !kafka.plaintext()))
+                    .map(files -> new KafkaSettings.Tls(
+                            files.keys().orElseThrow(),
+                            certificates.ofServers().flatMap(TlsFiles::trust),
+                            config.tls().maxConnectionAge()))
+                    .ifPresent(keys -> tls.put(listener, keys));
+        }
         return new KafkaSettings(
                 config.listen().host(),
                 kafka.ports(),

@@ -15,7 +15,9 @@ import io.prometheus.client.GaugeMetricFamily;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
@@ -32,6 +34,7 @@ final class ServerCertificates extends Collector implements AutoCloseable {
     private final Timers.Timer looks;
     private final Optional<TlsFiles> servers;
     private final Optional<TlsFiles> gateway;
+    private final Optional<TlsFiles> externalKafka;
 
     /**
      * Reads the files that the settings name.
@@ -44,14 +47,20 @@ final class ServerCertificates extends Collector implements AutoCloseable {
         machine = environment.time();
         servers = config.tls().open(machine);
         GatewayConfig own = config.gateway();
-        gateway = config.has(Role.GATEWAY)
-                        && own.tlsPort() != 0
-                        && own.certificate().isPresent()
-                ? Optional.of(new TlsFiles(
-                        new TlsFiles.Paths(own.certificate(), own.privateKey(), Optional.empty()), machine))
-                : Optional.empty();
+        boolean servesHttps = (config.has(Role.GATEWAY) && own.tlsPort() != 0)
+                || (config.console().isEnabled() && servers.isPresent());
+        gateway = servesHttps ? open(own.certificate(), own.privateKey(), machine) : Optional.empty();
+        externalKafka =
+                open(config.kafka().externalCertificate(), config.kafka().externalPrivateKey(), machine);
         warnOfRefusals();
         looks = environment.timers().every(PAUSE, () -> executor.execute(this::look));
+    }
+
+    private static Optional<TlsFiles> open(Optional<Path> certificate, Optional<Path> privateKey, TimeSource time)
+            throws UnusableFileException {
+        return certificate.isPresent()
+                ? Optional.of(new TlsFiles(new TlsFiles.Paths(certificate, privateKey, Optional.empty()), time))
+                : Optional.empty();
     }
 
     @Override
@@ -67,6 +76,11 @@ final class ServerCertificates extends Collector implements AutoCloseable {
     /** For the gateway's HTTPS port; empty when nothing is set for it. */
     Optional<TlsFiles> ofGateway() {
         return gateway.or(() -> servers);
+    }
+
+    /** Returns the certificate of {@code kafka.external-port}, if it has one of its own. */
+    Optional<TlsFiles> ofExternalKafka() {
+        return externalKafka;
     }
 
     /**
@@ -127,10 +141,18 @@ final class ServerCertificates extends Collector implements AutoCloseable {
     }
 
     private Stream<TlsFiles> files() {
-        return Stream.of(servers, gateway).flatMap(Optional::stream);
+        return Stream.of(servers, gateway, externalKafka).flatMap(Optional::stream);
     }
 
+    /** Returns one state for each file, even if several ports use it. */
     private Stream<TlsFiles.State> states() {
-        return files().flatMap(files -> files.states().stream());
+        Map<Path, TlsFiles.State> byFile = new LinkedHashMap<>();
+        files().flatMap(files -> files.states().stream())
+                .forEach(state -> byFile.merge(
+                        state.file(),
+                        state,
+                        (first, second) ->
+                                first.problem().isEmpty() && !second.problem().isEmpty() ? second : first));
+        return byFile.values().stream();
     }
 }

@@ -12,7 +12,7 @@ import javax.net.ssl.TrustManager;
  * @param host the local address to listen on
  * @param ports the local port of each listener by its name
  * @param advertised the {@code host:port} of this server by the name of the listener
- *
+ * @param tls the keys of the listeners that use TLS, by their names
  * @param memoryBytes the budget for requests, and also the one for responses
  * @param topicDefaults the defaults of new topics, which brokers report
  */
@@ -20,7 +20,7 @@ public record KafkaSettings(
         String host,
         Map<String, Integer> ports,
         Map<String, String> advertised,
-        Optional<Tls> tls,
+        Map<String, Tls> tls,
 
         int maxRequestBytes,
         long memoryBytes,

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -47,7 +46,7 @@ class ServedRequestsTest {
     }
 
     private static Stream<ApiVersion> offered() {
-        KafkaSettings settings = new KafkaSettings("", Map.of(), Map.of(), Optional.empty(), 1, 2, 1, Map.of());
+        KafkaSettings settings = new KafkaSettings("", Map.of(), Map.of(), Map.of(), 1, 2, 1, Map.of());
 
         return new ApiVersions(KafkaPort.handlers(settings, new ByteBudget(1), id -> false)).offered().stream();
     }

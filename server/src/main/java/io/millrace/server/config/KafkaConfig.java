@@ -1,9 +1,11 @@
 package io.millrace.server.config;
 
 import io.millrace.common.net.Endpoint;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The port for Kafka clients. */
 public record KafkaConfig(
@@ -26,6 +28,14 @@ public record KafkaConfig(
 
         @Setting(doc = "The `host:port` at which clients of `kafka.external-port` reach this server.")
         String externalAddress,
+
+        @Setting(
+                doc = "The certificate chain for `kafka.external-port`, in PEM format, such as one from a public"
+                        + " authority. With it, that port always uses TLS. Without it, the port is like `kafka.port`.")
+        Optional<Path> externalCertificate,
+
+        @Setting(doc = "The private key for `kafka.external-certificate`, in PEM format and without a password.")
+        Optional<Path> externalPrivateKey,
 
         @Setting(
                 doc = "If `true`, the ports do not use TLS even though `tls` is configured. If other machines can"
@@ -88,6 +98,14 @@ public record KafkaConfig(
                 (externalPort == 0) == externalAddress.isBlank(),
                 externalPort == 0 ? "external-port" : "external-address",
                 "is not set, but its counterpart is; set both external-port and external-address");
+        Check.that(
+                externalCertificate.isPresent() == externalPrivateKey.isPresent(),
+                externalCertificate.isPresent() ? "external-private-key" : "external-certificate",
+                "is not set, but its counterpart is; set both external-certificate and external-private-key");
+        Check.that(
+                externalCertificate.isEmpty() || externalPort != 0,
+                "external-certificate",
+                "has no effect without kafka.external-port; set that port, or remove the certificate");
         Check.that(
                 maxRequestSize.bytes() >= 1 << 20 && maxRequestSize.bytes() <= 1 << 28,
                 "max-request-size",

@@ -5,6 +5,7 @@ import io.millrace.common.id.NodeId;
 import io.millrace.common.net.Endpoint;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -270,6 +271,15 @@ public record ServerConfig(
 
     /** Returns one sentence for each setting that is valid but probably unintended. */
     public List<String> warnings() {
+        List<String> warnings = new ArrayList<>(reachabilityWarnings());
+        if (cluster.replicationFactor() == 1 && cluster.controllers().size() > 1) {
+            warnings.add("cluster.replication-factor is 1, so each record is on one disk only, although there are "
+                    + cluster.controllers().size() + " controllers; set it to 3 before the cluster first starts");
+        }
+        return warnings;
+    }
+
+    private List<String> reachabilityWarnings() {
         if (isExposed()) {
             return List.of();
         }

@@ -137,6 +137,8 @@ class ServerConfigTest {
               advertised-address: kafka.example.com:9092
               external-port: 9094
               external-address: outside.example.com:9094
+              external-certificate: /etc/kafka.crt
+              external-private-key: /etc/kafka.key
               plaintext: false
               auto-create-topics: false
               auto-create-partitions: 3
@@ -403,6 +405,19 @@ class ServerConfigTest {
         assertThat(config.roles()).containsExactly(Role.CONTROLLER);
         assertThat(config.cluster().controllers())
                 .containsExactly(new ControllerAddress(new NodeId("c"), "127.0.0.1", 7500, 7401));
+    }
+
+    @Test
+    void severalServersWithoutReplicationGetAWarning() {
+        String cluster = "node-1@127.0.0.1:7400:7401, node-2@127.0.0.1:7410:7411, node-3@127.0.0.1:7420:7421";
+
+        assertThat(ConfigLoader.of(Map.of("cluster.controllers", cluster, "cluster.replication-factor", "1"))
+                        .warnings())
+                .singleElement()
+                .asString()
+                .contains("one disk only");
+        assertThat(ConfigLoader.of(Map.of("cluster.replication-factor", "1")).warnings())
+                .isEmpty();
     }
 
     /** Its cluster never has a leader, and nothing else says why. */

@@ -3,10 +3,15 @@ package io.millrace.kafkaclients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testkit.Await;
+import io.millrace.testkit.TestAuthority;
 import io.millrace.testkit.TestPorts;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -36,6 +41,38 @@ class ListenersIT {
                             .find("missing")
                             .errorCode())
                     .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+        }
+    }
+
+    @Test
+    void theExternalPortCanHaveItsOwnCertificate(@TempDir Path directory) throws Exception {
+        TestAuthority authority = new TestAuthority("public authority");
+        Path certificate = directory.resolve("public.pem");
+        Path key = directory.resolve("public.key");
+        authority.certify("public", Instant.now().plus(Duration.ofDays(1))).write(certificate, key);
+        int external = TestPorts.next();
+        Map<String, String> settings = Map.of(
+                "kafka.external-port", String.valueOf(external),
+                "kafka.external-address", "127.0.0.1:" + external,
+                "kafka.external-certificate", certificate.toString(),
+                "kafka.external-private-key", key.toString());
+        Map<String, String> withTls = Map.of(
+                "bootstrap.servers",
+                "127.0.0.1:" + external,
+                "security.protocol",
+                "SSL",
+                "ssl.truststore.type",
+                "PEM",
+                "ssl.truststore.certificates",
+                authority.certificate());
+        try (KafkaCluster cluster = KafkaCluster.start(1, directory, settings);
+                Admin outside = cluster.admin(withTls);
+                Admin inside = cluster.admin(Map.of())) {
+            outside.createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
+                    .all()
+                    .get();
+
+            assertThat(inside.listTopics().names().get()).containsExactly("orders");
         }
     }
 

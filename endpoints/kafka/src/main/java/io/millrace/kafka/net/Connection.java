@@ -466,8 +466,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
             close(CloseReason.STALLED, "a request was not complete after " + STALL_TIMEOUT.toSeconds() + " seconds");
         } else if (inProgress.isEmpty() && Math.min(now - readNanos, now - writtenNanos) > IDLE_TIMEOUT.toNanos()) {
             close(CloseReason.EXPIRED, "it is idle");
-        } else if (shared.settings
-                        .tls()
+        } else if (Optional.ofNullable(shared.settings.tls().get(listener))
                         .filter(tls ->
                                 now - openedNanos > tls.maxConnectionAge().toNanos())
                         .isPresent()

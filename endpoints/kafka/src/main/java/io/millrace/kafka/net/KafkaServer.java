@@ -23,8 +23,8 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLException;
@@ -37,7 +37,7 @@ public final class KafkaServer implements AutoCloseable {
 
     private final EventLoopGroup loops;
     private final Shared shared;
-    private final Optional<SslContext> tls;
+    private final Map<String, SslContext> tls = new HashMap<>();
     private final AtomicInteger connections = new AtomicInteger();
 
     /**
@@ -54,7 +54,9 @@ public final class KafkaServer implements AutoCloseable {
             ByteBudget responses)
             throws IOException {
         shared = new Shared(settings, backend, authenticator, handlers, responses);
-        tls = settings.tls().isPresent() ? Optional.of(context(settings.tls().get())) : Optional.empty();
+        for (Map.Entry<String, KafkaSettings.Tls> listener : settings.tls().entrySet()) {
+            tls.put(listener.getKey(), context(listener.getValue()));
+        }
         loops = new MultiThreadIoEventLoopGroup(
                 Math.min(MAX_THREADS, Runtime.getRuntime().availableProcessors()),
                 new DefaultThreadFactory("millrace-kafka", true),
@@ -107,7 +109,10 @@ public final class KafkaServer implements AutoCloseable {
             var unusedClose = channel.close();
             return;
         }
-        tls.ifPresent(context -> channel.pipeline().addLast(context.newHandler(channel.alloc())));
+        SslContext context = tls.get(listener);
+        if (context != null) {
+            channel.pipeline().addLast(context.newHandler(channel.alloc()));
+        }
         channel.pipeline().addLast(new Connection(shared, listener, channel, address));
     }
 

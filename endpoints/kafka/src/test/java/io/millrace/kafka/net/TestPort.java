@@ -74,7 +74,7 @@ final class TestPort implements Authenticator {
             handlers.add(ApiKeys.DESCRIBE_CLUSTER, 0, 1, DescribeClusterRequestData.class, this::start);
         }
         KafkaSettings settings = new KafkaSettings(
-                "", Map.of(), Map.of(), Optional.empty(), MAX_REQUEST_BYTES, 2L * MAX_REQUEST_BYTES, 10, Map.of());
+                "", Map.of(), Map.of(), Map.of(), MAX_REQUEST_BYTES, 2L * MAX_REQUEST_BYTES, 10, Map.of());
         Backend backend = new Backend(
                 new NodeId("n1"),
                 null,
