@@ -94,6 +94,11 @@ base=${BASE_IMAGE:-}
 if [ -z "$base" ] && docker image inspect millrace-base:17 >/dev/null 2>&1; then
     base=millrace-base:17
 fi
+# Before Java 22, G1 reports that memory has run out if native calls delay a collection twice. Newer versions may lack the option.
+gc_options=(-XX:+UnlockDiagnosticVMOptions -XX:GCLockerRetryAllocationCount=100)
+if [ -z "${BASE_IMAGE:-}" ] || docker run --rm --network none --entrypoint java "$base" "${gc_options[@]}" -version >/dev/null 2>&1; then
+    printf '%s\n' "${gc_options[@]}" >>"$context/app/jvm.options"
+fi
 # The plain builder is in every Docker; the Dockerfile needs nothing newer.
 DOCKER_BUILDKIT=0 docker build -q -t "$image" ${base:+--build-arg BASE_IMAGE="$base"} "$context" >/dev/null
 echo "built $image on ${base:-the public base}"
