@@ -12,7 +12,7 @@ final class Load implements AutoCloseable {
     private final Loops loops;
     private final Map<String, BatchWriter> writers = new LinkedHashMap<>();
 
-    Load(Cluster cluster, Journal journal, boolean transactional, SplittableRandom random) {
+    Load(Cluster cluster, Journal journal, Deletions deletions, boolean transactional, SplittableRandom random) {
         loops = new Loops(journal);
         for (int i = 1; i <= 2; i++) {
             writers.put("kafka-" + i, new KafkaWriter("kafka-" + i, transactional, cluster, journal, random.split()));
@@ -20,6 +20,7 @@ final class Load implements AutoCloseable {
             writers.put("fifo-" + i, new FifoWriter("fifo-" + i, cluster, journal));
         }
         writers.forEach((name, writer) -> loops.repeat(name, PAUSE, loops.own(writer)::write));
+        deletions.write(loops);
     }
 
     /** Ends each writer with an acknowledged batch, so that no transaction stays open. */

@@ -43,8 +43,8 @@ final class Operations {
 
     /** Returns one attempt at the operation, which tells whether it is done. */
     private Optional<BooleanSupplier> choose(Round.Operation operation, int choice) {
-        String stream = Streams.ALL.get(choice % Streams.ALL.size());
-        int rest = choice / Streams.ALL.size();
+        String stream = Streams.MOVED.get(choice % Streams.MOVED.size());
+        int rest = choice / Streams.MOVED.size();
         return switch (operation) {
             case SPLIT -> split(rest);
             case MERGE -> merge(rest);

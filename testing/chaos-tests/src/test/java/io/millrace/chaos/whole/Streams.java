@@ -4,6 +4,7 @@ import io.millrace.client.MillraceClient;
 import io.millrace.client.QueueSettings;
 import io.millrace.client.StartPosition;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -18,6 +19,10 @@ final class Streams {
     /** A standalone queue, which SQS clients write. */
     static final String JOBS = "jobs.fifo";
 
+    /** A compacted topic whose keys are deleted. {@link Deletions} writes and checks it. */
+    static final String SESSIONS = "sessions";
+
+    static final List<String> MOVED = List.of(ORDERS, BALANCES, CLICKS, SESSIONS);
     static final List<String> TOPICS = List.of(ORDERS, BALANCES);
     static final List<String> TIERED = List.of(ORDERS, CLICKS);
     static final List<String> ALL = List.of(ORDERS, BALANCES, CLICKS);
@@ -29,8 +34,11 @@ final class Streams {
                 Map.of("cleanup.policy", "compact", "segment.ms", "5000", "min.cleanable.dirty.ratio", "0.1");
         waits.create(ORDERS, () -> client.topics().create(ORDERS, 2, Map.of()));
         waits.create(BALANCES, () -> client.topics().create(BALANCES, 2, compacted));
+        Map<String, String> expiring = new HashMap<>(compacted);
+        expiring.put("delete.retention.ms", "120000");
+        waits.create(SESSIONS, () -> client.topics().create(SESSIONS, 1, expiring));
         waits.create(CLICKS, () -> client.admin().createStream(CLICKS, 2));
-        ALL.forEach(stream -> client.admin().awaitActive(stream, Waits.LIMIT));
+        MOVED.forEach(stream -> client.admin().awaitActive(stream, Waits.LIMIT));
         QueueSettings ordered = QueueSettings.defaults()
                 .withOrdered(true)
                 .withMaxReceiveCount(0)

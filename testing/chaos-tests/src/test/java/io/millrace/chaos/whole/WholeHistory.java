@@ -39,6 +39,7 @@ final class WholeHistory {
     private final Cluster cluster;
     private final MirrorSite mirror;
     private final Destinations destinations;
+    private final Deletions deletions;
     private final Backups backups;
     private final Operations operations;
     private final Faults faults;
@@ -53,6 +54,7 @@ final class WholeHistory {
         cluster = owner.own(new Cluster(services, waits));
         mirror = owner.own(new MirrorSite(services, journal, waits));
         destinations = owner.own(new Destinations(services, cluster, journal, waits));
+        deletions = new Deletions(cluster, journal);
         backups = new Backups(directory, cluster, journal);
         operations = new Operations(cluster, backups, journal, waits);
         faults = new Faults(services, cluster, operations, journal, waits, random.split());
@@ -93,7 +95,7 @@ final class WholeHistory {
             if (plan.release().isPresent()) {
                 upgrade();
             }
-            try (Load load = new Load(cluster, journal, true, random)) {
+            try (Load load = new Load(cluster, journal, deletions, true, random)) {
                 mirror.copyFrom(cluster);
                 destinations.startIceberg();
                 mirror.readCopies(readers);
@@ -108,7 +110,7 @@ final class WholeHistory {
     }
 
     private void upgrade() throws IOException {
-        try (Load load = new Load(cluster, journal, false, random)) {
+        try (Load load = new Load(cluster, journal, deletions, false, random)) {
             waits.forWrites();
             operations.perform(Round.Operation.SPLIT, 0);
             for (Server server : cluster.controllers()) {
@@ -119,8 +121,10 @@ final class WholeHistory {
             waits.accepted(
                     "the upgrade is finalized",
                     () -> cluster.client().operations().finalizeUpgrade());
-            waits.accepted(
-                    "cleaning is confirmed", () -> cluster.client().topics().startCleaning(Streams.BALANCES));
+            for (String topic : List.of(Streams.BALANCES, Streams.SESSIONS)) {
+                waits.accepted(
+                        "cleaning is confirmed", () -> cluster.client().topics().startCleaning(topic));
+            }
             awaitRecovery();
             load.finish(waits);
         }
@@ -184,7 +188,7 @@ final class WholeHistory {
                 "the tier is adopted", () -> cluster.client().operations().adoptTier(true));
         try (Readers readers = new Readers(cluster, journal)) {
             readers.consume(kafkaProtocol());
-            try (Load load = new Load(cluster, journal, true, random)) {
+            try (Load load = new Load(cluster, journal, deletions, true, random)) {
                 mirror.startOver();
                 mirror.readCopies(readers);
                 waits.forWrites();
@@ -208,6 +212,7 @@ final class WholeHistory {
                         .filter(finding -> Set.of("lost", "phantom").contains(finding.kind()))
                         .toList());
         destinations.scanIceberg();
+        deletions.check(waits);
         cluster.awaitHealthy();
     }
 
