@@ -28,7 +28,8 @@
 {{- if not $v.kafka.domain }}
 {{- fail (printf "kafka.external=%s requires kafka.domain, such as kafka.example.com" $v.kafka.external) }}
 {{- end }}
-{{- if or (not $v.authentication) (not $v.tls.required) (eq (toString (get $v.settings "kafka.plaintext")) "true") }}
+{{- $plaintext := or (not $v.tls.required) (eq (toString (get $v.settings "kafka.plaintext")) "true") }}
+{{- if or (not $v.authentication) (and $plaintext (not $v.tls.externalSecretName)) }}
 {{- fail (printf "kafka.external=%s exposes the cluster, so it requires authentication=true and TLS" $v.kafka.external) }}
 {{- end }}
 {{- else if or $v.kafka.domain $v.kafka.annotations $v.kafka.bootstrapService }}

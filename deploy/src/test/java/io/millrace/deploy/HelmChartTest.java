@@ -114,6 +114,21 @@ class HelmChartTest {
 
     @Test
     @Needs(Tool.HELM)
+    void kafkaCanUseTlsForOutsideClientsOnly() {
+        List<Manifest> chart = Helm.render(
+                directory,
+                "shop",
+                "--set=accessKey.enabled=false,tls.required=false,tls.externalSecretName=public",
+                "--set=kafka.external=loadBalancer,kafka.domain=k.test");
+
+        ServerConfig config = ConfigLoader.load(
+                new PodTemplate(Manifest.find(chart, "StatefulSet", "millrace"), "millrace-0").environment());
+        assertThat(config.tls().isEnabled()).isFalse();
+        assertThat(config.kafka().externalCertificate()).isPresent();
+    }
+
+    @Test
+    @Needs(Tool.HELM)
     void podsAndServicesCanBeExtended() throws IOException {
         Path values = Files.writeString(directory.resolve("values.yaml"), """
                 accessKey: {enabled: false}
