@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.assertj.core.util.Throwables;
 
 /** What pages of the manual call beside Millrace, as far as they do: systemd, a search cluster, tables of AWS Glue and DynamoDB. */
 final class ManualNeighbours implements AutoCloseable {
@@ -43,9 +44,9 @@ final class ManualNeighbours implements AutoCloseable {
                     call.getRequestURI().getPath(),
                     String.valueOf(call.getRequestHeaders().getFirst("X-Amz-Target")),
                     new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | AssertionError e) {
             status = 500;
-            text = e.toString();
+            text = Throwables.getStackTrace(e);
         }
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         call.getResponseHeaders().add("Content-Type", "application/json");

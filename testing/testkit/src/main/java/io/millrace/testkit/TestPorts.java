@@ -17,6 +17,9 @@ import java.util.List;
  */
 public final class TestPorts {
 
+    /** Browsers reject some ports up to 10,080, and Kubernetes uses some above them. */
+    private static final int LOWEST = 11_000;
+
     private static final FreePorts PORTS = ports();
     /** A byte for each port, locked by the JVM that has it. The system gives the locks back when that ends. */
     private static final FileChannel OWNERS = owners();
@@ -48,7 +51,8 @@ public final class TestPorts {
 
     private static FreePorts ports() {
         try (SystemEnvironment environment = new SystemEnvironment()) {
-            return new FreePorts(environment.random("ports"));
+            // Local clusters choose from the default range without these locks, and would take reserved ports.
+            return new FreePorts(environment.random("ports"), LOWEST, FreePorts.DEFAULT_LOWEST);
         }
     }
 

@@ -16,16 +16,27 @@ import java.util.stream.IntStream;
  */
 public final class FreePorts {
 
-    private static final int LOWEST = 20_000;
-    private static final int HIGHEST = 32_000;
+    /** The lowest port of the default range. */
+    public static final int DEFAULT_LOWEST = 20_000;
+
+    private static final int DEFAULT_END = 32_000;
     private static final int ATTEMPTS = 1000;
 
     private final RandomSource random;
+    private final int lowest;
+    private final int end;
     // Guarded by this.
     private final Set<Integer> given = new HashSet<>();
 
     public FreePorts(RandomSource random) {
+        this(random, DEFAULT_LOWEST, DEFAULT_END);
+    }
+
+    /** Finds ports from {@code lowest} up to, but not including, {@code end}. */
+    public FreePorts(RandomSource random, int lowest, int end) {
         this.random = random;
+        this.lowest = lowest;
+        this.end = end;
     }
 
     /**
@@ -44,14 +55,14 @@ public final class FreePorts {
      */
     public synchronized int row(int length) throws IOException {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            int first = LOWEST + random.nextInt(HIGHEST - LOWEST - length);
+            int first = lowest + random.nextInt(end - lowest - length);
             List<Integer> row = IntStream.range(first, first + length).boxed().toList();
             if (row.stream().noneMatch(given::contains) && row.stream().allMatch(FreePorts::isFree)) {
                 given.addAll(row);
                 return first;
             }
         }
-        throw new IOException("no " + length + " free ports in a row between " + LOWEST + " and " + HIGHEST + " after "
+        throw new IOException("no " + length + " free ports in a row between " + lowest + " and " + end + " after "
                 + ATTEMPTS + " tries");
     }
 
