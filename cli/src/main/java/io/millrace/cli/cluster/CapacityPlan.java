@@ -22,7 +22,7 @@ record CapacityPlan(
         int groupsPerThreeServers,
         int shardsNeeded) {
 
-    /** CPU seconds of all three replicas per GB written: 12 at full speed, 130 at 5 MB/s, when log entries are small. */
+    /** CPU seconds of all three replicas per GB written, with the margin that docs/sizing.md explains. */
     static final double CPU_PER_GB_WRITTEN = 34;
 
     /** CPU seconds per GB pushed to a reader (bench subscribe: 0.9). */
