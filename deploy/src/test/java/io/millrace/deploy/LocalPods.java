@@ -148,9 +148,10 @@ final class LocalPods implements AutoCloseable {
 
     private String local(String text, Map<String, String> paths) {
         String local = text.replaceAll("[\\w.-]+\\.svc\\.cluster\\.local", "localhost")
+                // This comes first, because a local port can itself be 19090.
+                .replace(":19090", ":" + port(9094))
                 .replace(":7400", ":" + port(7400))
-                .replace(":7401", ":" + port(7401))
-                .replace(":19090", ":" + port(9094));
+                .replace(":7401", ":" + port(7401));
         for (Map.Entry<String, String> path : paths.entrySet()) {
             local = local.replace(path.getKey(), path.getValue());
         }
