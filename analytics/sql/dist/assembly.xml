@@ -31,13 +31,7 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
-      <source>../../docs/sql.md</source>
-    </file>
-    <file>
-      <source>../../docs/sql-operations.md</source>
-    </file>
-    <file>
-      <source>../../docs/flink.md</source>
+      <source>../../deploy/sql/README.md</source>
     </file>
     <file>
       <source>../../LICENSE</source>

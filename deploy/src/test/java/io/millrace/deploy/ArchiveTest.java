@@ -33,7 +33,8 @@ class ArchiveTest {
 
     private enum Archive {
         SERVER(Path.of("."), "bin/millrace"),
-        AGENT(Path.of("..", "connectors/agent"), "bin/millrace-agent");
+        AGENT(Path.of("..", "connectors/agent"), "bin/millrace-agent"),
+        SQL(Path.of("..", "analytics/sql"), "bin/millrace-sql");
 
         private final Path module;
         private final String program;
@@ -102,7 +103,7 @@ class ArchiveTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"SERVER", "AGENT"})
     void hasWhatItsReadmeTellsToRun(Archive archive) throws IOException {
         assertThat(names(TYPED, archive.files.get("README.md")).map(name -> name.replaceFirst("^\\./", "")))
                 .contains(archive.program, "install.sh")
@@ -120,7 +121,7 @@ class ArchiveTest {
 
     /** On a machine that has a /usr/lib, as all do. */
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"SERVER", "AGENT"})
     void runsWhereItIsInstalled(Archive archive, @TempDir Path directory) throws IOException {
         Path unpacked = directory.resolve("unpacked");
         for (Map.Entry<String, Path> file : archive.files.entrySet()) {
