@@ -40,6 +40,7 @@ final class ChunkedBody extends OutputStream {
     /** Returns the body, whose memory is on the heap and need not be released. Nothing may be written afterward. */
     HttpData finish() {
         chunks.add(last.flip());
-        return HttpData.wrap(Unpooled.wrappedBuffer(chunks.toArray(ByteBuffer[]::new)));
+        // For HTTP/1.1 over TLS, Armeria releases a body after its first 16 KiB and then reads the rest.
+        return HttpData.wrap(Unpooled.unreleasableBuffer(Unpooled.wrappedBuffer(chunks.toArray(ByteBuffer[]::new))));
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.gateway.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.linecorp.armeria.client.WebClient;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpHeaderNames;
@@ -53,6 +54,8 @@ class HttpVersionsTest {
 
     private static final RecordedOperation LIST = new RecordedOperation("ListStreams");
 
+    private static final RecordedOperation ITERATOR = new RecordedOperation("GetShardIterator");
+
     private static final TestAuthority AUTHORITY = new TestAuthority("authority");
 
     private static TlsFiles files;
@@ -81,7 +84,7 @@ class HttpVersionsTest {
                         plain.authenticator(),
                         plain.origins(),
                         plain.limits()),
-                List.of(LIST),
+                List.of(LIST, ITERATOR),
                 List.of());
     }
 
@@ -99,22 +102,25 @@ class HttpVersionsTest {
 
     @Test
     void plainHttp2ByPriorKnowledge() {
-        AggregatedHttpResponse response = callH2c().join();
+        AggregatedHttpResponse response = callH2c(gateway).join();
 
         assertThat(response.status().code()).isEqualTo(200);
         assertThat(response.headers().get("x-amzn-requestid")).isNotNull();
         assertThat(response.headers().contains(HttpHeaderNames.CONNECTION)).isFalse();
     }
 
+    /** The shared gateway would end the connection after a second. */
     @Test
     void manyStreamsOverOneConnection() {
-        List<CompletableFuture<AggregatedHttpResponse>> calls = new ArrayList<>();
-        for (int i = 0; i < 500; i++) {
-            calls.add(callH2c());
-        }
+        try (TestGateway plain = new TestGateway(LIST)) {
+            List<CompletableFuture<AggregatedHttpResponse>> calls = new ArrayList<>();
+            for (int i = 0; i < 500; i++) {
+                calls.add(callH2c(plain));
+            }
 
-        assertThat(calls)
-                .allSatisfy(call -> assertThat(call.join().status().code()).isEqualTo(200));
+            assertThat(calls)
+                    .allSatisfy(call -> assertThat(call.join().status().code()).isEqualTo(200));
+        }
     }
 
     @Test
@@ -132,6 +138,25 @@ class HttpVersionsTest {
 
         assertThat(response.statusCode()).isEqualTo(200);
         assertThat(response.version()).isEqualTo(version);
+    }
+
+    /** The sizes lie around that of a TLS record, and span several chunks of a body. */
+    @ParameterizedTest
+    @EnumSource(Version.class)
+    void largeResponsesArriveWholeOverTls(Version version) throws Exception {
+        for (int size : List.of(16_000, 17_000, 3_000_000)) {
+            String text = "0123456789".repeat(size / 10);
+            ITERATOR.answering(JsonNodeFactory.instance.objectNode().put("ShardIterator", text));
+
+            HttpResponse<byte[]> response = callTls(
+                    version,
+                    "GetShardIterator",
+                    "{\"StreamName\":\"s\",\"ShardId\":\"s\",\"ShardIteratorType\":\"LATEST\"}");
+
+            assertThat(response.body())
+                    .asString(StandardCharsets.UTF_8)
+                    .isEqualTo("{\"ShardIterator\":\"" + text + "\"}");
+        }
     }
 
     @Test
@@ -165,22 +190,26 @@ class HttpVersionsTest {
         return trusting;
     }
 
-    /** One call over a connection of its own. */
     private static HttpResponse<byte[]> callTls(Version version) throws Exception {
+        return callTls(version, "ListStreams", "{}");
+    }
+
+    /** One call over a connection of its own. */
+    private static HttpResponse<byte[]> callTls(Version version, String operation, String body) throws Exception {
         HttpClient client =
                 HttpClient.newBuilder().version(version).sslContext(trusting()).build();
         return client.send(
                 HttpRequest.newBuilder(URI.create("https://127.0.0.1:"
                                 + gateway.gateway().tlsPort().orElseThrow() + "/"))
                         .header("Content-Type", "application/x-amz-json-1.1")
-                        .header("X-Amz-Target", "Kinesis_20131202.ListStreams")
-                        .POST(BodyPublishers.ofString("{}"))
+                        .header("X-Amz-Target", "Kinesis_20131202." + operation)
+                        .POST(BodyPublishers.ofString(body))
                         .build(),
                 BodyHandlers.ofByteArray());
     }
 
-    private static CompletableFuture<AggregatedHttpResponse> callH2c() {
-        return WebClient.builder("h2c://127.0.0.1:" + gateway.port())
+    private static CompletableFuture<AggregatedHttpResponse> callH2c(TestGateway server) {
+        return WebClient.builder("h2c://127.0.0.1:" + server.port())
                 // A busy machine must not fail a test.
                 .responseTimeoutMillis(0)
                 .build()
