@@ -88,6 +88,9 @@ public final class LogOutput extends ContextAwareBase implements Configurator {
         RAFT_CONNECTIONS.setLevel(java.util.logging.Level.SEVERE);
         // What strangers send to the gateway is no warning to its operator.
         context.getLogger("com.linecorp.armeria.internal.common").setLevel(Level.ERROR);
+        // Armeria mistakes the relocated Netty in Ratis' bundle for a second version of its own, and warns at each
+        // start.
+        context.getLogger("com.linecorp.armeria.common.Flags").setLevel(Level.ERROR);
         // Machines without such an address have nothing to mend, and each command would say so: Netty draws a number
         // instead.
         for (String netty : NETTIES) {

@@ -46,6 +46,8 @@ class LogOutputTest {
         LoggerFactory.getLogger("io.millrace.Ours").debug("hidden");
         LoggerFactory.getLogger("org.other.Theirs").info("hidden");
         LoggerFactory.getLogger("org.other.Theirs").warn("theirs warns");
+        // Armeria logs this at each start.
+        LoggerFactory.getLogger("com.linecorp.armeria.common.Flags").warn("Inconsistent Netty versions detected");
         // By each command in a container without a network.
         LoggerFactory.getLogger("io.grpc.netty.shaded.io.netty.util.internal.MacAddressUtil")
                 .warn(
