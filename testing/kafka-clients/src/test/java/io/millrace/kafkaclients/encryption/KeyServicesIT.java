@@ -185,7 +185,11 @@ class KeyServicesIT {
         Await.until(
                 "reads fail with " + error,
                 () -> responds(() -> errorOf(() -> cluster.get("orders")).startsWith(error)));
-        assertThat(cluster.readiness(0)).contains("not ready", "data keys of");
+        // Until it has registered with a controller, the server gives that reason alone.
+        Await.until("the server reports its missing keys", () -> {
+            String readiness = cluster.readiness(0);
+            return readiness.contains("not ready") && readiness.contains("data keys of");
+        });
         assertThat(cluster.metrics(0)).containsPattern("millrace_streams_without_data_key [1-9]");
         cluster.client.put("plain", "key", error.getBytes(UTF_8));
         Await.until(

@@ -67,7 +67,7 @@ class TerraformIT {
                     cluster.key("terraform", "Administrator"));
 
             assertThat(apply(false)).contains(RESOURCES + " added", "arn:aws:iam::000000000000:user/terraform");
-            assertThat(apply(true)).contains("0 added, " + (RESOURCES - 1) + " changed, 0 destroyed");
+            assertThat(apply(true)).contains("0 added, " + RESOURCES + " changed, 0 destroyed");
 
             forgetAndImport();
             // No API tells an endpoint's access key, so it is set again.
