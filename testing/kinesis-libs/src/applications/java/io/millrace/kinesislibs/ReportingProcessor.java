@@ -51,7 +51,10 @@ final class ReportingProcessor implements ShardRecordProcessor {
 
     @Override
     public void leaseLost(LeaseLostInput input) {
-        report().close();
+        // The KCL also calls this if the lease is lost before initialize, and repeats the call until it succeeds.
+        if (report != null) {
+            report.close();
+        }
     }
 
     @Override
