@@ -53,7 +53,7 @@
     <module>cli</module>
     <module>testing/simulations</module>
     <module>testing/system-tests</module>
-    <module>testing/chaos-tests</module>
+    <module>chaos-tests</module>
     <module>testing/kinesis-libs</module>
     <module>testing/kafka-clients</module>
     <module>deploy</module>

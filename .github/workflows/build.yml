@@ -29,4 +29,4 @@ jobs:
           name: test-reports
           path: |
             **/target/*-reports
-            testing/chaos-tests/target/histories
+            chaos-tests/target/histories

@@ -31,7 +31,7 @@ jobs:
           name: chaos-reports
           path: |
             **/target/*-reports
-            testing/chaos-tests/target/histories
+            chaos-tests/target/histories
 
   external-tools:
     runs-on: ubuntu-24.04

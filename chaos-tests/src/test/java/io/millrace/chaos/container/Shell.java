@@ -58,6 +58,6 @@ final class Shell {
 
     /** The project's own directory. */
     static Path home() {
-        return Path.of("../..").toAbsolutePath().normalize();
+        return Path.of("..").toAbsolutePath().normalize();
     }
 }
