@@ -17,7 +17,8 @@ import java.util.zip.ZipInputStream;
 enum Release {
     FIRST("0f9e8b8", "ReleasedProgram", "2026-12-21T03:00:00Z"),
     SECOND("69c4eae", "ReleasedFeatures", "2026-12-25T22:00:00Z"),
-    THIRD("4654069", "ReleasedMessaging", "2026-12-26T14:53:30Z");
+    THIRD("4654069", "ReleasedMessaging", "2026-12-26T14:53:30Z"),
+    FOURTH("aa66d540", "ReleasedStorage", "2026-12-28T12:59:33Z");
 
     private final String commit;
     private final String mainClass;
@@ -39,6 +40,11 @@ enum Release {
         return soonAfter;
     }
 
+    /** Returns whether some records of {@code data.zip} are in {@code tier.zip}. */
+    boolean hasTier() {
+        return compareTo(FOURTH) >= 0;
+    }
+
     URL file(String name) {
         String path = "/released/" + commit + "/" + name;
         return Objects.requireNonNull(Release.class.getResource(path), path);
@@ -52,8 +58,8 @@ enum Release {
         }
     }
 
-    void unpackData(Path directory) throws IOException {
-        try (ZipInputStream zip = new ZipInputStream(file("data.zip").openStream())) {
+    void unpack(String archive, Path directory) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(file(archive).openStream())) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path target = directory.resolve(entry.getName());
                 if (entry.isDirectory()) {

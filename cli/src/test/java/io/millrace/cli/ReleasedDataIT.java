@@ -53,6 +53,8 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * A server opens the data directory of each released version. A program that was compiled with that version's SDK must read the
@@ -60,6 +62,8 @@ import org.junit.jupiter.api.io.TempDir;
  * because the records would otherwise have expired.
  */
 class ReleasedDataIT {
+
+    static final String CLUSTER_SECRET = "of-a-test-0123456789";
 
     private static final Pattern DELIVERY_LEASE_EPOCH =
             Pattern.compile("^(lease (?:events|firehose\\.logs) \\S+) \\d+");
@@ -104,8 +108,9 @@ class ReleasedDataIT {
         }
     }
 
-    @Test
-    void readsAndUsesTheDataOfTheThirdRelease() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"THIRD", "FOURTH"})
+    void readsAndUsesTheDataOfALaterRelease(Release release) throws Exception {
         List<String> events = new CopyOnWriteArrayList<>();
         HttpServer handler = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         handler.createContext("/", exchange -> {
@@ -118,25 +123,25 @@ class ReleasedDataIT {
                 "delivery.functions",
                 "auditor=http://127.0.0.1:" + handler.getAddress().getPort() + "/");
         try (SystemEnvironment system = new SystemEnvironment();
-                DevCluster cluster = server(Release.THIRD, directory, system, settings)) {
+                DevCluster cluster = server(release, directory, system, settings)) {
             cluster.start();
-            assertContents(Release.THIRD, cluster);
-            assertMetrics(Release.THIRD, cluster);
+            assertContents(release, cluster);
+            assertMetrics(release, cluster);
             try (MillraceClient client = clientOf(cluster).build()) {
                 assertThat(client.operations().finalizeUpgrade()).isEqualTo(FeatureLevels.KNOWN);
-                assertContents(Release.THIRD, cluster);
-                assertQueuesContinue(client.queues());
+                assertContents(release, cluster);
+                assertQueuesContinue(release, client.queues());
                 assertKafkaGroupContinues(cluster);
                 assertFunctionResumes(client, events);
-                putAsTheStoredUser(Release.THIRD, cluster, system);
+                putAsTheStoredUser(release, cluster, system);
             }
         } finally {
             handler.stop(0);
         }
     }
 
-    private static void assertQueuesContinue(QueueClient queues) {
-        assertThat(queues.delete("jobs", Release.THIRD.lines("receipt-handle.txt")))
+    private static void assertQueuesContinue(Release release, QueueClient queues) {
+        assertThat(queues.delete("jobs", release.lines("receipt-handle.txt")))
                 .containsExactly(true);
         assertThat(queues.stats("jobs").inFlight()).isZero();
         assertThat(receive(queues, "jobs")).containsExactly("waiting");
@@ -271,7 +276,7 @@ class ReleasedDataIT {
         return metrics;
     }
 
-    private static MillraceClientBuilder clientOf(DevCluster cluster) {
+    static MillraceClientBuilder clientOf(DevCluster cluster) {
         return MillraceClient.builder().endpoints(cluster.endpoints());
     }
 
@@ -279,7 +284,7 @@ class ReleasedDataIT {
         return "http://127.0.0.1:" + cluster.config(0).gateway().port();
     }
 
-    private static String kafkaAddress(DevCluster cluster) {
+    static String kafkaAddress(DevCluster cluster) {
         return "127.0.0.1:" + cluster.config(0).kafka().port();
     }
 
@@ -296,21 +301,32 @@ class ReleasedDataIT {
         return server(release, directory, system, Map.of());
     }
 
-    private static DevCluster server(Release release, Path directory, Environment system, Map<String, String> more)
+    static DevCluster server(Release release, Path directory, Environment system, Map<String, String> more)
             throws IOException {
+        release.unpack("data.zip", directory.resolve("data"));
+        if (release.hasTier()) {
+            release.unpack("tier.zip", directory.resolve("tier"));
+        }
+        return serverIn(release, directory, system, more);
+    }
+
+    /** Returns a server with the settings and the time of a release, and unpacks nothing. The server is not started. */
+    static DevCluster serverIn(Release release, Path directory, Environment system, Map<String, String> more) {
         Path data = directory.resolve("data");
-        release.unpackData(data);
         int port = TestPorts.row(DevSettings.PORTS);
         Map<String, String> settings = new HashMap<>(more);
         settings.putAll(Map.of(
                 "cluster.name", "released",
-                "cluster.secret", "of-a-test-0123456789",
+                "cluster.secret", CLUSTER_SECRET,
                 "cluster.controllers", "one@127.0.0.1:" + port + ":" + (port + 1),
                 "cluster.groups-per-three-nodes", "3",
                 "node.id", "one",
                 "node.zone", "a",
                 "raft.flush-interval", "1s",
                 "data.dir", data.toString()));
+        if (release.hasTier()) {
+            settings.put("tier.place", directory.resolve("tier").toString());
+        }
         return new DevCluster(
                 new DevSettings(1, port, port + 3, 0, port + 6, port + 7, directory, settings),
                 new At(release.soonAfter(), system),
@@ -320,7 +336,7 @@ class ReleasedDataIT {
     }
 
     /** Returns what the release's program prints. */
-    private static List<String> read(Release release, DevCluster cluster) throws Exception {
+    static List<String> read(Release release, DevCluster cluster) throws Exception {
         URL program = release.file("program.jar");
         PrintStream before = System.out;
         ByteArrayOutputStream printed = new ByteArrayOutputStream();

@@ -1,0 +1,214 @@
+package io.millrace.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.millrace.cli.dev.DevCluster;
+import io.millrace.client.BalanceDescription.Move;
+import io.millrace.client.MillraceClient;
+import io.millrace.client.TransactionDescription;
+import io.millrace.common.env.SystemEnvironment;
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.id.GroupId;
+import io.millrace.node.replica.NodeStorage;
+import io.millrace.node.replica.OfflineReplica;
+import io.millrace.node.replica.ShardView;
+import io.millrace.node.store.StoreConfig;
+import io.millrace.proto.api.v1.EndTransactionRequest;
+import io.millrace.proto.api.v1.TransactionServiceGrpc;
+import io.millrace.server.config.ServerConfig;
+import io.millrace.testkit.Await;
+import io.prometheus.client.CollectorRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A server continues the tiered, compacted, moved and transactional topics of a released version, both from its data directory
+ * and from its backup.
+ */
+class ReleasedStorageIT {
+
+    private static final Release RELEASE = Release.FOURTH;
+    private static final Map<String, String> SETTINGS = Map.of("cleaner.interval", "100ms", "retention.interval", "100ms");
+    private static final Pattern LEASE_EPOCH = Pattern.compile("^(lease \\S+ \\S+) \\d+");
+
+    private static final List<String> TIERED = List.of("0 a=plain", "1 b=plain", "3 d=gzip", "4 e=gzip", "5 f=encrypted");
+    private static final List<String> MOVED = List.of("0 a=in group 2", "1 b=in group 2", "2 c=in group 3");
+    private static final List<String> COMMITTED = List.of("0 a=committed", "2 c=committed");
+    /** Each stored transaction wrote the same record to both topics. */
+    private static final List<String> TRANSACTIONAL_TOPICS = List.of("transfers", "moving");
+
+    @TempDir
+    Path directory;
+
+    @AutoClose
+    private final SystemEnvironment system = new SystemEnvironment();
+
+    /** No server runs here, because it could evict and clean the records itself. */
+    @Test
+    void theReleaseHadEvictedAndCleanedTheRecords() throws IOException {
+        RELEASE.unpack("data.zip", directory);
+        try (NodeStorage storage = new NodeStorage(StoreConfig.DEFAULT, system, new CollectorRegistry())) {
+            assertThat(new OfflineReplica(new GroupId(3), directory.resolve("groups/group-3"), storage).shards())
+                    .map(ShardView::offsets)
+                    .filteredOn(offsets -> offsets.local() > offsets.first())
+                    .map(offsets -> tuple(offsets.first(), offsets.local(), offsets.end()))
+                    .containsExactly(tuple(0L, 6L, 6L));
+        }
+        assertThat(RELEASE.lines("contents.txt")).contains("records of compacted shardId-000000000000: 5");
+    }
+
+    @Test
+    void continuesFromTheDataDirectory() throws Exception {
+        try (DevCluster cluster = ReleasedDataIT.server(RELEASE, directory, system, SETTINGS)) {
+            cluster.start();
+            ReleasedTopics topics = new ReleasedTopics(RELEASE, ReleasedDataIT.kafkaAddress(cluster));
+            try (MillraceClient client = ReleasedDataIT.clientOf(cluster).build()) {
+                assertStored(client, topics);
+                assertThat(client.operations().balance().moves())
+                        .extracting(Move::stream, Move::phase)
+                        .containsExactly(tuple("moving", "COPYING"));
+                assertThat(client.operations().finalizeUpgrade()).isEqualTo(FeatureLevels.KNOWN);
+
+                TransactionDescription open = client.transactions().describe("teller");
+                assertThat(open.state()).isEqualTo("Ongoing");
+                commit(cluster, open);
+                assertThat(topics.groupOffset("tellers", "payments")).isEqualTo(3);
+
+                assertThat(continueWriting(client, topics, plus(COMMITTED, "4 e=open")))
+                        .isEqualTo(Map.of("tiered", 6L, "compacted", 8L, "moved", 3L, "transfers", 5L, "moving", 5L));
+            }
+        }
+    }
+
+    @Test
+    void continuesFromTheBackup() throws Exception {
+        try (DevCluster cluster = ReleasedDataIT.serverIn(RELEASE, directory, system, SETTINGS)) {
+            restore(cluster.config(0));
+            cluster.start();
+            ReleasedTopics topics = new ReleasedTopics(RELEASE, ReleasedDataIT.kafkaAddress(cluster));
+            try (MillraceClient client = ReleasedDataIT.clientOf(cluster).build()) {
+                assertStored(client, topics);
+                assertThat(withoutLeaseEpochs(ReleasedDataIT.read(RELEASE, cluster)))
+                        .containsExactlyElementsOf(withoutLeaseEpochs(RELEASE.lines("contents.txt")));
+                Await.until("the open transaction is aborted", () -> client.transactions().describe("teller").state().equals("CompleteAbort"));
+
+                assertThat(continueWriting(client, topics, COMMITTED))
+                        .as("new offsets follow the gap of a restore")
+                        .allSatisfy((topic, offset) -> assertThat(offset).isGreaterThan(1_000_000_000L));
+            }
+        }
+    }
+
+    private static void assertStored(MillraceClient client, ReleasedTopics topics) throws Exception {
+        assertThat(topics.committed("tiered")).isEqualTo(TIERED);
+        assertThat(topics.committed("compacted")).containsExactly("1 b=1", "3 d=1", "5 c=null", "6 a=3", "7 e=1");
+        assertThat(topics.committed("moved")).isEqualTo(MOVED);
+        assertThat(client.admin().listShards("moved").get(0).group()).isEqualTo(3);
+        for (String topic : TRANSACTIONAL_TOPICS) {
+            assertThat(topics.committed(topic)).as(topic).isEqualTo(COMMITTED);
+            assertThat(topics.uncommitted(topic))
+                    .as(topic)
+                    .containsExactly("0 a=committed", "1 b=aborted", "2 c=committed", "3 d=aborted", "4 e=open");
+        }
+        assertThat(topics.groupOffset("tellers", "payments")).isEqualTo(2);
+    }
+
+    /** Writes to each topic, and waits for the tier, the cleaner and the stored move. Returns the new offsets by topic. */
+    private static Map<String, Long> continueWriting(MillraceClient client, ReleasedTopics topics, List<String> committed) throws Exception {
+        long tieredBytes = awaitEviction(client, 0);
+        Map<String, Long> offsets = Map.of(
+                "tiered", topics.write("tiered", "b", "new"),
+                "compacted", topics.write("compacted", "b", "new"),
+                "moved", topics.write("moved", "b", "new"),
+                "transfers", topics.transact("teller", "transfers", "b", "new"),
+                "moving", topics.transact("teller", "moving", "b", "new"));
+
+        assertThat(topics.committed("moved")).isEqualTo(plus(MOVED, offsets.get("moved") + " b=new"));
+
+        Await.until("the cleaner has removed the old value", () -> !topics.committed("compacted").contains("1 b=1"));
+        assertThat(topics.committed("compacted"))
+                .containsExactly("3 d=1", "5 c=null", "6 a=3", "7 e=1", offsets.get("compacted") + " b=new");
+
+        Await.until("the stored move is complete", () -> client.operations().balance().moves().isEmpty(), () -> client.operations().balance().toString());
+        for (String topic : TRANSACTIONAL_TOPICS) {
+            assertThat(topics.committed(topic)).as(topic).isEqualTo(plus(committed, offsets.get(topic) + " b=new"));
+        }
+
+        awaitEviction(client, tieredBytes);
+        assertThat(topics.committed("tiered")).isEqualTo(plus(TIERED, offsets.get("tiered") + " b=new"));
+        return offsets;
+    }
+
+    /** Waits until the tiered topic has no record on disk and more than so many bytes in the tier. Returns those bytes. */
+    private static long awaitEviction(MillraceClient client, long above) {
+        AtomicLong tiered = new AtomicLong();
+        Await.until(
+                "the tier has all records, and more than " + above + " bytes",
+                () -> {
+                    client.operations().tier().streams().stream()
+                            .filter(stream -> stream.name().equals("tiered") && stream.localBytes() == 0)
+                            .forEach(stream -> tiered.set(stream.tieredBytes()));
+                    return tiered.get() > above;
+                },
+                () -> client.operations().tier().toString());
+        return tiered.get();
+    }
+
+    /** Commits as the producer would that outlives an upgrade. A new Kafka producer can only abort the transaction. */
+    private static void commit(DevCluster cluster, TransactionDescription open) {
+        EndTransactionRequest.Builder request = EndTransactionRequest.newBuilder().setCommit(true).setNextEpoch(true);
+        request.getProducerBuilder().setTransactionalId(open.id()).setProducerId(open.producerId()).setEpoch(open.epoch());
+        ManagedChannel channel = Grpc.newChannelBuilder(cluster.endpoints().get(0), InsecureChannelCredentials.create()).build();
+        try {
+            var service = TransactionServiceGrpc.newBlockingStub(channel).withDeadlineAfter(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
+            // The protocol has the producer ask again while the commit is in progress.
+            Await.until("the commit is complete", () -> service.endTransaction(request.build()).getEpoch() == open.epoch() + 1);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    /** Restores into an empty tier, so that the objects come from the backup. */
+    private void restore(ServerConfig server) throws IOException {
+        Path backup = directory.resolve("backup");
+        RELEASE.unpack("backup.zip", backup);
+        Path config = Files.write(
+                directory.resolve("server.yaml"),
+                List.of(
+                        "cluster.name: " + server.cluster().name(),
+                        "cluster.replication-factor: 1",
+                        "cluster.secret: " + ReleasedDataIT.CLUSTER_SECRET,
+                        "node.id: " + server.node().id(),
+                        "data.dir: " + server.data().dir(),
+                        "tier.place: " + Files.createDirectory(directory.resolve("tier"))));
+        run("cluster", "verify-backup", "--from", backup.toString());
+        run("cluster", "restore", "--config", config.toString(), "--from", backup.toString());
+    }
+
+    private static void run(String... args) {
+        assertThat(MillraceCommand.commandLine(args).execute(args)).as("the exit code of %s", List.of(args)).isZero();
+    }
+
+    /** A restore raises the epochs of all leases. */
+    private static List<String> withoutLeaseEpochs(List<String> lines) {
+        return lines.stream().map(line -> LEASE_EPOCH.matcher(line).replaceFirst("$1")).toList();
+    }
+
+    private static List<String> plus(List<String> records, String last) {
+        return Stream.concat(records.stream(), Stream.of(last)).toList();
+    }
+}
