@@ -155,8 +155,8 @@ public final class ClientCore implements AutoCloseable {
         transactions = new GrpcTransactionClient(calls, parts.adminTimeout());
         queues = new GrpcQueueClient(calls, parts.adminTimeout(), parts.requestTimeout());
         data = new DataCalls(calls, parts.requestTimeout());
-        // Shard map updates that arrive after the client is closed can be discarded.
-        mapThread = thread("millrace-client-maps", new ThreadPoolExecutor.DiscardPolicy());
+        // An update that arrives after the client is closed is ignored, but its task must run to release the buffer.
+        mapThread = thread("millrace-client-maps", (task, closed) -> task.run());
         maps = new SharedMaps(channels, parts.environment(), mapThread);
         shardLimits = new ShardLimits(channels, parts.requestTimeout());
         ownCallbacks = parts.callbacks().isPresent()

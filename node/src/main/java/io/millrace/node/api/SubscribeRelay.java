@@ -3,6 +3,7 @@ package io.millrace.node.api;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.millrace.common.grpc.CallCancellation;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.proto.api.v1.SubscribeEvent;
 import io.millrace.proto.api.v1.SubscribeRequest;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * its way: the next is asked for when the client has room.
  */
 final class SubscribeRelay implements ClientResponseObserver<SubscribeRequest, SubscribeEvent> {
+
+    private static final String DISCONNECTED = "the client disconnected";
 
     private final ServerCallStreamObserver<SubscribeEvent> client;
     private final AtomicBoolean wanting = new AtomicBoolean();
@@ -33,14 +36,16 @@ final class SubscribeRelay implements ClientResponseObserver<SubscribeRequest, S
 
     @Override
     public void onNext(SubscribeEvent event) {
+        if (!client.isCancelled()) {
+            client.onNext(event);
+        }
+        wanting.set(true);
         if (client.isCancelled()) {
             // It may have gone before there was a call to cancel.
             cancel();
-            return;
+        } else {
+            askIfReady();
         }
-        client.onNext(event);
-        wanting.set(true);
-        askIfReady();
     }
 
     @Override
@@ -64,8 +69,14 @@ final class SubscribeRelay implements ClientResponseObserver<SubscribeRequest, S
 
     private void cancel() {
         ClientCallStreamObserver<SubscribeRequest> call = peer;
-        if (call != null) {
-            call.cancel("the client disconnected", null);
+        if (call == null) {
+            return;
+        }
+        if (wanting.getAndSet(false)) {
+            CallCancellation.cancel(call, DISCONNECTED);
+        } else {
+            // The call may not have started. An event is already requested, and brings us here again.
+            call.cancel(DISCONNECTED, null);
         }
     }
 }

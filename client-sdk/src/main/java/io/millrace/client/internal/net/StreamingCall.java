@@ -3,6 +3,7 @@ package io.millrace.client.internal.net;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.StreamObserver;
+import io.millrace.common.grpc.CallCancellation;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +70,7 @@ public abstract class StreamingCall<Q, A> implements ClientResponseObserver<Q, A
     private void cancel() {
         ClientCallStreamObserver<Q> open = call;
         if (open != null) {
-            open.cancel(reason, null);
+            CallCancellation.cancel(open, reason);
         }
     }
 
