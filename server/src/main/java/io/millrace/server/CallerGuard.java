@@ -57,6 +57,7 @@ final class CallerGuard implements AutoCloseable {
     private final Meters meters;
     private final UserConnections connections;
     private final Environment environment;
+    private final int passphraseIterations;
 
     /**
      * Opens the log, and begins to ask the identity provider for its keys.
@@ -69,6 +70,7 @@ final class CallerGuard implements AutoCloseable {
         this.config = config;
         this.image = image;
         environment = context.environment();
+        passphraseIterations = context.passphraseIterations();
         keys = new AccessKeys(config.gateway().secrets(), image, live::sealing);
         OidcConfig oidc = config.security().oidc();
         tokens = oidc.isEnabled() ? Optional.of(new BearerTokens(oidc, environment)) : Optional.empty();
@@ -177,7 +179,7 @@ final class CallerGuard implements AutoCloseable {
                         : Optional.empty();
         Secret cluster = config.cluster().secret();
         String ownSecret = provider.isPresent() && !cluster.isEmpty()
-                ? SessionSecret.of(cluster, oidc)
+                ? SessionSecret.of(cluster, oidc, passphraseIterations)
                 : SessionSecret.random(environment.random("console-sessions"));
         return new ConsoleGuard(
                 keys, image, authentication, authorization, failed, provider, ownSecret, environment.time());

@@ -217,8 +217,12 @@ public final class Server implements AutoCloseable {
             NodeCluster cluster,
             ControllerCalls controllers)
             throws IOException {
-        KeyServices keys =
-                new KeyServices(config.encryption(), live::keyring, context.environment(), context.metrics());
+        KeyServices keys = new KeyServices(
+                config.encryption(),
+                live::keyring,
+                context.passphraseIterations(),
+                context.environment(),
+                context.metrics());
         closing.push(keys::close);
         Optional<ControllerRole> controllerRole = config.has(Role.CONTROLLER)
                 ? Optional.of(new ControllerRole(config, context, live, keys.masterKeys(), directory, raft, channels))

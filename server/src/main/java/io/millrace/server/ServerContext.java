@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.common.encryption.Keyring;
 import io.millrace.common.env.ClusterEnvironment;
 import io.millrace.common.env.Environment;
 import io.millrace.node.reader.RemoteBlocks;
@@ -13,13 +14,18 @@ import io.prometheus.client.CollectorRegistry;
  * @param metrics where its metrics are registered; one registry per server
  * @param fatal ends the process
  * @param remoteBlocks has the records that are not on the replicas' disks
+ * @param passphraseIterations the count with which passphrases are stretched; only tests lower it
  */
 public record ServerContext(
-        ClusterEnvironment environment, CollectorRegistry metrics, FatalHandler fatal, RemoteBlocks remoteBlocks) {
+        ClusterEnvironment environment,
+        CollectorRegistry metrics,
+        FatalHandler fatal,
+        RemoteBlocks remoteBlocks,
+        int passphraseIterations) {
 
     /** Creates the context of a server whose records are all on its disks. */
     public ServerContext(ClusterEnvironment environment, CollectorRegistry metrics, FatalHandler fatal) {
-        this(environment, metrics, fatal, RemoteBlocks.NONE);
+        this(environment, metrics, fatal, RemoteBlocks.NONE, Keyring.DEFAULT_ITERATIONS);
     }
 
     /** @param machine the machine's clocks, timers, randomness */

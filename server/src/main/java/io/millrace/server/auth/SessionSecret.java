@@ -14,20 +14,21 @@ public final class SessionSecret {
 
     private static final int BYTES = 32;
 
-    /** Whoever has a session can try secrets on it: each try takes as long as that (OWASP, Password Storage Cheat Sheet). */
-    private static final int ITERATIONS = 600_000;
-
     private SessionSecret() {}
 
-    /** The same on all servers of the cluster; another one when they ask another provider. */
-    public static String of(Secret cluster, OidcConfig provider) {
+    /**
+     * The same on all servers of the cluster; another one when they ask another provider.
+     *
+     * @param iterations the count of PBKDF2, which slows down whoever has a session and tries secrets on it
+     */
+    public static String of(Secret cluster, OidcConfig provider, int iterations) {
         byte[] salt =
                 ("millrace console " + provider.issuer() + " " + provider.clientId()).getBytes(StandardCharsets.UTF_8);
         try {
             return HexFormat.of()
                     .formatHex(SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
                             .generateSecret(
-                                    new PBEKeySpec(cluster.value().toCharArray(), salt, ITERATIONS, Byte.SIZE * BYTES))
+                                    new PBEKeySpec(cluster.value().toCharArray(), salt, iterations, Byte.SIZE * BYTES))
                             .getEncoded());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java platform has PBKDF2WithHmacSHA256", e);

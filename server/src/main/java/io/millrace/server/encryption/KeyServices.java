@@ -36,6 +36,7 @@ public final class KeyServices implements AutoCloseable {
     public KeyServices(
             EncryptionConfig config,
             Supplier<List<String>> passphrases,
+            int passphraseIterations,
             Environment environment,
             CollectorRegistry registry)
             throws IOException {
@@ -64,7 +65,7 @@ public final class KeyServices implements AutoCloseable {
         kms = config.awsKms().isEnabled() ? Optional.of(new AwsKms(config.awsKms(), TIMEOUT)) : Optional.empty();
         kms.ifPresent(service -> remote.add(new Counted(service, counter)));
         masterKeys = new MasterKeys(
-                new Keyring(passphrases, environment.random("keyring")),
+                new Keyring(passphrases, environment.random("keyring"), passphraseIterations),
                 remote,
                 config.keyService().settingValue(),
                 config.defaultKey(),

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ public final class LocalClusterBuilder {
     private int servers = 3;
     private boolean kafka;
     private @Nullable Path dataDir;
+    private @Nullable IntSupplier portSource;
     private String classPath = OWN_CLASS_PATH;
     private Path javaHome = OWN_JAVA_HOME;
     private Duration readyTimeout = Duration.ofMinutes(3);
@@ -75,6 +77,12 @@ public final class LocalClusterBuilder {
     /** Opens a Kafka port on each server; see {@link LocalServer#kafkaEndpoint}. */
     public LocalClusterBuilder kafka() {
         kafka = true;
+        return this;
+    }
+
+    /** Takes each port from a source of free ones, instead of choosing it at random. Parallel tests can so reserve theirs. */
+    public LocalClusterBuilder ports(IntSupplier source) {
+        portSource = source;
         return this;
     }
 
@@ -136,7 +144,8 @@ public final class LocalClusterBuilder {
             FreePorts free = new FreePorts(environment.random("ports"));
             List<Ports> ports = new ArrayList<>();
             for (int i = 0; i < servers; i++) {
-                ports.add(new Ports(free.next(), free.next(), free.next(), free.next(), kafka ? free.next() : 0));
+                ports.add(new Ports(
+                        nextPort(free), nextPort(free), nextPort(free), nextPort(free), kafka ? nextPort(free) : 0));
             }
             byte[] secret = new byte[16];
             environment.random("secret").nextBytes(secret);
@@ -153,6 +162,10 @@ public final class LocalClusterBuilder {
             environment.close();
             throw new UncheckedIOException("cannot prepare a local cluster", e);
         }
+    }
+
+    private int nextPort(FreePorts free) throws IOException {
+        return portSource == null ? free.next() : portSource.getAsInt();
     }
 
     private ServerSpec spec(Path root, int index, List<Ports> ports, String secret) {

@@ -35,18 +35,22 @@ public final class Keyring implements KeyService {
     /** The name of this service in settings and stored keys. */
     public static final String NAME = "keyring";
 
+    /**
+     * The count of PBKDF2 iterations that OWASP recommends. Stored keys depend on it, so it is not a setting, and another
+     * count needs a new field in them.
+     */
+    public static final int DEFAULT_ITERATIONS = 600_000;
+
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
     private static final int FINGERPRINT_BYTES = 4;
 
-    /** Stored keys depend on this number, so another one needs a new field in them. */
-    private static final int ITERATIONS = 600_000;
-
-    /** Stretched passphrases by salt and passphrase, so that the servers of one process share the work. */
+    /** Stretched passphrases by salt, passphrase and count, so that the servers of one process share the work. */
     private static final Map<List<String>, byte[]> STRETCHED_IN_PROCESS = new ConcurrentHashMap<>();
 
     private final Supplier<List<String>> passphrases;
     private final RandomSource random;
+    private final int iterations;
     private final String salt;
 
     /** Results by salt and passphrase. A cluster has one salt, and another one for a short time after a restore. */
@@ -54,23 +58,30 @@ public final class Keyring implements KeyService {
 
     /** @param passphrases the current passphrases, which may be none */
     public Keyring(Supplier<List<String>> passphrases, RandomSource random) {
-        this(passphrases, random, "", new ConcurrentHashMap<>());
+        this(passphrases, random, DEFAULT_ITERATIONS);
+    }
+
+    /** @param iterations the count with which passphrases are stretched; keys unwrap only with the count that wrapped them */
+    public Keyring(Supplier<List<String>> passphrases, RandomSource random, int iterations) {
+        this(passphrases, random, iterations, "", new ConcurrentHashMap<>());
     }
 
     private Keyring(
             Supplier<List<String>> passphrases,
             RandomSource random,
+            int iterations,
             String salt,
             Map<List<String>, CompletableFuture<byte[]>> stretched) {
         this.passphrases = passphrases;
         this.random = random;
+        this.iterations = iterations;
         this.salt = salt;
         this.stretched = stretched;
     }
 
     /** Returns a keyring with the same passphrases, which it stretches unless the salt is empty. */
     Keyring withSalt(String other) {
-        return new Keyring(passphrases, random, other, stretched);
+        return new Keyring(passphrases, random, iterations, other, stretched);
     }
 
     boolean isEmpty() {
@@ -185,7 +196,7 @@ public final class Keyring implements KeyService {
         return salt.isEmpty()
                 ? CompletableFuture.completedFuture(HmacSha256.of(new byte[HmacSha256.BYTES], passphrase))
                 : stretched.computeIfAbsent(
-                        List.of(salt, passphrase),
+                        List.of(salt, passphrase, String.valueOf(iterations)),
                         key -> CompletableFuture.supplyAsync(
                                 () -> STRETCHED_IN_PROCESS.computeIfAbsent(key, absent -> stretch(passphrase)),
                                 executor));
@@ -197,7 +208,7 @@ public final class Keyring implements KeyService {
                     .generateSecret(new PBEKeySpec(
                             passphrase.toCharArray(),
                             ("millrace keyring: " + salt).getBytes(StandardCharsets.UTF_8),
-                            ITERATIONS,
+                            iterations,
                             HmacSha256.BYTES * Byte.SIZE))
                     .getEncoded();
         } catch (GeneralSecurityException e) {
