@@ -48,19 +48,15 @@
     <module>connectors/mirror</module>
     <module>server</module>
     <module>tools/support</module>
+    <module>testing/cluster</module>
     <module>tools/bench</module>
     <module>tools/examples</module>
     <module>cli</module>
     <module>testing/simulations</module>
-    <module>testing/system-tests</module>
-    <module>chaos-tests</module>
-    <module>testing/kinesis-libs</module>
-    <module>testing/kafka-clients</module>
     <module>deploy</module>
     <module>analytics</module>
     <module>analytics/flink-connector</module>
     <module>analytics/sql</module>
-    <module>testing/report</module>
   </modules>
 
   <!-- The same for all modules: no directory of one is a repository. -->
@@ -199,16 +195,27 @@
     <duplicate-classes.phase>none</duplicate-classes.phase>
     <!-- Writes target/THIRD-PARTY.txt: "prepare-package" in modules whose libraries are distributed. -->
     <third-party.phase>none</third-party.phase>
-    <third-party.skip>false</third-party.skip>
+    <third-party.skip>true</third-party.skip>
     <!-- A jar that is distributed although it is not on the module's class path. -->
     <third-party.extra-jar>none</third-party.extra-jar>
-    <!-- The *IT classes that run besides ReleasedDataIT. The profiles system-tests, chaos and external-tools select all. -->
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <!-- The *IT classes that run besides those of released data. The profile system-tests selects all. -->
     <it.classes>**/*SmokeIT.java</it.classes>
-    <!-- Tags of the integration tests that run only in the profiles chaos and external-tools. -->
-    <it.left-out>long,external-tools</it.left-out>
+    <!-- The tags of tests that run only in profiles. -->
+    <test.excluded-tags>planted-bugs,long,external-tools</test.excluded-tags>
+    <seeds.all>false</seeds.all>
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
+    <unit-tests.skip>${skipTests}</unit-tests.skip>
+    <!-- A test JVM that runs for longer is killed, and fails the build. -->
+    <test.timeout-seconds>1800</test.timeout-seconds>
+    <!-- JUnit finds BackgroundFailureCheck as a service. The endpoints' Netty tracks every buffer, instead of one in 128. -->
+    <test.jvm.checks>-Djunit.jupiter.extensions.autodetection.enabled=true -Dio.netty.leakDetection.samplingInterval=1 -Dseeds.all=${seeds.all}</test.jvm.checks>
     <!-- Netty's direct buffers and RocksDB; the second line is filled in on newer JDKs. -->
     <test.jvm.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</test.jvm.opens>
     <test.jvm.extra />
+    <!-- Huge pages save page faults. Only Linux has the option. -->
+    <test.jvm.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.pages>
     <!-- Most test JVMs end before the second compiler pays; simulations want it. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
     <!-- Where several JVMs run property tests, each remembers failures for itself. -->
@@ -276,6 +283,11 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-test-cluster</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -965,6 +977,15 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
           <version>${maven-source-plugin.version}</version>
+          <!-- Modules that applications depend on name this plugin. -->
+          <executions>
+            <execution>
+              <id>sources</id>
+              <goals>
+                <goal>jar-no-fork</goal>
+              </goals>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -995,6 +1016,15 @@
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
           <version>${spotless-maven-plugin.version}</version>
+          <configuration>
+            <java>
+              <palantirJavaFormat>
+                <version>${palantir-java-format.version}</version>
+              </palantirJavaFormat>
+              <removeUnusedImports />
+              <formatAnnotations />
+            </java>
+          </configuration>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -1027,8 +1057,11 @@
             <exclude>**/*SimTest.java</exclude>
             <exclude>**/ReshardModelTest.java</exclude>
           </excludes>
-          <argLine>${test.jvm.memory} ${test.jvm.compiler} ${test.jvm.opens} ${test.jvm.extra} ${test.jvm.jqwik}</argLine>
+          <argLine>${test.jvm.memory} ${test.jvm.compiler} ${test.jvm.opens} ${test.jvm.extra} ${test.jvm.jqwik} ${test.jvm.checks} ${test.jvm.pages}</argLine>
+          <excludedGroups>${test.excluded-tags}</excludedGroups>
+          <forkedProcessTimeoutInSeconds>${test.timeout-seconds}</forkedProcessTimeoutInSeconds>
           <forkCount>${test.forks}</forkCount>
+          <skipTests>${unit-tests.skip}</skipTests>
           <failIfNoTests>false</failIfNoTests>
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           <trimStackTrace>false</trimStackTrace>
@@ -1043,14 +1076,15 @@
         <configuration>
           <includes>
             <include>${it.classes}</include>
-            <include>**/ReleasedDataIT.java</include>
+            <include>**/Released*IT.java</include>
             <include>**/*SimTest.java</include>
             <include>**/ReshardModelTest.java</include>
           </includes>
-          <argLine>${it.jvm.memory} ${test.jvm.compiler} ${test.jvm.opens} ${test.jvm.extra} ${test.jvm.jqwik}</argLine>
+          <argLine>${it.jvm.memory} ${test.jvm.compiler} ${test.jvm.opens} ${test.jvm.extra} ${test.jvm.jqwik} ${test.jvm.checks} ${test.jvm.pages}</argLine>
+          <excludedGroups>${test.excluded-tags}</excludedGroups>
+          <forkedProcessTimeoutInSeconds>${test.timeout-seconds}</forkedProcessTimeoutInSeconds>
           <forkCount>${it.forks}</forkCount>
           <runOrder>${it.order}</runOrder>
-          <excludedGroups>${it.left-out}</excludedGroups>
           <reuseForks>true</reuseForks>
           <failIfNoTests>false</failIfNoTests>
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
@@ -1070,50 +1104,60 @@
   </build>
 
   <profiles>
-    <!-- All system tests, as .ci/run runs them. -->
+    <!-- Adds the system tests, all seeds of the simulations, and their planted bugs. -->
     <profile>
       <id>system-tests</id>
+      <modules>
+        <module>testing/system-tests</module>
+        <module>chaos-tests</module>
+        <module>testing/kafka-clients</module>
+        <module>testing/kinesis-libs</module>
+      </modules>
       <properties>
         <it.classes>**/*IT.java</it.classes>
+        <test.excluded-tags>long,external-tools</test.excluded-tags>
+        <seeds.all>true</seeds.all>
       </properties>
     </profile>
-    <!-- Tests that take longer than a minute, and long forms of others: docs/testing.md. -->
+    <!-- With system-tests: allows the tests that take longer than a minute. .ci/long selects a part of them with -Dit.test. -->
     <profile>
-      <id>chaos</id>
+      <id>long</id>
       <modules>
         <module>testing/kinesis-libs/kcl-1</module>
         <module>testing/kinesis-libs/kcl-2</module>
       </modules>
       <properties>
-        <it.classes>**/*IT.java</it.classes>
-        <it.left-out>external-tools</it.left-out>
+        <unit-tests.skip>true</unit-tests.skip>
+        <!-- Planted bugs are known to be found with the fixed seeds only. -->
+        <test.excluded-tags>external-tools,planted-bugs</test.excluded-tags>
+        <test.timeout-seconds>3600</test.timeout-seconds>
       </properties>
     </profile>
-    <!-- Runs only the tests that need large external tools, such as Terraform. .ci/external-tools installs the tools and selects this
-         profile. A missing tool fails its test here instead of skipping it. -->
+    <!-- With system-tests: runs only the tests that need large external tools, such as Terraform. .ci/external-tools installs them. -->
     <profile>
       <id>external-tools</id>
       <properties>
-        <it.classes>**/*IT.java</it.classes>
-        <it.left-out />
+        <unit-tests.skip>true</unit-tests.skip>
+        <groups>external-tools</groups>
+        <test.excluded-tags />
+        <test.timeout-seconds>3600</test.timeout-seconds>
+      </properties>
+    </profile>
+    <!-- For .ci/test: trusts the classes of the build that has just ended. The SDK's jar is always new, so Maven would compile again. -->
+    <profile>
+      <id>compiled</id>
+      <properties>
+        <japicmp.skip>true</japicmp.skip>
+        <maven.source.skip>true</maven.source.skip>
       </properties>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
+            <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <skipTests>true</skipTests>
-            </configuration>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <groups>external-tools</groups>
-              <systemPropertyVariables>
-                <tools.required>true</tools.required>
-              </systemPropertyVariables>
+              <skipMain>true</skipMain>
+              <skip>true</skip>
             </configuration>
           </plugin>
         </plugins>
@@ -1129,10 +1173,10 @@
       </activation>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <third-party.skip>true</third-party.skip>
+        <maven.source.skip>true</maven.source.skip>
       </properties>
       <build>
-        <!-- Its own directory: classes compiled without the checks must not pass for checked ones. -->
+        <!-- Its own directory, so that a test run does not replace the jars of a running development cluster. -->
         <directory>${project.basedir}/target/quick</directory>
       </build>
     </profile>
@@ -1141,38 +1185,54 @@
       <id>dist</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <!-- An archive needs its licenses even with -Dquick, so this profile comes after that one. -->
+        <maven.javadoc.skip>false</maven.javadoc.skip>
         <third-party.skip>false</third-party.skip>
       </properties>
     </profile>
 
-    <!-- Everything else. -->
+    <!-- The static checks of all modules: Error Prone, NullAway, the format, Javadoc, licenses and dependencies. -->
     <profile>
       <id>checks</id>
-      <activation>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
+      <modules>
+        <module>testing/system-tests</module>
+        <module>chaos-tests</module>
+        <module>testing/kafka-clients</module>
+        <module>testing/kinesis-libs</module>
+      </modules>
+      <properties>
+        <maven.javadoc.skip>false</maven.javadoc.skip>
+        <third-party.skip>false</third-party.skip>
+      </properties>
       <build>
-        <pluginManagement>
-          <plugins>
-            <!-- Modules that applications depend on name this plugin. -->
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-source-plugin</artifactId>
-              <executions>
-                <execution>
-                  <id>sources</id>
-                  <goals>
-                    <goal>jar-no-fork</goal>
-                  </goals>
-                </execution>
-              </executions>
-            </plugin>
-          </plugins>
-        </pluginManagement>
         <plugins>
+          <!-- Classes that an earlier build compiled without the checks must not pass for checked ones. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>unchecked-classes</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes>
+                        <include>*classes/**/*.class</include>
+                      </includes>
+                      <excludes>
+                        <exclude>classes/io/millrace/proto/**</exclude>
+                      </excludes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
@@ -1228,15 +1288,6 @@
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <configuration>
-              <java>
-                <palantirJavaFormat>
-                  <version>${palantir-java-format.version}</version>
-                </palantirJavaFormat>
-                <removeUnusedImports />
-                <formatAnnotations />
-              </java>
-            </configuration>
             <executions>
               <execution>
                 <id>check-format</id>

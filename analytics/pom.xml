@@ -75,6 +75,11 @@
           <artifactId>millrace-testkit</artifactId>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>io.millrace</groupId>
+          <artifactId>millrace-test-cluster</artifactId>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
     </profile>
   </profiles>

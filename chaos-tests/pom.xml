@@ -31,6 +31,18 @@
       <artifactId>millrace-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-test-cluster</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-cli</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <!-- Real servers in containers. -->
     <dependency>
       <groupId>org.testcontainers</groupId>
@@ -81,12 +93,7 @@
   <profiles>
     <!-- IcebergIT starts its readers with this plugin's class path, so that the servers run without Hadoop, as they do elsewhere. -->
     <profile>
-      <id>checks</id>
-      <activation>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
+      <id>system-tests</id>
       <build>
         <plugins>
           <plugin>
@@ -157,49 +164,12 @@
         </plugins>
       </build>
     </profile>
-    <!-- -Pchaos: after the histories of every build, all faults with all workloads for this many minutes, and
-         what operators do on day two. -->
     <profile>
-      <id>chaos</id>
+      <id>long</id>
       <properties>
-        <chaos.minutes>240</chaos.minutes>
-        <chaos.day-two>all</chaos.day-two>
-        <chaos.wrong-clocks>60</chaos.wrong-clocks>
-        <put-then-get.rounds>10000</put-then-get.rounds>
-        <!-- What every build has in short. -->
-        <chaos.suite-seconds>60</chaos.suite-seconds>
-        <faulty.producers.runs>100</faulty.producers.runs>
-        <kill-each-server.rounds>5</kill-each-server.rounds>
-        <nodes-come-and-go.groups>6</nodes-come-and-go.groups>
-        <backup.store>true</backup.store>
-        <!-- Long enough for the second compiler. -->
+        <!-- The long forms of these tests run long enough for the optimizing compiler. -->
         <test.jvm.compiler />
-        <renewed-certificates.seconds>300</renewed-certificates.seconds>
-        <reshard.fire.seconds>180</reshard.fire.seconds>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <chaos.minutes>${chaos.minutes}</chaos.minutes>
-                <chaos.day-two>${chaos.day-two}</chaos.day-two>
-                <chaos.wrong-clocks>${chaos.wrong-clocks}</chaos.wrong-clocks>
-                <put-then-get.rounds>${put-then-get.rounds}</put-then-get.rounds>
-                <chaos.suite-seconds>${chaos.suite-seconds}</chaos.suite-seconds>
-                <faulty.producers.runs>${faulty.producers.runs}</faulty.producers.runs>
-                <kill-each-server.rounds>${kill-each-server.rounds}</kill-each-server.rounds>
-                <nodes-come-and-go.groups>${nodes-come-and-go.groups}</nodes-come-and-go.groups>
-                <backup.store>${backup.store}</backup.store>
-                <renewed-certificates.seconds>${renewed-certificates.seconds}</renewed-certificates.seconds>
-                <reshard.fire.seconds>${reshard.fire.seconds}</reshard.fire.seconds>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

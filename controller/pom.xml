@@ -75,11 +75,27 @@
       <artifactId>grpc-inprocess</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Registers the destinations whose specifications the tests create. -->
-    <dependency>
-      <groupId>io.millrace</groupId>
-      <artifactId>millrace-delivery</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- The tests that need the destinations of deliveries are in testing/simulations, so that this module does not wait for them.
+           They use these fixtures. Maven needs the jar even if it skips the tests. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>fixtures</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <skip>false</skip>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -110,12 +110,7 @@
 
   <profiles>
     <profile>
-      <id>checks</id>
-      <activation>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
+      <id>system-tests</id>
       <build>
         <plugins>
           <!-- OpenSearch, which SearchCluster starts with this plugin's class path: none of its many libraries is among ours. -->

@@ -33,6 +33,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-test-cluster</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>dynamodb</artifactId>
       <scope>test</scope>
@@ -138,7 +143,7 @@
   <profiles>
     <!-- Applications of older versions are compiled before the tests that start them. -->
     <profile>
-      <id>chaos</id>
+      <id>long</id>
       <dependencies>
         <dependency>
           <groupId>io.millrace</groupId>

@@ -34,6 +34,11 @@
       <artifactId>millrace-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-test-cluster</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The real clients that the gateway is for. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>

@@ -43,13 +43,12 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-      <scope>runtime</scope>
     </dependency>
   </dependencies>
 
   <profiles>
     <profile>
-      <id>checks</id>
+      <id>s3proxy</id>
       <activation>
         <property>
           <name>!quick</name>

@@ -86,6 +86,20 @@
               </oldVersion>
             </configuration>
           </execution>
+          <execution>
+            <id>api-aa66d540</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${project.basedir}/src/released/millrace-local-aa66d540.jar</path>
+                </file>
+              </oldVersion>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

@@ -8,8 +8,8 @@ settings = {
     "bootstrap.servers": sys.argv[1],
     "security.protocol": "SASL_PLAINTEXT",
     "sasl.mechanism": "SCRAM-SHA-256",
-    "sasl.username": "app",
-    "sasl.password": "secret",
+    "sasl.username": "operator",
+    "sasl.password": "password",
 }
 admin = AdminClient(settings)
 admin.create_topics([NewTopic("python", 1, 3)], operation_timeout=30)["python"].result()

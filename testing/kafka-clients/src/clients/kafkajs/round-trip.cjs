@@ -4,7 +4,7 @@ const { CompressionTypes, Kafka, logLevel, Partitioners } = require('kafkajs')
 const topic = 'kafkajs'
 const kafka = new Kafka({
   brokers: process.argv[2].split(','),
-  sasl: { mechanism: 'scram-sha-512', username: 'app', password: 'secret' },
+  sasl: { mechanism: 'scram-sha-512', username: 'operator', password: 'password' },
   logLevel: logLevel.NOTHING,
 })
 

@@ -5,7 +5,7 @@ const topic = 'platformatic'
 const options = {
   clientId: 'test',
   bootstrapBrokers: process.argv[2].split(','),
-  sasl: { mechanism: 'SCRAM-SHA-512', username: 'app', password: 'secret' },
+  sasl: { mechanism: 'SCRAM-SHA-512', username: 'operator', password: 'password' },
 }
 
 const admin = new Admin(options)

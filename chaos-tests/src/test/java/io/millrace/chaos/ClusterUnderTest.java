@@ -12,6 +12,7 @@ import io.millrace.proto.api.v1.Shard;
 import io.millrace.proto.internal.v1.DigestShardsResponse;
 import io.millrace.proto.internal.v1.ShardDigest;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.ServerProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -54,19 +55,9 @@ final class ClusterUnderTest implements AutoCloseable {
                 .build();
     }
 
-    /** Three servers with small heaps and no rate limits; their logs stay in target/chaos under that name. */
+    /** Three servers with small heaps and no rate limits; their logs stay in target/clusters under that name. */
     static LocalClusterBuilder builder(String name) {
-        Path directory = Path.of("target", "chaos", name);
-        try {
-            LocalCluster.deleteTree(directory);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot clear " + directory, e);
-        }
-        return builder().dataDir(directory);
-    }
-
-    private static LocalClusterBuilder builder() {
-        return ServerClasses.use(LocalCluster.builder())
+        return ServerProcesses.builder(name)
                 .servers(SERVERS)
                 .profile("unlimited")
                 .shortLived()
@@ -84,7 +75,9 @@ final class ClusterUnderTest implements AutoCloseable {
      */
     static synchronized ClusterUnderTest shared() {
         if (shared == null) {
-            shared = new ClusterUnderTest(builder().start());
+            shared = new ClusterUnderTest(
+                    builder("shared-" + ProcessHandle.current().pid()).start());
+            Runtime.getRuntime().addShutdownHook(new Thread(shared::discard));
         }
         shared.awaitHealthy();
         return shared;
@@ -273,6 +266,11 @@ final class ClusterUnderTest implements AutoCloseable {
         client.close();
         probes.forEach(ServerProbe::close);
         cluster.close();
+        cluster.servers().forEach(ClusterUnderTest::deleteData);
+    }
+
+    private void discard() {
+        cluster.servers().forEach(LocalServer::kill);
         cluster.servers().forEach(ClusterUnderTest::deleteData);
     }
 

@@ -7,6 +7,8 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.FileTree;
 import io.millrace.server.StartException;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.BackgroundFailures;
+import io.millrace.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CorruptFilesIT {
-    private static final long SEED = Long.getLong("corruption.seed", 1);
+    private static final long SEED = Long.getLong("corruption.seed", Seeds.shifted(1));
     private static final int RECORDS = 140;
     private static final String DATA_LOG = "raft/log/.*00000001/";
 
@@ -123,6 +125,8 @@ class CorruptFilesIT {
                 assertThat(refusal.get())
                         .containsAnyOf("damaged", "corrupt", "There is no other replica", "cannot read");
                 assertThat(Files.exists(file) ? Files.readAllBytes(file) : null).isEqualTo(corrupt);
+                cluster.servers().stop(0);
+                BackgroundFailures.claimFatalErrors();
             }
         } finally {
             FileTree.delete(copy);
@@ -144,16 +148,17 @@ class CorruptFilesIT {
                 () -> restartIfItExited(cluster)
                         && areEqual(cluster, replicas)
                         && cluster.problems().isEmpty(),
-                () -> cluster.problems() + " " + cluster.fatal);
-        assertThat(cluster.fatal).isEmpty();
+                () -> cluster.problems().toString());
+        BackgroundFailures.assertNone();
         return Optional.empty();
     }
 
     /** A server whose database is corrupt exits, and rebuilds the replica when its supervisor starts it again. */
     private static boolean restartIfItExited(SmallCluster cluster) {
-        if (cluster.fatal.stream().anyMatch(message -> message.contains("restart this server to rebuild it"))) {
+        if (!BackgroundFailures.claim(message -> message.contains("restart this server to rebuild it"))
+                .isEmpty()) {
             cluster.servers().stop(0);
-            cluster.fatal.clear();
+            BackgroundFailures.claimFatalErrors();
             cluster.servers().restart(0);
             cluster.servers().awaitReady();
         }

@@ -6,6 +6,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.local.LocalCluster;
 import io.millrace.local.LocalServer;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.BackgroundFailures;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -75,5 +76,6 @@ class DiskFullIT {
                 cluster::logs);
         assertThat(server.exitCode()).as(server.logTail()).isEqualTo(EXIT_FATAL);
         assertThat(server.logTail()).containsIgnoringCase("disk").containsIgnoringCase("full");
+        BackgroundFailures.claim(message -> message.contains(server.id() + "/") && message.contains("stopped: "));
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.AdminClient;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.Seeds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ class FaultyProducersIT {
     /** Each way to aggregate with each compression. */
     private static final int RUNS = Integer.getInteger("faulty.producers.runs", 2);
 
-    private static final long FIRST_SEED = Long.getLong("faulty.producers.seed", 1);
+    private static final long FIRST_SEED = Long.getLong("faulty.producers.seed", Seeds.shifted(1));
     private static final int AT_A_TIME = 10;
     private static final int STOPS_PER_WAVE = RUNS > AT_A_TIME ? 2 : 1;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);

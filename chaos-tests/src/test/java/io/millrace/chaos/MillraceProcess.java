@@ -1,12 +1,11 @@
 package io.millrace.chaos;
 
-import io.millrace.server.MillraceMain;
+import io.millrace.testkit.cluster.ProductJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -28,10 +27,7 @@ record MillraceProcess(int exitCode, String output) {
 
     /** As {@link #run(String...)} with more in its environment. */
     static MillraceProcess run(Map<String, String> environment, String... arguments) {
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m"));
-        command.addAll(ServerClasses.options());
-        command.add(MillraceMain.class.getName());
+        List<String> command = ProductJvm.command("-Xmx256m", ProductJvm.MAIN_CLASS);
         command.addAll(List.of(arguments));
         try {
             Path output = Files.createTempFile("millrace-command-", ".log");

@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
-import io.millrace.cli.dev.DevCluster;
-import io.millrace.cli.dev.DevSettings;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.ReaderOptions;
 import io.millrace.client.StreamReader;
-import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.record.Block;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.common.record.StoredRecord;
@@ -24,7 +21,7 @@ import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StartingPosition;
 import io.millrace.proto.api.v1.StreamServiceGrpc.StreamServiceBlockingStub;
 import io.millrace.testkit.Await;
-import io.millrace.testkit.TestPorts;
+import io.millrace.testkit.cluster.TestCluster;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,15 +94,8 @@ class PutThenGetIT {
     @Test
     void everyRecordIsThereOrThereIsMore(@TempDir Path directory) throws Exception {
         Steps steps = new Steps();
-        try (SystemEnvironment environment = new SystemEnvironment();
-                DevCluster cluster = new DevCluster(
-                        new DevSettings(
-                                3, TestPorts.row(DevSettings.PORTS), directory, Map.of("limits.profile", "unlimited")),
-                        environment,
-                        (message, cause) -> {
-                            throw new AssertionError(message, cause);
-                        })) {
-            cluster.start();
+        try (TestCluster cluster =
+                TestCluster.builder(directory).servers(3).failover().unlimited().start()) {
             try (MillraceClient client = MillraceClient.builder()
                     .endpoints(cluster.endpoints())
                     .plaintext()
@@ -130,7 +120,7 @@ class PutThenGetIT {
         }
     }
 
-    private void putAndGet(DevCluster cluster, List<Endpoint> frontEnds) throws Exception {
+    private void putAndGet(TestCluster cluster, List<Endpoint> frontEnds) throws Exception {
         AtomicBoolean stop = new AtomicBoolean();
         AtomicInteger moves = new AtomicInteger();
         CompletableFuture<Void> moving = CompletableFuture.runAsync(() -> {
@@ -228,7 +218,7 @@ class PutThenGetIT {
         acknowledged.values().forEach(shard -> assertThat(read).containsAll(shard));
     }
 
-    private static List<Endpoint> frontEnds(DevCluster cluster) {
+    private static List<Endpoint> frontEnds(TestCluster cluster) {
         List<Endpoint> frontEnds = new ArrayList<>();
         for (int i = 0; i < cluster.endpoints().size(); i++) {
             frontEnds.add(new NativeEndpoint(cluster.endpoints().get(i)));

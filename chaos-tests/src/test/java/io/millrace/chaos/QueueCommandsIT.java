@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.millrace.cli.Commands;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.QueueMessage;
 import io.millrace.client.ReceiveOptions;
 import io.millrace.proto.internal.v1.DigestShardsResponse;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.BackgroundFailures;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -39,16 +40,12 @@ class QueueCommandsIT {
             spaceIsFreed(cluster);
             standaloneQueues(cluster);
             handle = aQueueOverAStream(cluster);
-            assertThat(cluster.run("cluster", "backup", "--config", cluster.settings(), "--to", backups.toString()))
+            assertThat(Commands.run("cluster", "backup", "--config", cluster.settings(), "--to", backups.toString()))
                     .startsWith("0: ");
         }
 
         try (SmallCluster cluster = new SmallCluster(directory.resolve("second"), 1, "1h")) {
-            Path settings = Files.writeString(
-                    directory.resolve("restore.yaml"),
-                    Files.readString(Path.of(settingsOf(cluster)))
-                            .replaceFirst("\\{", "{data: {dir: " + cluster.dataDir(0) + "}, "));
-            assertThat(cluster.run("cluster", "restore", "--config", settings.toString(), "--from", backups.toString()))
+            assertThat(Commands.run("cluster", "restore", "--config", cluster.settings(), "--from", backups.toString()))
                     .startsWith("0: ");
             cluster.servers().start();
 
@@ -64,7 +61,7 @@ class QueueCommandsIT {
             assertThat(queue(cluster, "receive", "jobs.fifo")).contains("no message is available");
             assertThat(queue(cluster, "delete", "billing")).contains("is deleted");
             assertThat(queue(cluster, "describe", "billing")).startsWith("1: ");
-            assertThat(cluster.fatal).isEmpty();
+            BackgroundFailures.assertNone();
         }
     }
 
@@ -161,13 +158,8 @@ class QueueCommandsIT {
         }
     }
 
-    private String settingsOf(SmallCluster cluster) throws IOException {
-        Files.createDirectories(directory.resolve("second"));
-        return cluster.settings();
-    }
-
     private static String queue(SmallCluster cluster, String... arguments) {
-        return cluster.run(Stream.of(
+        return Commands.run(Stream.of(
                         List.of("queue"),
                         List.of(arguments),
                         List.of("--endpoint", cluster.servers().endpoints().get(0)))

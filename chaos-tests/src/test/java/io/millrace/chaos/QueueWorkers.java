@@ -2,6 +2,7 @@ package io.millrace.chaos;
 
 import io.millrace.testkit.Await;
 import io.millrace.testkit.QueueHistory;
+import io.millrace.testkit.cluster.ProductJvm;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,7 +63,7 @@ final class QueueWorkers implements AutoCloseable {
         Path file = directory.resolve(queue + "-" + files.size());
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx128m"));
-        command.addAll(ServerClasses.options());
+        command.addAll(ProductJvm.optionsWithTests());
         command.addAll(List.of(
                 QueueWorkerMain.class.getName(),
                 String.join(",", cluster.endpoints()),

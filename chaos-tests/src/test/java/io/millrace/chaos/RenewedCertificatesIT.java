@@ -4,13 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.millrace.cli.dev.DevCluster;
-import io.millrace.cli.dev.DevSettings;
 import io.millrace.client.ConsumerGroup;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.ReaderOptions;
 import io.millrace.client.StartPosition;
-import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.tls.TlsFiles;
 import io.millrace.proto.api.v1.PutRecordRequest;
 import io.millrace.proto.api.v1.StreamServiceGrpc;
@@ -21,7 +18,7 @@ import io.millrace.server.grpc.GrpcExecutor;
 import io.millrace.server.grpc.ServerChannels;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestAuthority;
-import io.millrace.testkit.TestPorts;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -83,13 +80,13 @@ class RenewedCertificatesIT {
                 "tls.max-connection-age", MAX_CONNECTION_AGE.toSeconds() + "s",
                 "limits.profile", "unlimited");
         ExecutorService executor = GrpcExecutor.create();
-        try (SystemEnvironment environment = new SystemEnvironment();
-                DevCluster cluster = new DevCluster(
-                        new DevSettings(3, TestPorts.row(DevSettings.PORTS), directory, settings),
-                        environment,
-                        (message, cause) -> failures.add(new AssertionError(message, cause)))) {
-            cluster.start();
-            TlsFiles files = cluster.config(0).tls().open(environment.time()).orElseThrow();
+        try (TestCluster cluster = TestCluster.builder(directory)
+                .servers(3)
+                .failover()
+                .settings(settings)
+                .start()) {
+            TlsFiles files =
+                    cluster.config(0).tls().open(cluster.environment().time()).orElseThrow();
             try (ServerChannels servers = new ServerChannels(cluster.config(0), Optional.of(files), executor);
                     MillraceClient client = MillraceClient.builder()
                             .endpoints(cluster.endpoints())
@@ -134,7 +131,7 @@ class RenewedCertificatesIT {
         }
     }
 
-    private void renewAgainAndAgain(DevCluster cluster, ServerChannels servers, TlsFiles files) {
+    private void renewAgainAndAgain(TestCluster cluster, ServerChannels servers, TlsFiles files) {
         Set<Integer> ports = new HashSet<>();
         for (int i = 0; i < cluster.endpoints().size(); i++) {
             ServerConfig config = cluster.config(i);

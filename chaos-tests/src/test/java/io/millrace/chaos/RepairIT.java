@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.millrace.cli.Commands;
 import io.millrace.client.BatchProducer;
 import io.millrace.client.BatchResult;
 import io.millrace.client.MillraceClient;
@@ -38,7 +39,7 @@ class RepairIT {
                 FileTree.delete(cluster.dataDir(follower));
                 cluster.servers().restart(follower);
                 cluster.servers().awaitReady();
-                String canStop = cluster.run(
+                String canStop = Commands.run(
                         "cluster",
                         "can-stop",
                         "dev-" + (leader + 1),
@@ -52,10 +53,10 @@ class RepairIT {
 
             corruptRetainedFile(cluster, cluster.leader(), 2);
             String backups = directory.resolve("backups").toString();
-            assertThat(cluster.run("cluster", "backup", "--config", cluster.settings(), "--to", backups))
+            assertThat(Commands.run("cluster", "backup", "--config", cluster.settings(), "--to", backups))
                     .startsWith("0: ")
                     .contains("repair");
-            assertThat(cluster.run("cluster", "verify-backup", "--from", backups))
+            assertThat(Commands.run("cluster", "verify-backup", "--from", backups))
                     .startsWith("0: ");
         }
     }
@@ -70,18 +71,18 @@ class RepairIT {
             String[] list = {"cluster", "skip-lost-records", SmallCluster.STREAM, "--config", cluster.settings()};
             Await.until(
                     "the leader knows the record",
-                    () -> cluster.run(list).contains("Add --yes to let readers skip 1 lost record."));
+                    () -> Commands.run(list).contains("Add --yes to let readers skip 1 lost record."));
             Await.until(
                     "the status names the stream",
                     () -> cluster.problems()
                             .toString()
                             .contains("No replica has an intact copy of 1 records of stream orders"));
             String backups = directory.resolve("backups").toString();
-            assertThat(cluster.run("cluster", "backup", "--config", cluster.settings(), "--to", backups))
+            assertThat(Commands.run("cluster", "backup", "--config", cluster.settings(), "--to", backups))
                     .startsWith("1: ")
                     .contains("skip-lost-records");
 
-            assertThat(cluster.run(
+            assertThat(Commands.run(
                             "cluster",
                             "skip-lost-records",
                             SmallCluster.STREAM,
@@ -94,7 +95,7 @@ class RepairIT {
             for (int server = 0; server < 3; server++) {
                 assertThat(cluster.read(server)).hasSize(RECORDS - 1).isSorted().isSubsetOf(ALL);
             }
-            assertThat(cluster.run(
+            assertThat(Commands.run(
                                     "get",
                                     SmallCluster.STREAM,
                                     "-o",
@@ -104,7 +105,7 @@ class RepairIT {
                             .lines()
                             .filter(line -> line.contains("partitionKey")))
                     .hasSize(RECORDS - 1);
-            assertThat(cluster.run("cluster", "backup", "--config", cluster.settings(), "--to", backups))
+            assertThat(Commands.run("cluster", "backup", "--config", cluster.settings(), "--to", backups))
                     .startsWith("0: ");
         }
     }

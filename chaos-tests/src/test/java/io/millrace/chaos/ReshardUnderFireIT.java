@@ -7,6 +7,7 @@ import io.millrace.client.ShardDescription;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.hash.HashKey;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.Seeds;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.time.Duration;
 import java.util.Comparator;
@@ -27,7 +28,7 @@ class ReshardUnderFireIT {
     private static final int SHARDS = 8;
     private static final int MIN_KILLS = 2;
     private static final long SECONDS = Long.getLong("reshard.fire.seconds", 0);
-    private static final long SEED = Long.getLong("reshard.fire.seed", 1);
+    private static final long SEED = Long.getLong("reshard.fire.seed", Seeds.shifted(1));
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final Steps steps = new Steps();

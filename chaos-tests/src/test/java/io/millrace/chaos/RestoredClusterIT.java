@@ -8,6 +8,7 @@ import io.millrace.client.PutResult;
 import io.millrace.local.LocalCluster;
 import io.millrace.local.LocalServer;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.BackgroundFailures;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.Tool;
 import java.io.IOException;
@@ -209,6 +210,8 @@ class RestoredClusterIT {
         Await.until("the server without data ends itself", TIMEOUT, () -> !forgotten.isAlive(), forgotten::logTail);
         assertThat(forgotten.exitCode()).isEqualTo(EXIT_FATAL);
         assertThat(forgotten.logTail()).contains("millrace cluster restore");
+        assertThat(BackgroundFailures.claim(message -> message.contains("millrace cluster restore")))
+                .hasSize(1);
         MillraceProcess notEmpty = tryToRestore(forgotten);
         assertThat(notEmpty.exitCode()).isEqualTo(1);
         assertThat(notEmpty.output()).contains("is not empty");

@@ -70,8 +70,8 @@ class SlowSubscribersIT {
             }
             writer.finish();
         } finally {
-            // Only a cancelled call gives up the messages that nobody asked for.
-            calls.forEach(call -> call.cancel("the test ends", null));
+            // The servers are gone, so only a request releases the messages that nobody has read.
+            calls.forEach(call -> call.request(Integer.MAX_VALUE));
             channels.forEach(ManagedChannel::shutdownNow);
         }
     }

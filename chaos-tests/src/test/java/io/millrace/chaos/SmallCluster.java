@@ -3,68 +3,42 @@ package io.millrace.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.millrace.cli.MillraceCommand;
-import io.millrace.cli.connection.CommandContext;
-import io.millrace.cli.dev.DevCluster;
-import io.millrace.cli.dev.DevSettings;
-import io.millrace.cli.terminal.Terminal;
-import io.millrace.cli.terminal.TerminalTraits;
 import io.millrace.client.MillraceClient;
-import io.millrace.common.env.SystemEnvironment;
-import io.millrace.server.config.ControllerAddress;
 import io.millrace.testkit.Await;
-import io.millrace.testkit.TestPorts;
-import java.io.ByteArrayOutputStream;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Servers in this JVM with one replica group and small log files, on other ports at each start. */
+/** A {@link TestCluster} with small log files and one stream of numbered records, for tests that look into its files. */
 final class SmallCluster implements AutoCloseable {
     static final String STREAM = "orders";
 
-    private static final String SECRET = "the secret of a small test cluster";
-
-    final List<String> fatal = new CopyOnWriteArrayList<>();
-
-    private final SystemEnvironment environment = new SystemEnvironment();
-    private final DevCluster servers;
+    private final TestCluster servers;
     private final Path directory;
 
     SmallCluster(Path directory, int replicas, String flushInterval) {
         this.directory = directory;
-        servers = new DevCluster(
-                new DevSettings(
-                        replicas,
-                        TestPorts.row(DevSettings.PORTS),
-                        directory,
-                        Map.of(
-                                "cluster.secret", SECRET,
-                                "cluster.groups-per-three-nodes", "1",
-                                "roles", "controller, node",
-                                "limits.profile", "unlimited",
-                                "retention.interval", "1h",
-                                "raft.segment-size", "1MiB",
-                                "raft.keep-log", "1MiB",
-                                "raft.flush-interval", flushInterval)),
-                environment,
-                (message, cause) -> fatal.add(message));
+        servers = TestCluster.builder(directory)
+                .servers(replicas)
+                .failover()
+                .setting("cluster.secret", TestCluster.SECRET)
+                .setting("roles", "controller, node")
+                .unlimited()
+                .setting("retention.interval", "1h")
+                .setting("raft.segment-size", "1MiB")
+                .setting("raft.keep-log", "1MiB")
+                .setting("raft.flush-interval", flushInterval)
+                .prepare();
     }
 
-    DevCluster servers() {
+    TestCluster servers() {
         return servers;
     }
 
@@ -79,10 +53,7 @@ final class SmallCluster implements AutoCloseable {
     }
 
     void createStream() {
-        try (MillraceClient client = client()) {
-            client.admin().createStream(STREAM, 1);
-            client.admin().awaitActive(STREAM, Duration.ofSeconds(60));
-        }
+        servers.streams().create(STREAM);
     }
 
     /** Puts numbered records of 32 KiB, each in a log entry of its own. */
@@ -131,34 +102,14 @@ final class SmallCluster implements AutoCloseable {
     }
 
     <T> T at(int server, Function<ServerProbe, T> call) {
-        try (ServerProbe probe = new ServerProbe(servers.endpoints().get(server), SECRET)) {
+        try (ServerProbe probe = new ServerProbe(servers.endpoints().get(server), TestCluster.SECRET)) {
             return call.apply(probe);
         }
     }
 
-    /** Runs a command line and returns its exit code and output. */
-    String run(String... arguments) {
-        ByteArrayOutputStream output = new ByteArrayOutputStream();
-        PrintStream out = new PrintStream(output, true, StandardCharsets.UTF_8);
-        CommandContext system = CommandContext.system(environment);
-        CommandContext context = new CommandContext(
-                new Terminal(InputStream.nullInputStream(), out, out, TerminalTraits.NONE),
-                environment,
-                system.connector());
-        int exitCode = MillraceCommand.commandLine(context, arguments).execute(arguments);
-        return exitCode + ": " + output.toString(StandardCharsets.UTF_8);
-    }
-
     /** Returns a settings file for commands that act as a server. */
     String settings() throws IOException {
-        String controllers = servers.config(0).cluster().controllers().stream()
-                .map(ControllerAddress::toString)
-                .collect(Collectors.joining(","));
-        return Files.writeString(
-                        directory.resolve("millrace.yaml"),
-                        "{node: {id: dev-1}, cluster: {name: dev, secret: " + SECRET + ", controllers: [" + controllers
-                                + "]}}")
-                .toString();
+        return servers.serverSettings(Files.createDirectories(directory).resolve("millrace.yaml"), 1, directory);
     }
 
     /** Returns the files of a server whose paths match, in order. */
@@ -182,6 +133,5 @@ final class SmallCluster implements AutoCloseable {
     @Override
     public void close() {
         servers.close();
-        environment.close();
     }
 }

@@ -6,14 +6,14 @@ import io.millrace.client.ProducerOptions;
 import io.millrace.local.LocalServer;
 import io.millrace.testkit.Await;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * All servers stand still in the middle of writes for five minutes, as with {@code docker pause} or a frozen machine, and go on: the same
- * processes serve within 30 seconds. Runs in the profile {@code chaos}; what Ratis does after a pause is in every build's RaftHostIT.
+ * processes serve within 30 seconds. What Ratis does after a pause is in every build's RaftHostIT.
  */
-@EnabledIfSystemProperty(named = "chaos.minutes", matches = "[1-9][0-9]*")
+@Tag("long")
 class StandstillIT {
 
     private static final Duration STANDSTILL = Duration.ofMinutes(5);

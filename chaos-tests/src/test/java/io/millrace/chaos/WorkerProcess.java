@@ -1,6 +1,7 @@
 package io.millrace.chaos;
 
 import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.ProductJvm;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -37,7 +38,7 @@ final class WorkerProcess {
         this.log = directory.resolve(name + ".log");
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m"));
-        command.addAll(ServerClasses.options());
+        command.addAll(ProductJvm.optionsWithTests());
         command.add(GroupWorkerMain.class.getName());
         command.addAll(arguments);
         command.add(file.toString());

@@ -80,6 +80,9 @@ class ArchitectureTest {
         "io.millrace.controller.placement.."
     };
 
+    /** It gives tests the real clients. */
+    private static final String TEST_CLUSTER = "io.millrace.testkit.cluster";
+
     private static final Set<String> RAW_SOURCES = Set.of(
             "java.lang.System.nanoTime",
             "java.lang.System.currentTimeMillis",
@@ -315,7 +318,7 @@ class ArchitectureTest {
     static final ArchRule onlyTheKafkaPortKnowsKafkasClasses = noClasses()
             .that()
             // Migrations and the demo use the public client API, as an application would.
-            .resideOutsideOfPackages("io.millrace.kafka..", "io.millrace.mirror.kafka..")
+            .resideOutsideOfPackages("io.millrace.kafka..", "io.millrace.mirror.kafka..", TEST_CLUSTER)
             .and()
             .doNotHaveFullyQualifiedName("io.millrace.cli.demo.KafkaCopy")
             .should()
@@ -388,7 +391,10 @@ class ArchitectureTest {
     static final ArchRule onlyClientsOfAwsServicesKnowTheAwsSdk = noClasses()
             .that()
             .resideOutsideOfPackages(
-                    "io.millrace.objectstore..", "io.millrace.server.encryption..", "io.millrace.mirror.kinesis..")
+                    "io.millrace.objectstore..",
+                    "io.millrace.server.encryption..",
+                    "io.millrace.mirror.kinesis..",
+                    TEST_CLUSTER)
             .should()
             .dependOnClassesThat()
             .resideInAPackage("software.amazon.awssdk..");

@@ -4,24 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
-import io.millrace.cli.dev.DevCluster;
-import io.millrace.cli.dev.DevSettings;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.MillraceClientBuilder;
 import io.millrace.client.NewMessage;
 import io.millrace.client.QueueClient;
 import io.millrace.client.QueueMessage;
 import io.millrace.client.ReceiveOptions;
+import io.millrace.common.encryption.Keyring;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
-import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.testkit.Await;
-import io.millrace.testkit.TestPorts;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -73,8 +71,7 @@ class ReleasedDataIT {
 
     @Test
     void readsTheDataOfTheFirstRelease() throws Exception {
-        try (SystemEnvironment system = new SystemEnvironment();
-                DevCluster cluster = server(Release.FIRST, directory, system)) {
+        try (TestCluster cluster = server(Release.FIRST, directory)) {
             cluster.start();
             assertContents(Release.FIRST, cluster);
             MetricsPage.checkAgainst(assertMetrics(Release.FIRST, cluster));
@@ -83,8 +80,7 @@ class ReleasedDataIT {
 
     @Test
     void readsAndUsesTheDataOfTheSecondRelease() throws Exception {
-        try (SystemEnvironment system = new SystemEnvironment();
-                DevCluster cluster = server(Release.SECOND, directory, system)) {
+        try (TestCluster cluster = server(Release.SECOND, directory)) {
             cluster.start();
             assertContents(Release.SECOND, cluster);
             assertMetrics(Release.SECOND, cluster);
@@ -94,7 +90,7 @@ class ReleasedDataIT {
                 assertThat(client.operations().finalizeUpgrade()).isEqualTo(FeatureLevels.KNOWN);
                 client.encryption().start("events", "key");
                 assertContents(Release.SECOND, cluster);
-                putAsTheStoredUser(Release.SECOND, cluster, system);
+                putAsTheStoredUser(Release.SECOND, cluster);
                 assertDeliveriesResume(cluster, client);
                 assertThat(client.schemas()
                                 .put("shop.events", "id bigint, note string, price double")
@@ -122,8 +118,7 @@ class ReleasedDataIT {
         Map<String, String> settings = Map.of(
                 "delivery.functions",
                 "auditor=http://127.0.0.1:" + handler.getAddress().getPort() + "/");
-        try (SystemEnvironment system = new SystemEnvironment();
-                DevCluster cluster = server(release, directory, system, settings)) {
+        try (TestCluster cluster = server(release, directory, settings)) {
             cluster.start();
             assertContents(release, cluster);
             assertMetrics(release, cluster);
@@ -133,7 +128,7 @@ class ReleasedDataIT {
                 assertQueuesContinue(release, client.queues());
                 assertKafkaGroupContinues(cluster);
                 assertFunctionResumes(client, events);
-                putAsTheStoredUser(release, cluster, system);
+                putAsTheStoredUser(release, cluster);
             }
         } finally {
             handler.stop(0);
@@ -141,8 +136,7 @@ class ReleasedDataIT {
     }
 
     private static void assertQueuesContinue(Release release, QueueClient queues) {
-        assertThat(queues.delete("jobs", release.lines("receipt-handle.txt")))
-                .containsExactly(true);
+        assertThat(queues.delete("jobs", release.lines("receipt-handle.txt"))).containsExactly(true);
         assertThat(queues.stats("jobs").inFlight()).isZero();
         assertThat(receive(queues, "jobs")).containsExactly("waiting");
         assertThat(receive(queues, "failed")).containsExactly("poison");
@@ -163,10 +157,10 @@ class ReleasedDataIT {
                 .toList();
     }
 
-    private static void assertKafkaGroupContinues(DevCluster cluster) {
+    private static void assertKafkaGroupContinues(TestCluster cluster) {
         List<String> read = new ArrayList<>();
         try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
-                Map.of("bootstrap.servers", kafkaAddress(cluster), "group.id", "ledger", "auto.offset.reset", "none"),
+                Map.of("bootstrap.servers", cluster.bootstrap(), "group.id", "ledger", "auto.offset.reset", "none"),
                 new StringDeserializer(),
                 new StringDeserializer())) {
             consumer.subscribe(List.of("payments"));
@@ -195,11 +189,11 @@ class ReleasedDataIT {
     }
 
     /** The user's key is stored sealed, and the user's permissions come from the policy of a group. */
-    private static void putAsTheStoredUser(Release release, DevCluster cluster, Environment system) {
+    private static void putAsTheStoredUser(Release release, TestCluster cluster) {
         List<String> key = release.lines("access-key.txt");
         byte[] record = "{\"id\":4}".getBytes(StandardCharsets.UTF_8);
         try (MillraceClient user = clientOf(cluster)
-                .environment(new At(release.soonAfter(), system)) // A signature contains the time.
+                .environment(new At(release.soonAfter(), cluster.environment())) // A signature contains the time.
                 .accessKey(key.get(0), key.get(1))
                 .build()) {
             user.put("events", "key", record);
@@ -210,7 +204,7 @@ class ReleasedDataIT {
     }
 
     /** Each delivery resumes at its checkpoint, so only the new record is written. */
-    private void assertDeliveriesResume(DevCluster cluster, MillraceClient client) throws IOException {
+    private void assertDeliveriesResume(TestCluster cluster, MillraceClient client) throws IOException {
         client.deliveries().resume("archive");
         String put = call(
                 cluster,
@@ -245,7 +239,7 @@ class ReleasedDataIT {
         return found.get(0);
     }
 
-    private static void assertLeaseIsRenewedOnce(DevCluster cluster) {
+    private static void assertLeaseIsRenewedOnce(TestCluster cluster) {
         String renewal = """
                 {"TableName": "invoices", "Key": {"leaseKey": {"S": "shardId-000000000000"}}, "ReturnValues": "ALL_NEW",
                  "Expected": {"leaseCounter": {"Value": {"N": "7"}}},
@@ -256,7 +250,7 @@ class ReleasedDataIT {
                 .contains("ConditionalCheckFailedException");
     }
 
-    private static void assertContents(Release release, DevCluster cluster) throws Exception {
+    private static void assertContents(Release release, TestCluster cluster) throws Exception {
         assertThat(withoutDeliveryEpochs(read(release, cluster)))
                 .containsExactlyElementsOf(withoutDeliveryEpochs(release.lines("contents.txt")));
     }
@@ -268,7 +262,7 @@ class ReleasedDataIT {
                 .toList();
     }
 
-    private static String assertMetrics(Release release, DevCluster cluster) {
+    private static String assertMetrics(Release release, TestCluster cluster) {
         String metrics =
                 metrics("http://127.0.0.1:" + cluster.config(0).listen().adminPort() + "/metrics");
         assertThat(release.lines("server-metrics.txt"))
@@ -276,20 +270,12 @@ class ReleasedDataIT {
         return metrics;
     }
 
-    static MillraceClientBuilder clientOf(DevCluster cluster) {
+    static MillraceClientBuilder clientOf(TestCluster cluster) {
         return MillraceClient.builder().endpoints(cluster.endpoints());
     }
 
-    private static String kinesisUrl(DevCluster cluster) {
-        return "http://127.0.0.1:" + cluster.config(0).gateway().port();
-    }
-
-    static String kafkaAddress(DevCluster cluster) {
-        return "127.0.0.1:" + cluster.config(0).kafka().port();
-    }
-
-    private static String call(DevCluster cluster, String target, String jsonVersion, String body) {
-        return send(HttpRequest.newBuilder(URI.create(kinesisUrl(cluster)))
+    private static String call(TestCluster cluster, String target, String jsonVersion, String body) {
+        return send(HttpRequest.newBuilder(cluster.gateway(0))
                 .version(HttpClient.Version.HTTP_1_1)
                 .header("X-Amz-Target", target)
                 .header("Content-Type", "application/x-amz-json-" + jsonVersion)
@@ -297,46 +283,43 @@ class ReleasedDataIT {
     }
 
     /** Returns a server of this version with the data of a release. The server is not started. */
-    static DevCluster server(Release release, Path directory, Environment system) throws IOException {
-        return server(release, directory, system, Map.of());
+    static TestCluster server(Release release, Path directory) throws IOException {
+        return server(release, directory, Map.of());
     }
 
-    static DevCluster server(Release release, Path directory, Environment system, Map<String, String> more)
-            throws IOException {
+    static TestCluster server(Release release, Path directory, Map<String, String> more) throws IOException {
         release.unpack("data.zip", directory.resolve("data"));
         if (release.hasTier()) {
             release.unpack("tier.zip", directory.resolve("tier"));
         }
-        return serverIn(release, directory, system, more);
+        return serverIn(release, directory, more);
     }
 
     /** Returns a server with the settings and the time of a release, and unpacks nothing. The server is not started. */
-    static DevCluster serverIn(Release release, Path directory, Environment system, Map<String, String> more) {
+    static TestCluster serverIn(Release release, Path directory, Map<String, String> more) {
         Path data = directory.resolve("data");
-        int port = TestPorts.row(DevSettings.PORTS);
         Map<String, String> settings = new HashMap<>(more);
         settings.putAll(Map.of(
                 "cluster.name", "released",
                 "cluster.secret", CLUSTER_SECRET,
-                "cluster.controllers", "one@127.0.0.1:" + port + ":" + (port + 1),
                 "cluster.groups-per-three-nodes", "3",
-                "node.id", "one",
                 "node.zone", "a",
                 "raft.flush-interval", "1s",
                 "data.dir", data.toString()));
         if (release.hasTier()) {
             settings.put("tier.place", directory.resolve("tier").toString());
         }
-        return new DevCluster(
-                new DevSettings(1, port, port + 3, 0, port + 6, port + 7, directory, settings),
-                new At(release.soonAfter(), system),
-                (message, cause) -> {
-                    throw new AssertionError(message, cause);
-                });
+        return TestCluster.builder(directory)
+                .nodeId("one")
+                .failover()
+                .settings(settings)
+                .passphraseIterations(Keyring.DEFAULT_ITERATIONS)
+                .environment(real -> new At(release.soonAfter(), real))
+                .prepare();
     }
 
     /** Returns what the release's program prints. */
-    static List<String> read(Release release, DevCluster cluster) throws Exception {
+    static List<String> read(Release release, TestCluster cluster) throws Exception {
         URL program = release.file("program.jar");
         PrintStream before = System.out;
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
@@ -344,9 +327,9 @@ class ReleasedDataIT {
             System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
             loader.loadClass(release.mainClass())
                     .getMethod("main", String[].class)
-                    .invoke(null, (Object)
-                            new String[] {"read", cluster.endpoints().get(0), kinesisUrl(cluster), kafkaAddress(cluster)
-                            });
+                    .invoke(null, (Object) new String[] {
+                        "read", cluster.endpoints().get(0), cluster.gateway(0).toString(), cluster.bootstrap()
+                    });
         } finally {
             System.setOut(before);
         }

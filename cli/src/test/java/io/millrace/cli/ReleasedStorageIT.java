@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
-import io.millrace.cli.dev.DevCluster;
 import io.millrace.client.BalanceDescription.Move;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.TransactionDescription;
@@ -21,6 +20,7 @@ import io.millrace.proto.api.v1.EndTransactionRequest;
 import io.millrace.proto.api.v1.TransactionServiceGrpc;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.TestCluster;
 import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,10 +42,12 @@ import org.junit.jupiter.api.io.TempDir;
 class ReleasedStorageIT {
 
     private static final Release RELEASE = Release.FOURTH;
-    private static final Map<String, String> SETTINGS = Map.of("cleaner.interval", "100ms", "retention.interval", "100ms");
+    private static final Map<String, String> SETTINGS =
+            Map.of("cleaner.interval", "100ms", "retention.interval", "100ms");
     private static final Pattern LEASE_EPOCH = Pattern.compile("^(lease \\S+ \\S+) \\d+");
 
-    private static final List<String> TIERED = List.of("0 a=plain", "1 b=plain", "3 d=gzip", "4 e=gzip", "5 f=encrypted");
+    private static final List<String> TIERED =
+            List.of("0 a=plain", "1 b=plain", "3 d=gzip", "4 e=gzip", "5 f=encrypted");
     private static final List<String> MOVED = List.of("0 a=in group 2", "1 b=in group 2", "2 c=in group 3");
     private static final List<String> COMMITTED = List.of("0 a=committed", "2 c=committed");
     /** Each stored transaction wrote the same record to both topics. */
@@ -73,9 +75,9 @@ class ReleasedStorageIT {
 
     @Test
     void continuesFromTheDataDirectory() throws Exception {
-        try (DevCluster cluster = ReleasedDataIT.server(RELEASE, directory, system, SETTINGS)) {
+        try (TestCluster cluster = ReleasedDataIT.server(RELEASE, directory, SETTINGS)) {
             cluster.start();
-            ReleasedTopics topics = new ReleasedTopics(RELEASE, ReleasedDataIT.kafkaAddress(cluster));
+            ReleasedTopics topics = new ReleasedTopics(RELEASE, cluster.bootstrap());
             try (MillraceClient client = ReleasedDataIT.clientOf(cluster).build()) {
                 assertStored(client, topics);
                 assertThat(client.operations().balance().moves())
@@ -96,15 +98,17 @@ class ReleasedStorageIT {
 
     @Test
     void continuesFromTheBackup() throws Exception {
-        try (DevCluster cluster = ReleasedDataIT.serverIn(RELEASE, directory, system, SETTINGS)) {
+        try (TestCluster cluster = ReleasedDataIT.serverIn(RELEASE, directory, SETTINGS)) {
             restore(cluster.config(0));
             cluster.start();
-            ReleasedTopics topics = new ReleasedTopics(RELEASE, ReleasedDataIT.kafkaAddress(cluster));
+            ReleasedTopics topics = new ReleasedTopics(RELEASE, cluster.bootstrap());
             try (MillraceClient client = ReleasedDataIT.clientOf(cluster).build()) {
                 assertStored(client, topics);
                 assertThat(withoutLeaseEpochs(ReleasedDataIT.read(RELEASE, cluster)))
                         .containsExactlyElementsOf(withoutLeaseEpochs(RELEASE.lines("contents.txt")));
-                Await.until("the open transaction is aborted", () -> client.transactions().describe("teller").state().equals("CompleteAbort"));
+                Await.until(
+                        "the open transaction is aborted",
+                        () -> client.transactions().describe("teller").state().equals("CompleteAbort"));
 
                 assertThat(continueWriting(client, topics, COMMITTED))
                         .as("new offsets follow the gap of a restore")
@@ -128,7 +132,8 @@ class ReleasedStorageIT {
     }
 
     /** Writes to each topic, and waits for the tier, the cleaner and the stored move. Returns the new offsets by topic. */
-    private static Map<String, Long> continueWriting(MillraceClient client, ReleasedTopics topics, List<String> committed) throws Exception {
+    private static Map<String, Long> continueWriting(
+            MillraceClient client, ReleasedTopics topics, List<String> committed) throws Exception {
         long tieredBytes = awaitEviction(client, 0);
         Map<String, Long> offsets = Map.of(
                 "tiered", topics.write("tiered", "b", "new"),
@@ -139,11 +144,16 @@ class ReleasedStorageIT {
 
         assertThat(topics.committed("moved")).isEqualTo(plus(MOVED, offsets.get("moved") + " b=new"));
 
-        Await.until("the cleaner has removed the old value", () -> !topics.committed("compacted").contains("1 b=1"));
+        Await.until(
+                "the cleaner has removed the old value",
+                () -> !topics.committed("compacted").contains("1 b=1"));
         assertThat(topics.committed("compacted"))
                 .containsExactly("3 d=1", "5 c=null", "6 a=3", "7 e=1", offsets.get("compacted") + " b=new");
 
-        Await.until("the stored move is complete", () -> client.operations().balance().moves().isEmpty(), () -> client.operations().balance().toString());
+        Await.until(
+                "the stored move is complete",
+                () -> client.operations().balance().moves().isEmpty(),
+                () -> client.operations().balance().toString());
         for (String topic : TRANSACTIONAL_TOPICS) {
             assertThat(topics.committed(topic)).as(topic).isEqualTo(plus(committed, offsets.get(topic) + " b=new"));
         }
@@ -169,14 +179,22 @@ class ReleasedStorageIT {
     }
 
     /** Commits as the producer would that outlives an upgrade. A new Kafka producer can only abort the transaction. */
-    private static void commit(DevCluster cluster, TransactionDescription open) {
-        EndTransactionRequest.Builder request = EndTransactionRequest.newBuilder().setCommit(true).setNextEpoch(true);
-        request.getProducerBuilder().setTransactionalId(open.id()).setProducerId(open.producerId()).setEpoch(open.epoch());
-        ManagedChannel channel = Grpc.newChannelBuilder(cluster.endpoints().get(0), InsecureChannelCredentials.create()).build();
+    private static void commit(TestCluster cluster, TransactionDescription open) {
+        EndTransactionRequest.Builder request =
+                EndTransactionRequest.newBuilder().setCommit(true).setNextEpoch(true);
+        request.getProducerBuilder()
+                .setTransactionalId(open.id())
+                .setProducerId(open.producerId())
+                .setEpoch(open.epoch());
+        ManagedChannel channel = Grpc.newChannelBuilder(cluster.endpoints().get(0), InsecureChannelCredentials.create())
+                .build();
         try {
-            var service = TransactionServiceGrpc.newBlockingStub(channel).withDeadlineAfter(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
+            var service = TransactionServiceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
             // The protocol has the producer ask again while the commit is in progress.
-            Await.until("the commit is complete", () -> service.endTransaction(request.build()).getEpoch() == open.epoch() + 1);
+            Await.until(
+                    "the commit is complete",
+                    () -> service.endTransaction(request.build()).getEpoch() == open.epoch() + 1);
         } finally {
             channel.shutdownNow();
         }
@@ -200,12 +218,16 @@ class ReleasedStorageIT {
     }
 
     private static void run(String... args) {
-        assertThat(MillraceCommand.commandLine(args).execute(args)).as("the exit code of %s", List.of(args)).isZero();
+        assertThat(MillraceCommand.commandLine(args).execute(args))
+                .as("the exit code of %s", List.of(args))
+                .isZero();
     }
 
     /** A restore raises the epochs of all leases. */
     private static List<String> withoutLeaseEpochs(List<String> lines) {
-        return lines.stream().map(line -> LEASE_EPOCH.matcher(line).replaceFirst("$1")).toList();
+        return lines.stream()
+                .map(line -> LEASE_EPOCH.matcher(line).replaceFirst("$1"))
+                .toList();
     }
 
     private static List<String> plus(List<String> records, String last) {

@@ -59,7 +59,9 @@ record ReleasedTopics(Release release, String address) {
             throws ExecutionException, InterruptedException {
         // The real time is in the future of the server's clock.
         long timestamp = release.soonAfter().toEpochMilli();
-        return producer.send(new ProducerRecord<>(topic, 0, timestamp, key, value)).get().offset();
+        return producer.send(new ProducerRecord<>(topic, 0, timestamp, key, value))
+                .get()
+                .offset();
     }
 
     private List<String> read(String topic, String isolation) {
@@ -76,7 +78,8 @@ record ReleasedTopics(Release release, String address) {
                     topic + " is read up to offset " + end,
                     () -> {
                         consumer.poll(Duration.ofMillis(20))
-                                .forEach(record -> records.add(record.offset() + " " + record.key() + "=" + record.value()));
+                                .forEach(record ->
+                                        records.add(record.offset() + " " + record.key() + "=" + record.value()));
                         return consumer.position(partition) >= end;
                     },
                     records::toString);

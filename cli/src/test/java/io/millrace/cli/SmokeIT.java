@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.millrace.cli.dev.DevCluster;
-import io.millrace.cli.dev.DevSettings;
 import io.millrace.client.ConsumerGroup;
 import io.millrace.client.DeliveryFormat;
 import io.millrace.client.FunctionSettings;
@@ -20,13 +18,13 @@ import io.millrace.client.SearchDestination;
 import io.millrace.client.SplunkDestination;
 import io.millrace.client.StartPosition;
 import io.millrace.client.StreamReader;
-import io.millrace.common.env.SystemEnvironment;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.LocalPostgres;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.Program;
-import io.millrace.testkit.TestPorts;
 import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.SharedCluster;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -72,13 +70,14 @@ class SmokeIT {
     private static final String RECORD = "{\"id\":4711}";
     private static final String BASE64 = Base64.getEncoder().encodeToString(RECORD.getBytes(UTF_8));
 
-    private final SystemEnvironment environment = new SystemEnvironment();
-
     /** The latest request body at each path of the receiver. */
     private final Map<String, String> received = new ConcurrentHashMap<>();
 
     private Path directory;
-    private DevCluster cluster;
+
+    @SharedCluster
+    private static TestCluster cluster;
+
     private MillraceClient client;
     private HttpServer receiver;
 
@@ -88,24 +87,13 @@ class SmokeIT {
         receiver = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         receiver.createContext("/", this::receive);
         receiver.start();
-        int port = TestPorts.row(DevSettings.PORTS);
-        cluster = new DevCluster(
-                new DevSettings(
-                        1, port, port + 3, port + 5, port + 6, directory, Map.of("limits.profile", "unlimited")),
-                environment,
-                (message, cause) -> {
-                    throw new AssertionError(message, cause);
-                });
-        cluster.start();
         client = MillraceClient.builder().endpoints(cluster.endpoints()).build();
     }
 
     @AfterAll
     void stop() {
         client.close();
-        cluster.close();
         receiver.stop(0);
-        environment.close();
     }
 
     @Test
@@ -212,7 +200,7 @@ class SmokeIT {
     void deliveryToABucket() throws IOException {
         deliver("bucket", "", Optional.empty());
 
-        try (Stream<Path> files = Files.walk(directory.resolve("delivered").resolve("bucket"))) {
+        try (Stream<Path> files = Files.walk(cluster.delivered().resolve("bucket"))) {
             assertThat(files.filter(Files::isRegularFile).toList())
                     .singleElement()
                     .satisfies(file -> assertThat(file).hasContent(RECORD));
@@ -267,12 +255,12 @@ class SmokeIT {
     @Test
     void agent() throws IOException {
         Files.writeString(directory.resolve("app.txt"), RECORD + "\n");
-        Path config = Files.writeString(directory.resolve("agent.json"), """
+        Path config = Files.writeString(
+                directory.resolve("agent.json"), """
                 {"endpoint": "%s", "checkpointFile": "%2$s/positions",
                  "flows": [{"filePattern": "%2$s/app.txt", "kinesisStream": "%3$s", "initialPosition": "START_OF_FILE",
                    "maxBufferAgeMillis": 1000}]}
-                """.formatted(
-                        cluster.endpoints().get(0), directory, stream("agent")));
+                """.formatted(cluster.endpoint(), directory, stream("agent")));
         List<String> command = List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.controller.PlacementWorld.Bug;
+import io.millrace.testkit.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
@@ -36,7 +37,7 @@ class PlacementSimTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void aHundredServersWithAHundredThousandShards(long seed) {
-        new Scenario(seed, 100, 100_000, Bug.NONE).run();
+        new Scenario(Seeds.shifted(seed), 100, 100_000, Bug.NONE).run();
     }
 
     @ParameterizedTest
@@ -47,6 +48,7 @@ class PlacementSimTest {
         "KEEPS_LEADERS, busiest server",
         "KEEPS_PARTITIONS, busiest server"
     })
+    @Tag("planted-bugs")
     void plantedBugsAreFound(Bug bug, String check) {
         assertThatThrownBy(() -> new Scenario(1, 20, 10_000, bug).run())
                 .isInstanceOf(AssertionError.class)

@@ -12,6 +12,7 @@ import io.millrace.testkit.Needs;
 import io.millrace.testkit.PrometheusServer;
 import io.millrace.testkit.TestPorts;
 import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.ServerProcesses;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -45,7 +46,7 @@ class MonitoringIT {
     void rulesAndDashboardFitTheMetricsOfARealServer() throws Exception {
         // Without a certificate there are no metrics of one.
         DevCertificate files = DevCertificate.in(directory.resolve("tls"));
-        try (LocalCluster cluster = LocalCluster.builder()
+        try (LocalCluster cluster = ServerProcesses.builder("monitoring")
                 .servers(1)
                 .shortLived()
                 .setting("roles", "[controller, node, gateway, delivery]")

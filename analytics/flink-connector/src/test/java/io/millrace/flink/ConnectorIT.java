@@ -19,6 +19,7 @@ import io.millrace.flink.sink.PendingBatch;
 import io.millrace.flink.sink.RecordEncoder;
 import io.millrace.flink.source.MillraceSource;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -68,11 +69,16 @@ class ConnectorIT {
     private static final AtomicInteger LATE = new AtomicInteger();
     private static final AtomicLong WATERMARK = new AtomicLong();
 
-    private static TestServer server;
+    private static TestCluster server;
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        server = new TestServer(directory);
+        server = TestCluster.builder(directory)
+                .unlimited()
+                .setting("roles", "controller, node")
+                .setting("limits.min-retention", "1s")
+                .setting("retention.interval", "1s")
+                .start();
     }
 
     @AfterAll
@@ -88,18 +94,18 @@ class ConnectorIT {
     }
 
     private static void put(String stream, List<UserRecord> records) {
-        try (Producer producer = server.client.producer(stream)) {
+        try (Producer producer = server.client().producer(stream)) {
             records.forEach(record -> producer.send(record.partitionKey(), record.data()));
         }
     }
 
     private static void scale(String stream, int shards) {
-        server.client.admin().updateShardCount(stream, shards);
-        server.client.admin().awaitActive(stream, Await.LIMIT);
+        server.client().admin().updateShardCount(stream, shards);
+        server.client().admin().awaitActive(stream, Await.LIMIT);
     }
 
     private static void assertEachOnceInKeyOrder(String stream, int count) {
-        List<Integer> numbers = server.read(stream).stream()
+        List<Integer> numbers = server.streams().read(stream).stream()
                 .map(record -> Integer.valueOf(new String(record.data(), UTF_8)))
                 .toList();
         assertThat(numbers).hasSize(count);
@@ -118,7 +124,7 @@ class ConnectorIT {
     }
 
     private static void commit(String stream, List<byte[]> batches, boolean replayed) throws InterruptedException {
-        try (ReplayProducer producer = server.client.replayProducer(stream)) {
+        try (ReplayProducer producer = server.client().replayProducer(stream)) {
             for (byte[] batch : batches) {
                 assertThat(producer.commit(batch, replayed)).isEmpty();
             }
@@ -127,9 +133,9 @@ class ConnectorIT {
 
     @Test
     void replayedBatchesAreStoredOnceAcrossReshards() throws InterruptedException {
-        server.create("replayed", 1);
+        server.streams().create("replayed", 1);
         List<byte[]> batches;
-        try (ReplayProducer producer = server.client.replayProducer("replayed")) {
+        try (ReplayProducer producer = server.client().replayProducer("replayed")) {
             batches = prepare(producer, numbered(0, 12_000));
         }
         assertThat(batches).hasSize(5);
@@ -145,21 +151,21 @@ class ConnectorIT {
 
     @Test
     void keyedBatchesKeepTheirTombstonesAndEveryRecordWhenATopicGrows() throws InterruptedException {
-        server.client.topics().create("growing", 2, Map.of());
-        server.client.admin().awaitActive("growing", Await.LIMIT);
+        server.client().topics().create("growing", 2, Map.of());
+        server.client().admin().awaitActive("growing", Await.LIMIT);
         // Most of these keys are outside the range of the first shard.
         List<UserRecord> records = IntStream.range(0, KEYS)
                 .mapToObj(i -> new UserRecord("k" + i, HashKey.MIN, new byte[i % 2]))
                 .toList();
         List<byte[]> batches;
-        try (ReplayProducer producer = server.client.replayProducer("growing")) {
+        try (ReplayProducer producer = server.client().replayProducer("growing")) {
             batches = List.of(producer.prepareKeyed(records).bytes());
         }
-        server.client.topics().grow("growing", 4);
-        server.client.admin().awaitActive("growing", Await.LIMIT);
+        server.client().topics().grow("growing", 4);
+        server.client().admin().awaitActive("growing", Await.LIMIT);
         commit("growing", batches, false);
         commit("growing", batches, true);
-        assertThat(server.read("growing"))
+        assertThat(server.streams().read("growing"))
                 .hasSize(KEYS)
                 .filteredOn(record -> record.value() == null)
                 .hasSize(KEYS / 2);
@@ -167,7 +173,7 @@ class ConnectorIT {
 
     @Test
     void outputThatWaitsForFailedCheckpointsCountsTowardTheLimit() throws Exception {
-        server.create("pending", 1);
+        server.streams().create("pending", 1);
         MillraceSink<String> sink = MillraceSink.of(
                 Map.of("endpoint", server.endpoint(), "stream", "pending", "sink.max-pending-size", "25 kb"),
                 text -> text.getBytes(UTF_8));
@@ -203,8 +209,8 @@ class ConnectorIT {
 
     @Test
     void anEvictedProducerContinuesButDoesNotGuessAboutAReplay() throws InterruptedException {
-        server.create("evicted", 1);
-        try (ReplayProducer producer = server.client.replayProducer("evicted")) {
+        server.streams().create("evicted", 1);
+        try (ReplayProducer producer = server.client().replayProducer("evicted")) {
             List<byte[]> first = prepare(producer, numbered(0, 1));
             commit("evicted", first, false);
             IntStream.range(0, 20)
@@ -218,7 +224,7 @@ class ConnectorIT {
             commit("evicted", second, true);
             assertThat(producer.commit(first.get(0), true)).hasSize(1);
         }
-        assertThat(server.read("evicted")).hasSize(1002);
+        assertThat(server.streams().read("evicted")).hasSize(1002);
     }
 
     private static ShardEvent next(ShardSetReader reader, Predicate<ShardEvent> wanted) throws Exception {
@@ -234,11 +240,13 @@ class ConnectorIT {
     @Test
     @Timeout(60)
     void aReaderLearnsOfExpiredRecordsEvenIfNoneFollow() throws Exception {
-        server.client.admin().createStream("expiring", 1, Duration.ofSeconds(1), 1024, Map.of());
-        server.client.admin().awaitActive("expiring", Await.LIMIT);
+        server.client().admin().createStream("expiring", 1, Duration.ofSeconds(1), 1024, Map.of());
+        server.client().admin().awaitActive("expiring", Await.LIMIT);
         put("expiring", numbered(0, 10));
-        Await.until("the records have expired", () -> server.read("expiring").isEmpty());
-        try (ShardSetReader reader = server.client.shardSetReader("expiring", 1)) {
+        Await.until(
+                "the records have expired",
+                () -> server.streams().read("expiring").isEmpty());
+        try (ShardSetReader reader = server.client().shardSetReader("expiring", 1)) {
             reader.add("shardId-000000000000", 3);
             ShardEvent event = next(reader, any -> true);
             assertThat(event.missedRecords()).isEqualTo(7);
@@ -249,13 +257,13 @@ class ConnectorIT {
     @Test
     @Timeout(60)
     void aSmallBufferServesAllShardsAndAPausedOneBlocksNoOther() throws Exception {
-        server.create("many", 20);
+        server.streams().create("many", 20);
         put("many", numbered(0, 2000));
-        List<String> shards = server.client.admin().listShards("many").stream()
+        List<String> shards = server.client().admin().listShards("many").stream()
                 .map(ShardDescription::shardId)
                 .toList();
         int records = 0;
-        try (ShardSetReader reader = server.client.shardSetReader("many", 1)) {
+        try (ShardSetReader reader = server.client().shardSetReader("many", 1)) {
             shards.forEach(shard -> reader.add(shard, StartPosition.trimHorizon()));
             reader.setPaused(shards.get(0), true);
             Set<String> caughtUp = new HashSet<>();
@@ -315,8 +323,8 @@ class ConnectorIT {
         FAILURES.set(0);
         LATE.set(0);
         WATERMARK.set(0);
-        server.create(from, 2);
-        server.create(to, 1);
+        server.streams().create(from, 2);
+        server.streams().create(to, 1);
         put(from, numbered(0, 1000));
         scale(from, 3);
         put(from, numbered(1000, 2000));
@@ -354,7 +362,9 @@ class ConnectorIT {
         try {
             for (int round = 2; round < 5; round++) {
                 int count = round * 1000;
-                Await.until(count + " records are copied", () -> server.read(to).size() >= count);
+                Await.until(
+                        count + " records are copied",
+                        () -> server.streams().read(to).size() >= count);
                 if (round < 4) {
                     scale(from, round);
                     put(from, numbered(count, count + 1000));

@@ -7,6 +7,7 @@ import io.millrace.client.Producer;
 import io.millrace.flink.source.MillraceSource;
 import io.millrace.local.LocalCluster;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.ServerProcesses;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -34,10 +35,9 @@ class SourceMemoryIT {
 
     @Test
     void tenTimesTheShardsNeedNoLargerBuffer(@TempDir Path directory) throws Exception {
-        try (LocalCluster cluster = LocalCluster.builder()
+        try (LocalCluster cluster = ServerProcesses.builder(directory)
                         .servers(1)
                         .profile("unlimited")
-                        .dataDir(directory)
                         .start();
                 MillraceClient client =
                         MillraceClient.builder().endpoints(cluster.endpoints()).build()) {

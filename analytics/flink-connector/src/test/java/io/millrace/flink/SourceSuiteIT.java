@@ -1,6 +1,7 @@
 package io.millrace.flink;
 
-import java.nio.file.Path;
+import io.millrace.testkit.cluster.SharedCluster;
+import io.millrace.testkit.cluster.TestCluster;
 import org.apache.flink.connector.testframe.environment.MiniClusterTestEnvironment;
 import org.apache.flink.connector.testframe.external.ExternalContextFactory;
 import org.apache.flink.connector.testframe.junit.annotations.TestContext;
@@ -8,18 +9,17 @@ import org.apache.flink.connector.testframe.junit.annotations.TestEnv;
 import org.apache.flink.connector.testframe.junit.annotations.TestSemantics;
 import org.apache.flink.connector.testframe.testsuites.SourceTestSuiteBase;
 import org.apache.flink.core.execution.CheckpointingMode;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Flink's own test suite for sources. */
 @Tag("long")
 @Timeout(120)
 @SuppressWarnings("UnusedVariable") // The suite finds the fields by their annotations.
 class SourceSuiteIT extends SourceTestSuiteBase<String> {
-    private static TestServer server;
+
+    @SharedCluster
+    private static TestCluster server;
 
     @TestEnv
     final MiniClusterTestEnvironment flink = SuiteContext.flink();
@@ -29,14 +29,4 @@ class SourceSuiteIT extends SourceTestSuiteBase<String> {
 
     @TestContext
     final ExternalContextFactory<SuiteContext> streams = name -> new SuiteContext(server);
-
-    @BeforeAll
-    static void start(@TempDir Path directory) {
-        server = new TestServer(directory);
-    }
-
-    @AfterAll
-    static void stop() {
-        server.close();
-    }
 }

@@ -6,6 +6,7 @@ import io.millrace.client.Producer;
 import io.millrace.common.hash.HashKey;
 import io.millrace.flink.sink.MillraceSink;
 import io.millrace.flink.source.MillraceSource;
+import io.millrace.testkit.cluster.TestCluster;
 import java.net.URL;
 import java.time.Duration;
 import java.util.HashSet;
@@ -37,13 +38,13 @@ final class SuiteContext implements DataStreamSourceExternalContext<String>, Dat
     private static final int RECORDS = 300;
     private static final AtomicInteger STREAMS = new AtomicInteger();
 
-    private final TestServer server;
+    private final TestCluster server;
     private final String stream = "suite-" + STREAMS.incrementAndGet();
     private int writers;
 
-    SuiteContext(TestServer server) {
+    SuiteContext(TestCluster server) {
         this.server = server;
-        server.create(stream, SHARDS);
+        server.streams().create(stream, SHARDS);
     }
 
     @Override
@@ -61,12 +62,16 @@ final class SuiteContext implements DataStreamSourceExternalContext<String>, Dat
 
     @Override
     public ExternalSystemSplitDataWriter<String> createSourceSplitDataWriter(TestingSourceSettings settings) {
-        HashKey shard =
-                server.client.admin().listShards(stream).get(writers++).range().start();
+        HashKey shard = server.client()
+                .admin()
+                .listShards(stream)
+                .get(writers++)
+                .range()
+                .start();
         return new ExternalSystemSplitDataWriter<>() {
             @Override
             public void writeRecords(List<String> records) {
-                try (Producer producer = server.client.producer(stream)) {
+                try (Producer producer = server.client().producer(stream)) {
                     records.forEach(record -> producer.send("key", shard, record.getBytes(UTF_8)));
                 }
             }
@@ -106,7 +111,7 @@ final class SuiteContext implements DataStreamSourceExternalContext<String>, Dat
 
             @Override
             public List<String> poll(Duration timeout) {
-                return server.read(stream).stream()
+                return server.streams().read(stream).stream()
                         .filter(record -> seen.add(record.sequenceNumber()))
                         .map(record -> new String(record.data(), UTF_8))
                         .toList();
@@ -134,7 +139,7 @@ final class SuiteContext implements DataStreamSourceExternalContext<String>, Dat
 
     @Override
     public void close() {
-        server.client.admin().deleteStream(stream);
+        server.client().admin().deleteStream(stream);
     }
 
     /** Returns the suites' usual cluster, on the loopback address only. */

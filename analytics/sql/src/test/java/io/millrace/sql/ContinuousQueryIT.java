@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestPorts;
+import io.millrace.testkit.cluster.SharedCluster;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,27 +16,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Queries with a state directory, which are stopped, changed and watched. */
 class ContinuousQueryIT {
-    private static TestServer server;
+
+    @SharedCluster
+    private static TestCluster server;
 
     @TempDir
     Path state;
-
-    @BeforeAll
-    static void start(@TempDir Path directory) {
-        server = new TestServer(directory);
-    }
-
-    @AfterAll
-    static void stop() {
-        server.close();
-    }
 
     private Sql start(String statements, String... options) {
         return new Sql(
@@ -46,7 +38,7 @@ class ContinuousQueryIT {
 
     /** Returns the values of the column n that a stream of changes has gained. */
     private static List<String> totals(String stream) {
-        return server.texts(stream).stream()
+        return server.streams().texts(stream).stream()
                 .filter(event -> event.contains("\"op\":\"c\""))
                 .map(event -> event.replaceFirst(".*\"n\":(\\d+).*", "$1"))
                 .toList();
@@ -54,14 +46,14 @@ class ContinuousQueryIT {
 
     @Test
     void aChangedQueryKeepsItsPositionsAndTheStateThatStillFits() {
-        server.create("sizes", 2);
-        server.create("total", 1, "n integer");
+        server.streams().create("sizes", 2);
+        server.streams().create("total", 1, "n integer");
         String insert = "SET 'millrace.on-bad-record' = 'fail';"
                 + "INSERT INTO total /*+ OPTIONS('format' = 'debezium-json') */ SELECT %s FROM sizes %s";
-        server.put("sizes", "k", "5");
+        server.streams().put("sizes", "k", "5");
         try (Sql query = start(insert.formatted("SUM(CAST(data AS BIGINT))", ""))) {
             query.await("the first total is written", () -> totals("total").contains("5"));
-            server.put("sizes", "k", "-", "7");
+            server.streams().put("sizes", "k", "-", "7");
             query.fails();
         }
         String corrected = insert.formatted("SUM(TRY_CAST(data AS BIGINT))", "WHERE data <> '-'");
@@ -80,7 +72,7 @@ class ContinuousQueryIT {
                         .doesNotContain("allowNonRestoredState");
             }
         }
-        server.put("sizes", "k", "3");
+        server.streams().put("sizes", "k", "3");
         try (Sql query = start(different, "--discard-unmatched-state")) {
             query.await("the maximum starts anew", () -> totals("total").contains("3"));
         }
@@ -89,8 +81,8 @@ class ContinuousQueryIT {
 
     @Test
     void joinsWindowsAndForestsAreRecognizedAfterARestart() {
-        server.create("readings", 1, "sensor text, v double");
-        server.create("scores", 1, "v double");
+        server.streams().create("readings", 1, "sensor text, v double");
+        server.streams().create("scores", 1, "v double");
         String script = """
                 CREATE TABLE nowhere (n BIGINT) WITH ('connector' = 'blackhole');
                 EXECUTE STATEMENT SET BEGIN
@@ -102,13 +94,15 @@ class ContinuousQueryIT {
                 END""";
         for (int run = 1; run <= 2; run++) {
             int count = run;
-            server.put("readings", "k", "{\"sensor\":\"a\",\"v\":" + run + "}");
+            server.streams().put("readings", "k", "{\"sensor\":\"a\",\"v\":" + run + "}");
             try (Sql query = start(script)) {
-                query.await("the reading is scored", () -> server.read("scores").size() >= count);
+                query.await(
+                        "the reading is scored",
+                        () -> server.streams().read("scores").size() >= count);
                 assertThat(query.err()).doesNotContain("without state");
             }
         }
-        assertThat(server.texts("scores")).containsExactly("{\"v\":1.0}", "{\"v\":2.0}");
+        assertThat(server.streams().texts("scores")).containsExactly("{\"v\":1.0}", "{\"v\":2.0}");
     }
 
     private static String page(int port, String path) {
@@ -121,24 +115,24 @@ class ContinuousQueryIT {
     }
 
     private static long lag(String group) {
-        return server.client.groups().groupLag(group).records();
+        return server.client().groups().groupLag(group).records();
     }
 
     @Test
     void aQueryReportsItsLagItsMetricsAndItsHealth() throws IOException {
-        server.create("watched", 2, "n integer");
-        server.create("mirror", 1, "n integer");
-        server.put("watched", "k", "{\"n\":1}", "bad");
-        server.client.admin().updateShardCount("watched", 1);
-        server.client.admin().awaitActive("watched", Await.LIMIT);
-        server.put("watched", "k", "{\"n\":2}");
+        server.streams().create("watched", 2, "n integer");
+        server.streams().create("mirror", 1, "n integer");
+        server.streams().put("watched", "k", "{\"n\":1}", "bad");
+        server.client().admin().updateShardCount("watched", 1);
+        server.client().admin().awaitActive("watched", Await.LIMIT);
+        server.streams().put("watched", "k", "{\"n\":2}");
         int port = TestPorts.next();
         try (Sql query = start(
                 "INSERT INTO mirror SELECT * FROM watched", "--group", "copier", "--admin", "127.0.0.1:" + port)) {
             query.await("the query is ready", () -> !page(port, "/health/ready").isEmpty());
             query.await(
                     "the group has no lag",
-                    () -> !server.client.groups().listGroups().isEmpty() && lag("copier") == 0);
+                    () -> !server.client().groups().listGroups().isEmpty() && lag("copier") == 0);
             String metrics = page(port, "/metrics");
             assertThat(metrics)
                     .contains(
@@ -153,21 +147,21 @@ class ContinuousQueryIT {
                     .isNotEmpty()
                     .allSatisfy(name -> assertThat(metrics).contains("# TYPE " + name.group() + " "));
         }
-        server.put("watched", "k", "{\"n\":3}", "{\"n\":4}");
+        server.streams().put("watched", "k", "{\"n\":3}", "{\"n\":4}");
         assertThat(lag("copier")).isEqualTo(2);
     }
 
     /** The query needs a process of its own, because Flink's RocksDB has the class names of the server's. */
     @Test
     void stateOnDiskSurvivesACrash(@TempDir Path temporary) throws Exception {
-        server.create("many", 1);
-        server.create("counted", 1, "n integer");
+        server.streams().create("many", 1);
+        server.streams().create("counted", 1, "n integer");
         String insert = "INSERT INTO counted /*+ OPTIONS('format' = 'debezium-json') */ SELECT COUNT(*) FROM many";
         // Flink's RocksDB must precede that of the servers, which the manifest of the command line's jar also names.
         String classPath = "target/lib/frocksdbjni.jar" + File.pathSeparator + System.getProperty("java.class.path");
         File log = temporary.resolve("log").toFile();
         for (String total : List.of("1", "2")) {
-            server.put("many", "k", "x");
+            server.streams().put("many", "k", "x");
             Process query = new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "java")
                                     .toString(),

@@ -15,6 +15,7 @@ import io.millrace.local.LocalCluster;
 import io.millrace.local.LocalServer;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestPorts;
+import io.millrace.testkit.cluster.ServerProcesses;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -65,13 +66,12 @@ class CrashIT {
 
     @BeforeEach
     void start() throws IOException {
-        cluster = LocalCluster.builder()
+        cluster = ServerProcesses.builder(directory.resolve("servers"))
                 .servers(3)
                 .groups(2)
                 .profile("unlimited")
                 .shortLived()
                 .readyTimeout(LIMIT)
-                .dataDir(directory.resolve("servers"))
                 .start();
         client = MillraceClient.builder().endpoints(cluster.endpoints()).build();
         Map.of(

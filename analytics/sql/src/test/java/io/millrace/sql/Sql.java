@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;
@@ -18,7 +19,7 @@ final class Sql implements AutoCloseable {
     private volatile int status = -1;
 
     /** Starts the command, which runs until it ends or is closed. */
-    Sql(TestServer server, String statements, String... options) {
+    Sql(TestCluster server, String statements, String... options) {
         String[] arguments = Stream.concat(
                         Stream.of("--endpoint", server.endpoint(), "-e", statements), Stream.of(options))
                 .toArray(String[]::new);

@@ -8,6 +8,8 @@ import io.millrace.client.Producer;
 import io.millrace.client.registry.SchemaFormat;
 import io.millrace.client.registry.SchemaSource;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.SharedCluster;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -21,7 +23,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -32,23 +33,18 @@ class SqlIT {
     private static final Path LOG =
             Path.of("../../tools/examples/src/main/resources/io/millrace/examples/apache-access-10k.log");
 
-    private static TestServer server;
+    @SharedCluster
+    private static TestCluster server;
 
     @BeforeAll
-    static void start(@TempDir Path directory) {
-        server = new TestServer(directory);
-        server.create("orders", 1);
-        server.client.schemas().put("orders", "id integer, total decimal(6,2)");
+    static void start() {
+        server.streams().create("orders", 1);
+        server.client().schemas().put("orders", "id integer, total decimal(6,2)");
         put("orders", Stream.of("{\"id\":1,\"total\":2.5}", "{\"id\":\"two\"}", "not JSON", "{\"ID\":3}"));
     }
 
-    @AfterAll
-    static void stop() {
-        server.close();
-    }
-
     private static void put(String stream, Stream<String> records) {
-        try (Producer producer = server.client.producer(stream)) {
+        try (Producer producer = server.client().producer(stream)) {
             records.forEach(record -> producer.send(record.substring(0, 4), record.getBytes(UTF_8)));
         }
     }
@@ -67,23 +63,25 @@ class SqlIT {
                 {"type": "record", "name": "Sale", "fields": [{"name": "id", "type": "int"},
                  {"name": "at", "type": {"type": "long", "logicalType": "timestamp-millis"}},
                  {"name": "total", "type": {"type": "bytes", "logicalType": "decimal", "precision": 6, "scale": 2}}%s]}""";
-        server.create("sales", 1);
-        server.create("copies", 1);
-        server.client.registry().register("sales-value", new SchemaSource(SchemaFormat.AVRO, sale.formatted("")));
+        server.streams().create("sales", 1);
+        server.streams().create("copies", 1);
+        server.client().registry().register("sales-value", new SchemaSource(SchemaFormat.AVRO, sale.formatted("")));
         ok("INSERT INTO sales (id, `at`, total) VALUES (1, TO_TIMESTAMP_LTZ(1000, 3), 2.5)");
         // The schema's ID, 1, 1000 and 250, as Avro encodes them.
-        assertThat(HexFormat.of().formatHex(server.read("sales").get(0).data())).matches("00\\w{8}02d00f0400fa");
-        server.put("sales", "k", "not Avro");
+        assertThat(HexFormat.of()
+                        .formatHex(server.streams().read("sales").get(0).data()))
+                .matches("00\\w{8}02d00f0400fa");
+        server.streams().put("sales", "k", "not Avro");
         String added = ", {\"name\": \"currency\", \"type\": \"string\", \"default\": \"GBP\"}";
-        server.client.registry().register("sales-value", new SchemaSource(SchemaFormat.AVRO, sale.formatted(added)));
+        server.client().registry().register("sales-value", new SchemaSource(SchemaFormat.AVRO, sale.formatted(added)));
         String copy = "syntax = 'proto3'; message Copy { string currency = 1; double total = 2; }";
-        server.client.registry().register("copies", new SchemaSource(SchemaFormat.PROTOBUF, copy));
+        server.client().registry().register("copies", new SchemaSource(SchemaFormat.PROTOBUF, copy));
 
         Sql copied = ok("INSERT INTO copies (currency, total) SELECT currency, total FROM sales", "--once");
 
         assertThat(copied.err()).contains("it has no schema ID");
         // The first message of the file, the default of the added field, and 2.5.
-        assertThat(server.read("copies"))
+        assertThat(server.streams().read("copies"))
                 .singleElement()
                 .satisfies(record -> assertThat(HexFormat.of().formatHex(record.data()))
                         .endsWith("00" + "0a03474250" + "110000000000000440"));
@@ -92,9 +90,9 @@ class SqlIT {
     @Test
     void findsTheMostRequestedPathsOfAStreamWithoutASchema() throws IOException {
         List<String> lines = Files.readAllLines(LOG);
-        server.create("web-log", 2);
+        server.streams().create("web-log", 2);
         put("web-log", lines.stream().limit(5000));
-        server.client.admin().updateShardCount("web-log", 3);
+        server.client().admin().updateShardCount("web-log", 3);
         put("web-log", lines.stream().skip(5000));
         List<String> expected = lines.stream()
                 .collect(Collectors.groupingBy(line -> line.split(" ", -1)[6], Collectors.counting()))
@@ -137,8 +135,8 @@ class SqlIT {
 
     @Test
     void aQueryReadsTheChangesThatAJoinHasWritten() {
-        server.create("totals", 2);
-        server.client.schemas().put("totals", "name text, orders integer");
+        server.streams().create("totals", 2);
+        server.client().schemas().put("totals", "name text, orders integer");
         String changes = "totals /*+ OPTIONS('format' = 'debezium-json') */";
         ok(
                 "INSERT INTO " + changes + " SELECT name, COUNT(*) FROM orders"
@@ -154,7 +152,7 @@ class SqlIT {
 
     @Test
     void aWindowClosesOnAQuietStream() {
-        server.create("quiet", 3);
+        server.streams().create("quiet", 3);
         put("quiet", Stream.of("only"));
         PrintStream closing = new PrintStream(
                 new ByteArrayOutputStream() {
@@ -187,8 +185,8 @@ class SqlIT {
 
     @Test
     void aFinishedInsertWithStateIsNotRepeated(@TempDir Path state) {
-        server.create("ids", 2);
-        server.client.schemas().put("ids", "id integer");
+        server.streams().create("ids", 2);
+        server.client().schemas().put("ids", "id integer");
         for (int run = 0; run < 2; run++) {
             ok(
                     "CREATE VIEW v AS SELECT id FROM orders; INSERT INTO ids SELECT * FROM v",
@@ -196,15 +194,15 @@ class SqlIT {
                     "--state",
                     state.toString());
         }
-        assertThat(server.read("ids"))
+        assertThat(server.streams().read("ids"))
                 .extracting(record -> new String(record.data(), UTF_8))
                 .containsExactlyInAnyOrder("{\"id\":1}", "{\"id\":3}");
     }
 
     @Test
     void theForestFindsPlantedOutliersAcrossASnapshot() {
-        server.create("readings", 1);
-        server.client.schemas().put("readings", "id integer, v double");
+        server.streams().create("readings", 1);
+        server.client().schemas().put("readings", "id integer, v double");
         Random random = new Random(1);
         put(
                 "readings",
@@ -221,9 +219,9 @@ class SqlIT {
 
     @Test
     void thePartitionKeyIsNeverWrittenToADataColumnByAccident() {
-        server.create("ord", 1, "id integer, item text");
-        server.create("wider", 1, "id integer, item text, note text");
-        server.put("ord", "customer-7", "{\"id\":1,\"item\":\"tea\"}");
+        server.streams().create("ord", 1, "id integer, item text");
+        server.streams().create("wider", 1, "id integer, item text, note text");
+        server.streams().put("ord", "customer-7", "{\"id\":1,\"item\":\"tea\"}");
         for (String insert : List.of(
                 "INSERT INTO wider SELECT * FROM ord",
                 "INSERT INTO wider SELECT id, item, partition_key FROM ord",
@@ -232,14 +230,14 @@ class SqlIT {
                 "EXECUTE STATEMENT SET BEGIN INSERT INTO wider TABLE ord; END")) {
             assertThat(error(insert, "--once")).contains("partition_key", "column 'note'");
         }
-        assertThat(server.read("wider")).isEmpty();
+        assertThat(server.streams().read("wider")).isEmpty();
 
         ok("""
                 EXECUTE STATEMENT SET BEGIN
                   INSERT INTO wider SELECT id * 2, partition_key, 'a; b' FROM ord;
                   INSERT INTO wider (id, item, partition_key) SELECT * FROM ord;
                 END""", "--once");
-        assertThat(server.texts("wider"))
+        assertThat(server.streams().texts("wider"))
                 .containsExactlyInAnyOrder(
                         "{\"id\":2,\"item\":\"customer-7\",\"note\":\"a; b\"}",
                         "{\"id\":1,\"item\":\"tea\",\"note\":null}");
@@ -247,12 +245,13 @@ class SqlIT {
 
     @Test
     void localTimesHaveTheOffsetOfTheSession() {
-        server.create("tokyo", 1);
-        server.put(
-                "tokyo",
-                "k",
-                "{\"t\":\"2026-05-17T10:05:03Z\",\"wall\":\"2026-05-17 19:05:03\"}",
-                "{\"t\":\"2026-05-17T10:05:04Z\",\"wall\":\"2026-05-17T10:05:03Z\"}");
+        server.streams().create("tokyo", 1);
+        server.streams()
+                .put(
+                        "tokyo",
+                        "k",
+                        "{\"t\":\"2026-05-17T10:05:03Z\",\"wall\":\"2026-05-17 19:05:03\"}",
+                        "{\"t\":\"2026-05-17T10:05:04Z\",\"wall\":\"2026-05-17T10:05:03Z\"}");
         assertThat(ok("""
                         SET 'table.local-time-zone' = 'Asia/Tokyo';
                         CREATE TABLE v (t TIMESTAMP_LTZ(3), wall TIMESTAMP(3)) WITH ('stream' = 'tokyo');
@@ -264,53 +263,58 @@ class SqlIT {
 
     @Test
     void aValueThatCannotBeComputedIsABadRecordOfItsOwnInsertOnly() {
-        server.create("sizes", 1);
-        server.create("numbers", 1, "n integer");
-        server.create("texts", 1);
-        server.put("sizes", "k", "5", "-", "7");
+        server.streams().create("sizes", 1);
+        server.streams().create("numbers", 1, "n integer");
+        server.streams().create("texts", 1);
+        server.streams().put("sizes", "k", "5", "-", "7");
         Sql result = ok("""
                 EXECUTE STATEMENT SET BEGIN
                   INSERT INTO numbers (n) SELECT CAST(data AS BIGINT) FROM sizes;
                   INSERT INTO texts (data) SELECT data FROM sizes;
                 END""", "--once");
-        String record = "record " + server.read("sizes").get(1).sequenceNumber() + " in shardId-000000000000";
+        String record = "record " + server.streams().read("sizes").get(1).sequenceNumber() + " in shardId-000000000000";
         assertThat(result.err()).contains("Skipped " + record, "'-'");
-        assertThat(server.texts("numbers")).containsExactly("{\"n\":5}", "{\"n\":7}");
-        assertThat(server.texts("texts")).containsExactly("5", "-", "7");
+        assertThat(server.streams().texts("numbers")).containsExactly("{\"n\":5}", "{\"n\":7}");
+        assertThat(server.streams().texts("texts")).containsExactly("5", "-", "7");
         assertThat(error("SELECT SUM(CAST(data AS BIGINT)) FROM sizes /*+ OPTIONS('on-bad-record' = 'fail') */"))
                 .contains(record, "TRY_CAST");
     }
 
     @Test
     void quietShardsDoNotHoldWindowsOpenWithTheTablesOwnWatermark() {
-        server.create("sparse", 16);
-        server.create("minutes", 1, "opened timestamp, n integer");
-        server.put(
-                "sparse",
-                "k",
-                "{\"t\":\"2026-05-17 10:05:03\"}",
-                "{\"other\":1}",
-                "{\"t\":null}",
-                "{\"t\":\"2026-05-17 10:07:00\"}");
+        server.streams().create("sparse", 16);
+        server.streams().create("minutes", 1, "opened timestamp, n integer");
+        server.streams()
+                .put(
+                        "sparse",
+                        "k",
+                        "{\"t\":\"2026-05-17 10:05:03\"}",
+                        "{\"other\":1}",
+                        "{\"t\":null}",
+                        "{\"t\":\"2026-05-17 10:07:00\"}");
         try (Sql query = new Sql(server, """
                 CREATE TABLE v (t TIMESTAMP(3), WATERMARK FOR t AS t)
                 WITH ('stream' = 'sparse', 'scan.idle-timeout' = '1 s');
                 INSERT INTO minutes
                 SELECT window_start, COUNT(*) FROM TUMBLE(TABLE v, DESCRIPTOR(t), INTERVAL '1' MINUTE)
                 GROUP BY window_start, window_end""", "-p", "2")) {
-            query.await("the first window closes", () -> !server.read("minutes").isEmpty());
-            assertThat(server.texts("minutes")).containsExactly("{\"opened\":\"2026-05-17T10:05:00Z\",\"n\":1}");
+            query.await(
+                    "the first window closes",
+                    () -> !server.streams().read("minutes").isEmpty());
+            assertThat(server.streams().texts("minutes"))
+                    .containsExactly("{\"opened\":\"2026-05-17T10:05:00Z\",\"n\":1}");
         }
     }
 
     @Test
     void aSchemaNamesUnitsAndMetadata() {
-        server.create(
-                "mqtt",
-                1,
-                "at timestamp(micros), born date(days), device text from partition_key, n integer from offset");
-        server.put("mqtt", "first", "{\"unrelated\":1}");
-        try (Producer producer = server.client.producer("mqtt")) {
+        server.streams()
+                .create(
+                        "mqtt",
+                        1,
+                        "at timestamp(micros), born date(days), device text from partition_key, n integer from offset");
+        server.streams().put("mqtt", "first", "{\"unrelated\":1}");
+        try (Producer producer = server.client().producer("mqtt")) {
             producer.send(NewRecord.of("hall/7", "{\"at\":31536000000000,\"born\":365}".getBytes(UTF_8))
                     .withHeader("unit", "C"));
         }
@@ -333,18 +337,20 @@ class SqlIT {
 
     /** An update has no earlier row, and a delete has only the key. */
     private static void putEventsOfTheDefaultReplicaIdentity(String stream, String firstKey, String secondKey) {
-        server.create(stream, 2, "id integer, amount integer, note text");
-        server.put(
-                stream,
-                firstKey,
-                event("c", "null", "{'id':1,'amount':10,'note':'long'}"),
-                event("u", "null", "{'id':1,'amount':15,'note':'__debezium_unavailable_value'}"));
-        server.put(
-                stream,
-                secondKey,
-                event("r", "null", "{'id':2,'amount':100}"),
-                event("d", "{'id':2,'amount':0}", "null"),
-                null);
+        server.streams().create(stream, 2, "id integer, amount integer, note text");
+        server.streams()
+                .put(
+                        stream,
+                        firstKey,
+                        event("c", "null", "{'id':1,'amount':10,'note':'long'}"),
+                        event("u", "null", "{'id':1,'amount':15,'note':'__debezium_unavailable_value'}"));
+        server.streams()
+                .put(
+                        stream,
+                        secondKey,
+                        event("r", "null", "{'id':2,'amount':100}"),
+                        event("d", "{'id':2,'amount':0}", "null"),
+                        null);
     }
 
     @Test
@@ -364,10 +370,10 @@ class SqlIT {
 
     @Test
     void updatingResultsReachATopicAsKeyedRowsInKafkasPartitions() {
-        server.create("visits", 1);
-        server.put("visits", "k", "a", "b", "c", "d", "e", "f", "a", "b", "b");
-        server.client.topics().create("rare", 3, Map.of());
-        server.client.admin().awaitActive("rare", Await.LIMIT);
+        server.streams().create("visits", 1);
+        server.streams().put("visits", "k", "a", "b", "c", "d", "e", "f", "a", "b", "b");
+        server.client().topics().create("rare", 3, Map.of());
+        server.client().admin().awaitActive("rare", Await.LIMIT);
         String table = "CREATE TABLE v (page STRING PRIMARY KEY NOT ENFORCED, n BIGINT)"
                 + " WITH ('stream' = 'rare', 'format' = 'upsert-json');";
         ok(
@@ -375,7 +381,7 @@ class SqlIT {
                         + " INSERT INTO v SELECT data, COUNT(*) FROM visits GROUP BY data HAVING COUNT(*) < 3; END",
                 "--once");
 
-        assertThat(server.read("rare"))
+        assertThat(server.streams().read("rare"))
                 .filteredOn(record -> record.partitionKey().equals("{\"page\":\"b\"}"))
                 .extracting(record -> record.value() == null ? null : new String(record.value(), UTF_8))
                 .containsExactly("{\"page\":\"b\",\"n\":1}", "{\"page\":\"b\",\"n\":2}", null);
@@ -385,7 +391,7 @@ class SqlIT {
                 .endsWith("\"n\":6}");
 
         ok("INSERT INTO rare SELECT data, data FROM visits", "--once");
-        assertThat(server.read("rare"))
+        assertThat(server.streams().read("rare"))
                 .hasSize(18)
                 .allSatisfy(record -> assertThat(record.shardId())
                         .isEqualTo("shardId-00000000000" + Utils.toPositive(Utils.murmur2(record.key())) % 3));

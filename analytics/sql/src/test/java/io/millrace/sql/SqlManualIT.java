@@ -2,6 +2,8 @@ package io.millrace.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testkit.cluster.SharedCluster;
+import io.millrace.testkit.cluster.TestCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +20,9 @@ class SqlManualIT {
     private static final Pattern BLOCK =
             Pattern.compile("(?:`([\\w.]+)`:\\s+)?^```(\\w+)\n(.*?)^```", Pattern.MULTILINE | Pattern.DOTALL);
 
+    @SharedCluster
+    private static TestCluster server;
+
     @Test
     void commandsWork(@TempDir Path work, @TempDir Path data) throws Exception {
         Files.createSymbolicLink(work.resolve("tools"), ROOT.resolve("tools"));
@@ -29,24 +34,22 @@ class SqlManualIT {
                 """.formatted(
                         System.getProperty("java.home"), System.getProperty("java.class.path")));
         assertThat(launcher.toFile().setExecutable(true)).isTrue();
-        try (TestServer server = new TestServer(data)) {
-            String printed = "";
-            for (Matcher block = BLOCK.matcher(Files.readString(ROOT.resolve("docs/sql.md"))); block.find(); ) {
-                if (block.group(1) != null) {
-                    Files.writeString(work.resolve(block.group(1)), block.group(3));
-                } else if (block.group(2).equals("text")) {
-                    assertThat(printed).contains(block.group(3));
-                } else {
-                    ProcessBuilder builder = new ProcessBuilder("bash", "-euo", "pipefail", "-c", block.group(3))
-                            .directory(work.toFile())
-                            .redirectErrorStream(true);
-                    builder.environment().put("MILLRACE_ENDPOINT", server.endpoint());
-                    Process shell = builder.start();
-                    printed = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-                    assertThat(shell.waitFor()).as(printed).isZero();
-                }
+        String printed = "";
+        for (Matcher block = BLOCK.matcher(Files.readString(ROOT.resolve("docs/sql.md"))); block.find(); ) {
+            if (block.group(1) != null) {
+                Files.writeString(work.resolve(block.group(1)), block.group(3));
+            } else if (block.group(2).equals("text")) {
+                assertThat(printed).contains(block.group(3));
+            } else {
+                ProcessBuilder builder = new ProcessBuilder("bash", "-euo", "pipefail", "-c", block.group(3))
+                        .directory(work.toFile())
+                        .redirectErrorStream(true);
+                builder.environment().put("MILLRACE_ENDPOINT", server.endpoint());
+                Process shell = builder.start();
+                printed = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+                assertThat(shell.waitFor()).as(printed).isZero();
             }
-            assertThat(server.read("alarms")).isNotEmpty();
         }
+        assertThat(server.streams().read("alarms")).isNotEmpty();
     }
 }

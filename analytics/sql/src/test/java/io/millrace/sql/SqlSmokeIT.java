@@ -3,29 +3,30 @@ package io.millrace.sql;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testkit.cluster.SharedCluster;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** One query through the Flink connector. {@link SqlIT} covers the details. */
 class SqlSmokeIT {
 
+    @SharedCluster
+    private static TestCluster server;
+
     @Test
-    void aQueryReadsAStream(@TempDir Path directory) {
-        try (TestServer server = new TestServer(directory)) {
-            server.create("orders", 1);
-            server.client.schemas().put("orders", "id integer");
-            server.client.put("orders", "key", "{\"id\":4711}".getBytes(UTF_8));
-            ByteArrayOutputStream out = new ByteArrayOutputStream();
+    void aQueryReadsAStream() {
+        server.streams().create("orders", 1);
+        server.client().schemas().put("orders", "id integer");
+        server.client().put("orders", "key", "{\"id\":4711}".getBytes(UTF_8));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-            int status = SqlMain.run(new PrintStream(out, true, UTF_8), System.err, new String[] {
-                "--endpoint", server.endpoint(), "-o", "json", "-e", "SELECT id + 1 AS n FROM orders"
-            });
+        int status = SqlMain.run(new PrintStream(out, true, UTF_8), System.err, new String[] {
+            "--endpoint", server.endpoint(), "-o", "json", "-e", "SELECT id + 1 AS n FROM orders"
+        });
 
-            assertThat(status).isZero();
-            assertThat(out.toString(UTF_8).lines()).containsExactly("{\"n\":4712}");
-        }
+        assertThat(status).isZero();
+        assertThat(out.toString(UTF_8).lines()).containsExactly("{\"n\":4712}");
     }
 }

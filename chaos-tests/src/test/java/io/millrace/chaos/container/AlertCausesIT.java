@@ -16,8 +16,8 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Every alert of deploy/prometheus fires by its cause in a real Prometheus, no other one does, and it ends with the cause; none fires
@@ -127,7 +127,7 @@ class AlertCausesIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "alerts", matches = "true")
+    @Tag("long")
     void everyAlertFiresByItsCauseAndEndsWithIt() throws IOException {
         Path directory = Path.of("target", "histories", "alerts").toAbsolutePath();
         LocalCluster.deleteTree(directory);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.chaos.report.Summary;
 import io.millrace.testkit.Needs;
+import io.millrace.testkit.Seeds;
 import io.millrace.testkit.Tool;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,12 +13,12 @@ import java.util.Locale;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * A short history in every build: servers lose power, which nothing but containers can do to them. The seeds are fixed: which faults
- * come in which order is the same each time, what they meet is not. {@code -Pchaos} has all fault sets and workloads.
+ * come in which order is the same each time, what they meet is not. {@link NightlyIT} has all fault sets and workloads.
  */
 @Needs(Tool.DOCKER)
 class ContainerSuiteIT {
@@ -41,7 +42,7 @@ class ContainerSuiteIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "chaos.suite-seconds", matches = ".+", disabledReason = "runs with -Pchaos")
+    @Tag("long")
     void allHistoriesAreGood() throws Exception {
         ExecutorService clusters = Executors.newFixedThreadPool(Layout.values().length);
         try {
@@ -71,7 +72,7 @@ class ContainerSuiteIT {
     }
 
     private static RunPlan plan(Layout layout, FaultSet faults, long seed, WorkloadKind... workloads) {
-        return new RunPlan(layout, faults, List.of(workloads), seed, SECONDS);
+        return new RunPlan(layout, faults, List.of(workloads), Seeds.shifted(seed), SECONDS);
     }
 
     /** One cluster for all of them: to start one takes as long as a quarter of a history. */

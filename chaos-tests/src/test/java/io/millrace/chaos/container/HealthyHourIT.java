@@ -8,6 +8,7 @@ import io.millrace.local.LocalCluster;
 import io.millrace.local.LocalServer;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.PrometheusServer;
+import io.millrace.testkit.cluster.ServerProcesses;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -16,8 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * No alert fires in {@code healthy.minutes} of three real servers under a light load, watched by a real Prometheus with the rules as
@@ -33,15 +34,14 @@ class HealthyHourIT {
     private static final Set<String> OF_THIS_MACHINE = Set.of("MillraceDiskFilling", "MillraceDiskAlmostFull");
 
     @Test
-    @EnabledIfSystemProperty(named = "healthy.minutes", matches = "[1-9][0-9]*")
+    @Tag("long")
     void noAlertFires() throws IOException {
-        Duration time = Duration.ofMinutes(Long.getLong("healthy.minutes"));
+        Duration time = Duration.ofMinutes(Long.getLong("healthy.minutes", 60));
         Path directory = Path.of("target", "histories", "healthy").toAbsolutePath();
         LocalCluster.deleteTree(directory);
         Files.createDirectories(directory);
         List<String> report = new ArrayList<>();
-        try (LocalCluster cluster = LocalCluster.builder()
-                        .dataDir(directory.resolve("servers"))
+        try (LocalCluster cluster = ServerProcesses.builder(directory.resolve("servers"))
                         .jvmOptions("-Xmx512m", "-XX:+UseSerialGC")
                         .setting("roles", "[controller, node, gateway]")
                         .setting("gateway.authentication", "none")

@@ -7,6 +7,7 @@ import io.millrace.client.MillraceClient;
 import io.millrace.client.ShardDescription;
 import io.millrace.proto.api.v1.GroupStatus;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.Seeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,8 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Kills leaders of groups under load, {@code chaos.leader-kills} times, and measures for each shard of the group how long
@@ -31,10 +32,10 @@ class LeaderKillsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     @Test
-    @EnabledIfSystemProperty(named = "chaos.leader-kills", matches = "[1-9][0-9]*")
+    @Tag("long")
     void writesAndReadsGoOn() throws IOException {
         Path directory = HistoryDirectory.emptied(STREAM);
-        int kills = Integer.getInteger("chaos.leader-kills");
+        int kills = Integer.getInteger("chaos.leader-kills", 50);
         try (ContainerCluster cluster = ContainerCluster.start(directory, Layout.COMBINED, false);
                 MillraceClient client = MillraceClient.builder()
                         .endpoints(cluster.endpoints())
@@ -50,7 +51,7 @@ class LeaderKillsIT {
             pulses.forEach(ShardPulse::start);
             // The first record of a new stream takes its time; that is no pause.
             Await.until("all shards are in use", () -> pulses.stream().allMatch(ShardPulse::isBack));
-            SplittableRandom chance = new SplittableRandom(Long.getLong("chaos.seed", 1));
+            SplittableRandom chance = new SplittableRandom(Long.getLong("chaos.seed", Seeds.shifted(1)));
             for (int i = 0; i < kills; i++) {
                 killOneLeader(cluster, pulses, chance);
             }

@@ -3,6 +3,7 @@ package io.millrace.chaos.container;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.chaos.report.Summary;
+import io.millrace.testkit.Seeds;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -22,9 +23,13 @@ class MoveHistoryIT {
             cluster.start(cluster.nodes(), ProcessCluster.THIS_VERSION);
             List<Summary> summaries = cluster.record(
                     Map.of(
-                            "kafka", (on, recorder) -> new MovingWorkload(new KafkaWorkload(on, recorder), 1),
+                            "kafka",
+                                    (on, recorder) ->
+                                            new MovingWorkload(new KafkaWorkload(on, recorder), Seeds.shifted(1)),
                             "reshard",
-                                    (on, recorder) -> new MovingWorkload(ProducerWorkload.reshard(on, recorder, 2), 2)),
+                                    (on, recorder) -> new MovingWorkload(
+                                            ProducerWorkload.reshard(on, recorder, Seeds.shifted(2)),
+                                            Seeds.shifted(2))),
                     workloads -> {
                         Runnable progress = () -> workloads.forEach(
                                 workload -> ((MovingWorkload) workload).inner().awaitProgress());

@@ -2,6 +2,7 @@ package io.millrace.chaos.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testkit.Seeds;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,8 +14,12 @@ class MoveStepsIT {
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     void nothingIsLostDuplicatedOrReordered(long seed) {
-        RunPlan plan =
-                new RunPlan(Layout.COMBINED, new Steps(), List.of(WorkloadKind.KAFKA, WorkloadKind.RESHARD), seed, 0);
+        RunPlan plan = new RunPlan(
+                Layout.COMBINED,
+                new Steps(),
+                List.of(WorkloadKind.KAFKA, WorkloadKind.RESHARD),
+                Seeds.shifted(seed),
+                0);
         assertThat(new HistoryRun(plan).run())
                 .hasSize(2)
                 .allSatisfy(summary ->

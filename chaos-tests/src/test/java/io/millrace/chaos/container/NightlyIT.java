@@ -3,6 +3,7 @@ package io.millrace.chaos.container;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.chaos.report.Summary;
+import io.millrace.testkit.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -16,8 +17,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Every fault set with every workload, round after round with new seeds, for {@code chaos.minutes}, on {@code chaos.clusters}
@@ -30,13 +31,13 @@ class NightlyIT {
     private final Queue<String> bad = new ConcurrentLinkedQueue<>();
 
     @Test
-    @EnabledIfSystemProperty(named = "chaos.minutes", matches = "[1-9][0-9]*")
+    @Tag("long")
     void allHistoriesAreGood() throws Exception {
         long end = System.nanoTime()
-                + Duration.ofMinutes(Long.getLong("chaos.minutes")).toNanos();
+                + Duration.ofMinutes(Long.getLong("chaos.minutes", 40)).toNanos();
         DoneRuns done = new DoneRuns(Path.of(System.getProperty(
                 "chaos.state", HistoryDirectory.root().resolve("state.tsv").toString())));
-        NightRounds rounds = new NightRounds(faultSets(), Long.getLong("chaos.seed", 1), done);
+        NightRounds rounds = new NightRounds(faultSets(), Long.getLong("chaos.seed", Seeds.shifted(1)), done);
         int clusters = Integer.getInteger("chaos.clusters", 2);
         ExecutorService pool = Executors.newFixedThreadPool(clusters);
         try {

@@ -8,6 +8,7 @@ import io.millrace.chaos.report.Summary;
 import io.millrace.proto.api.v1.ClusterStatusResponse;
 import io.millrace.proto.api.v1.GroupStatus;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.BackgroundFailures;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,6 +47,7 @@ final class ProcessCluster implements HistoryCluster, AutoCloseable {
     ProcessCluster(String name) {
         this.name = name;
         directory = HistoryDirectory.emptied(name);
+        BackgroundFailures.watchLogs(directory);
         servers = IntStream.range(0, 3)
                 .mapToObj(index -> new ProcessServer(index, directory))
                 .toList();

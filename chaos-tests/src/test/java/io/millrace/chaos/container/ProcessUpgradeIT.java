@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * A rolling upgrade of server processes under load, back, and forward for good. {@code upgrade.class-path} is the class
  * path of a release. Afterward, its partitions move, and Kafka clients read the stream that both versions have resharded.
  */
+@Tag("long")
 @EnabledIfSystemProperty(named = "upgrade.class-path", matches = ".+")
 class ProcessUpgradeIT {
     private static final String RELEASE = System.getProperty("upgrade.class-path", "");

@@ -2,6 +2,7 @@ package io.millrace.chaos.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testkit.Seeds;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -21,7 +22,7 @@ class SingleRunIT {
                         .toUpperCase(Locale.ROOT)
                         .replace('-', '_')),
                 WorkloadKind.named(System.getProperty("chaos.workloads", "log")),
-                Long.getLong("chaos.seed", 1),
+                Long.getLong("chaos.seed", Seeds.shifted(1)),
                 Integer.getInteger("chaos.seconds", 60));
         assertThat(new HistoryRun(plan).run())
                 .allSatisfy(summary ->

@@ -3,6 +3,7 @@ package io.millrace.chaos.container;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testkit.Needs;
+import io.millrace.testkit.Seeds;
 import io.millrace.testkit.Tool;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +22,7 @@ class TransactionHistoryIT {
                 Layout.COMBINED,
                 faults,
                 List.of(WorkloadKind.TRANSACTIONS),
-                seed,
+                Seeds.shifted(seed),
                 Integer.getInteger("chaos.seconds", 90));
 
         assertThat(new HistoryRun(plan).run())

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Real clocks of one server, then of all, are wrong for {@code chaos.wrong-clocks} seconds while records are put: none is lost, each has the right
@@ -34,9 +34,9 @@ class WrongClocksIT {
     private final AtomicInteger stored = new AtomicInteger();
 
     @Test
-    @EnabledIfSystemProperty(named = "chaos.wrong-clocks", matches = "[1-9][0-9]*")
+    @Tag("long")
     void deleteNothing() {
-        Duration wrong = Duration.ofSeconds(Long.getLong("chaos.wrong-clocks"));
+        Duration wrong = Duration.ofSeconds(Long.getLong("chaos.wrong-clocks", 60));
         try (ContainerCluster cluster =
                         ContainerCluster.start(HistoryDirectory.emptied("wrong-clocks"), Layout.COMBINED, true);
                 MillraceClient client = MillraceClient.builder()

@@ -1,8 +1,8 @@
 package io.millrace.chaos.whole;
 
-import io.millrace.chaos.ServerClasses;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.S3Proxy;
+import io.millrace.testkit.cluster.ProductJvm;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ final class Jvm {
 
     /** Starts a command of this version. */
     static Program millrace(Path log, String... arguments) {
-        return millrace(log, ServerClasses.options(), arguments);
+        return millrace(log, ProductJvm.options(), arguments);
     }
 
     /** Starts a command of the version whose class path is in the options. */

@@ -2,12 +2,12 @@ package io.millrace.chaos.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.chaos.ServerClasses;
 import io.millrace.local.LocalCluster;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.TestPorts;
 import io.millrace.testkit.TestSettings;
+import io.millrace.testkit.cluster.ProductJvm;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -87,7 +87,7 @@ final class Server implements AutoCloseable {
     }
 
     void launch() {
-        launch(ServerClasses.options());
+        launch(ProductJvm.options());
     }
 
     void launch(List<String> version) {

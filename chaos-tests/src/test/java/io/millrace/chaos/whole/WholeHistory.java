@@ -6,6 +6,7 @@ import io.millrace.chaos.accounting.LedgerChecker;
 import io.millrace.chaos.check.Finding;
 import io.millrace.client.TierDescription;
 import io.millrace.local.LocalCluster;
+import io.millrace.testkit.BackgroundFailures;
 import io.millrace.testkit.FileSearch;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,6 +67,7 @@ final class WholeHistory {
         Path directory = Path.of(System.getProperty("chaos.histories", "target/histories"), name)
                 .toAbsolutePath();
         LocalCluster.deleteTree(directory);
+        BackgroundFailures.watchLogs(directory);
         Journal journal = new Journal(Files.createDirectories(directory));
         Verdict verdict = new Verdict(journal);
         Resources resources = new Resources(directory, journal);

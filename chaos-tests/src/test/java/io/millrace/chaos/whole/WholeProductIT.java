@@ -3,6 +3,7 @@ package io.millrace.chaos.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testkit.Needs;
+import io.millrace.testkit.Seeds;
 import io.millrace.testkit.Tool;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.condition.OS;
 @Needs(Tool.POSTGRESQL)
 @EnabledOnOs(OS.LINUX)
 class WholeProductIT {
-    private static final long SEED = Long.getLong("whole.seed", 1);
+    private static final long SEED = Long.getLong("whole.seed", Seeds.shifted(1));
     private static final Duration DURATION = Duration.ofMinutes(Long.getLong("whole.minutes", 20));
 
     @Test

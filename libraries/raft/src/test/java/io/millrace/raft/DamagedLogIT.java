@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
+import io.millrace.testkit.BackgroundFailures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -92,7 +93,7 @@ class DamagedLogIT {
         flipByteInTheMiddle(LogFiles.list(log).segments().get(6).in(log));
         cluster.restart(victim);
         awaitAll(victim);
-        assertThat(cluster.fatal).isEmpty();
+        BackgroundFailures.assertNone();
     }
 
     @Test
@@ -187,7 +188,7 @@ class DamagedLogIT {
         awaitAll(victim);
         write(DAMAGED, "after");
         awaitAll(victim);
-        assertThat(cluster.fatal).isEmpty();
+        BackgroundFailures.assertNone();
     }
 
     private void write(GroupId group, String command) {

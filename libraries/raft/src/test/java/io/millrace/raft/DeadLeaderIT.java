@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.id.NodeId;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.BackgroundFailures;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -44,7 +45,7 @@ class DeadLeaderIT {
                     .filteredOn(node -> !node.equals(leader))
                     .anySatisfy(
                             node -> assertThat(cluster.machine(node).commands()).containsExactly("before", "after"));
-            assertThat(cluster.fatal).isEmpty();
+            BackgroundFailures.assertNone();
         }
     }
 }

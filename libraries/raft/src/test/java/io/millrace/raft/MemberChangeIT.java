@@ -9,6 +9,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.id.NodeId;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.BackgroundFailures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -66,7 +67,7 @@ class MemberChangeIT {
         cluster.restart(spare.id());
         written.add(write("after its restart"));
         holdsAll(spare.id(), written);
-        assertThat(cluster.fatal).isEmpty();
+        BackgroundFailures.assertNone();
     }
 
     @Test
@@ -95,7 +96,7 @@ class MemberChangeIT {
         set(target);
         written.add(write("after"));
         holdsAll(spare.id(), written);
-        assertThat(cluster.fatal).isEmpty();
+        BackgroundFailures.assertNone();
     }
 
     @Test
@@ -109,7 +110,7 @@ class MemberChangeIT {
         // The others close it; a replica that broke would be reported, this one only waits for the order to delete it.
         cluster.await("it is out of use", () -> cluster.host(leaving.id()).division(RaftCluster.GROUP) == null);
         write("still");
-        assertThat(cluster.fatal).isEmpty();
+        BackgroundFailures.assertNone();
         cluster.host(leaving.id()).remove(RaftCluster.GROUP);
         assertThat(cluster.host(leaving.id()).storedGroups()).isEmpty();
     }

@@ -12,6 +12,7 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.CommandLog;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.BackgroundFailures;
 import io.millrace.testkit.LogCluster;
 import io.millrace.testkit.RecordingStateMachine;
 import io.millrace.testkit.TestPorts;
@@ -30,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 
 /** Three real hosts in this JVM, on loopback ports, each with one group (or more). */
@@ -58,7 +58,6 @@ final class RaftCluster implements LogCluster {
     private final Map<NodeId, Node> nodes = new TreeMap<>();
     private final SystemEnvironment env = new SystemEnvironment();
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
-    final List<String> fatal = new CopyOnWriteArrayList<>();
 
     RaftCluster(Path dir, RaftTuning tuning, List<GroupId> groups) {
         this(dir, tuning, groups, null);
@@ -219,7 +218,7 @@ final class RaftCluster implements LogCluster {
     }
 
     private String describe() {
-        StringBuilder text = new StringBuilder("fatal: " + fatal);
+        StringBuilder text = new StringBuilder();
         nodes.forEach((id, node) -> node.logs.forEach((group, log) -> text.append("\n" + id + " " + group + " "
                 + log.leadership() + " " + log.status() + " "
                 + node.machines.get(group).commands().size())));
@@ -265,7 +264,7 @@ final class RaftCluster implements LogCluster {
                     "test", member.id(), "127.0.0.1", port, member.raftAddress(), storage(member.id()), tuning, tls);
             Channels toOthers = RaftCluster.this::channel;
             metrics = new CollectorRegistry();
-            host = new RaftHost(config, env, toOthers, node -> Optional.empty(), metrics, (m, e) -> fatal.add(m));
+            host = new RaftHost(config, env, toOthers, node -> Optional.empty(), metrics, BackgroundFailures::report);
             try {
                 server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port(member.grpcEndpoint())))
                         .addService(host.checkpointService())

@@ -9,6 +9,7 @@ import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.CommandLog;
+import io.millrace.testkit.BackgroundFailures;
 import io.millrace.testkit.RecordingStateMachine;
 import io.millrace.testkit.TestPorts;
 import io.prometheus.client.CollectorRegistry;
@@ -20,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -102,8 +104,7 @@ class RaftHostIT {
         cluster = RaftCluster.start(dir);
         var unused = cluster.log(leader()).propose(ByteBuffer.wrap(RecordingStateMachine.EXPLODE.getBytes(UTF_8)));
         // The third never hears that it is committed.
-        cluster.await("a majority reports it", () -> cluster.fatal.size() >= 2);
-        assertThat(cluster.fatal).allMatch(message -> message.contains("applying log index"));
+        assertThat(claimFatalErrors(2)).allMatch(message -> message.contains("applying log index"));
     }
 
     @Test
@@ -112,8 +113,19 @@ class RaftHostIT {
         NodeId node = leader();
         Division division = cluster.host(node).division(RaftCluster.GROUP);
         division.close();
-        cluster.await("it is reported", () -> !cluster.fatal.isEmpty());
-        assertThat(cluster.fatal.get(0)).contains("closed unexpectedly");
+        assertThat(claimFatalErrors(1).get(0)).contains("closed unexpectedly");
+    }
+
+    /** Returns the first errors. The hosts are stopped, because a broken one that is not halted reports more. */
+    private List<String> claimFatalErrors(int count) {
+        List<String> errors = new ArrayList<>();
+        cluster.await(count + " fatal errors are reported", () -> {
+            errors.addAll(BackgroundFailures.claimFatalErrors());
+            return errors.size() >= count;
+        });
+        cluster.nodes().forEach(cluster::crash);
+        BackgroundFailures.claimFatalErrors();
+        return errors;
     }
 
     /** Ratis' own monitor is told what it would have measured. */
@@ -129,7 +141,7 @@ class RaftHostIT {
                     .doesNotThrowAnyException();
         }
         cluster.write(RaftCluster.GROUP, "after");
-        assertThat(cluster.fatal).isEmpty();
+        BackgroundFailures.assertNone();
     }
 
     @SuppressWarnings("unchecked")
@@ -224,7 +236,7 @@ class RaftHostIT {
             assertThat(cluster.host(node).storedGroups()).isEmpty();
             assertThat(cluster.log(node, RaftCluster.GROUP, "")).doesNotExist();
         }
-        assertThat(cluster.fatal).isEmpty();
+        BackgroundFailures.assertNone();
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.LogPosition;
+import io.millrace.testkit.BackgroundFailures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,7 +41,7 @@ class RestoredGroupIT {
                 node + " has all", () -> cluster.machine(node).commands().equals(List.of("one", "two", "three"))));
         assertThat(cluster.machine(nodes.get(0)).position().index()).isGreaterThan(index);
         assertThat(cluster.machine(nodes.get(0)).position().term()).isPositive();
-        assertThat(cluster.fatal).isEmpty();
+        BackgroundFailures.assertNone();
 
         nodes.forEach(cluster::crash);
         nodes.forEach(cluster::restart);

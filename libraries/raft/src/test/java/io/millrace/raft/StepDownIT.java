@@ -3,6 +3,7 @@ package io.millrace.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.id.NodeId;
+import io.millrace.testkit.BackgroundFailures;
 import io.millrace.testkit.FileSearch;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +40,7 @@ class StepDownIT {
             cluster.await(
                     "it is gone everywhere", () -> cluster.nodes().stream().noneMatch(node -> holds(cluster, node)));
             cluster.write(RaftCluster.GROUP, "more");
-            assertThat(cluster.fatal).isEmpty();
+            BackgroundFailures.assertNone();
         }
     }
 

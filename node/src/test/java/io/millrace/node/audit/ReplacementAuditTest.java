@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,6 +62,7 @@ class ReplacementAuditTest {
     }
 
     @Test
+    @Tag("planted-bugs")
     void replicasThatIgnoreTheGenerationAreCaught() {
         assertThatThrownBy(() -> IntStream.range(0, SEEDS).forEach(seed -> run(seed, IgnoresGenerations::new)))
                 .hasMessageContaining("an old block has returned");

@@ -20,6 +20,7 @@ import io.millrace.common.record.UserRecord;
 import io.millrace.node.clean.CleanedWorld.Seen;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.Nothing;
+import io.millrace.testkit.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +32,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +44,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class CleanerSimTest {
 
-    private static final int SEEDS = Integer.getInteger("cleaner.seeds", 4);
+    private static final int SEEDS = Seeds.count("cleaner.seeds", 1, 4);
     private static final int STEPS = 300;
     private static final int AWAY = 2;
     private static final long MIN_LAG_MILLIS = 2000;
@@ -87,11 +89,12 @@ class CleanerSimTest {
 
     @Test
     void readersFromAnyOffsetEndWithTheRightState() {
-        IntStream.range(0, SEEDS).forEach(seed -> run(seed, (command, random) -> command));
+        IntStream.range(0, SEEDS).map(Seeds::shifted).forEach(seed -> run(seed, (command, random) -> command));
     }
 
     @ParameterizedTest
     @EnumSource
+    @Tag("planted-bugs")
     void aPlantedBugIsCaught(PlantedBug bug) {
         assertThat(IntStream.range(0, 10)
                         .mapToObj(seed -> catchThrowable(() -> run(seed, bug::plant)))

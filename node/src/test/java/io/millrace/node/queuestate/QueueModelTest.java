@@ -11,6 +11,7 @@ import io.millrace.proto.storage.v1.SendStep;
 import io.millrace.proto.storage.v1.SettleStep;
 import io.millrace.proto.storage.v1.SweepStep;
 import io.millrace.proto.storage.v1.TakeStep;
+import io.millrace.testkit.Seeds;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,11 +28,11 @@ class QueueModelTest {
 
     private static final long QUEUE = -1;
     private static final long WINDOW = 3000;
-    private static final int SEEDS = Integer.getInteger("queue-model.seeds", 60);
+    private static final int SEEDS = Seeds.count("queue-model.seeds", 10, 60);
 
     @Test
     void agreesWithTheModel() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = Seeds.shifted(0); seed < Seeds.shifted(SEEDS); seed++) {
             try {
                 new Run(seed).run();
             } catch (AssertionError | RuntimeException e) {

@@ -14,6 +14,7 @@ import io.millrace.node.tier.TieredWorld.Seen;
 import io.millrace.node.tier.TieredWorld.Server;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.TierTotalsRow;
+import io.millrace.testkit.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tiers a shard with a store that fails, stalls and loses responses, while the leader changes between any two steps. */
 class TierSimTest {
-    private static final int SEEDS = Integer.getInteger("tier.seeds", 3);
+    private static final int SEEDS = Seeds.count("tier.seeds", 1, 3);
     private static final int STEPS = 250;
 
     @TempDir
@@ -42,13 +44,14 @@ class TierSimTest {
 
     @Test
     void everyRecordReadsBackAndExpiryEmptiesTheBucket() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = Seeds.shifted(0); seed < Seeds.shifted(SEEDS); seed++) {
             simulate(seed, null);
         }
     }
 
     @ParameterizedTest
     @EnumSource(Bug.class)
+    @Tag("planted-bugs")
     void aPlantedBugIsCaught(Bug bug) {
         assertThatThrownBy(() -> IntStream.range(0, SEEDS).forEach(seed -> simulate(seed, bug)))
                 .isInstanceOf(AssertionError.class)

@@ -1,5 +1,6 @@
 package io.millrace.kafkaclients;
 
+import static io.millrace.testkit.cluster.SharedCluster.Kind.SECURED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,8 +8,8 @@ import io.millrace.client.IdentityDescription;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewAccessKey;
 import io.millrace.testkit.Await;
-import java.net.URI;
-import java.nio.file.Path;
+import io.millrace.testkit.cluster.SharedCluster;
+import io.millrace.testkit.cluster.TestCluster;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +36,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.SdkBytes;
@@ -46,29 +46,16 @@ import software.amazon.awssdk.services.kinesis.KinesisClient;
 /** ACLs that Kafka's admin client writes, and what they mean for real clients of every protocol. */
 class AclsIT {
 
-    private static KafkaCluster cluster;
+    @SharedCluster(SECURED)
+    private static TestCluster cluster;
+
     private static MillraceClient operator;
     private static Admin admin;
 
     @BeforeAll
-    static void start(@TempDir Path directory) throws Exception {
-        cluster = KafkaCluster.start(
-                1,
-                directory,
-                Map.of(
-                        "security.authentication",
-                        "required",
-                        "cluster.secret",
-                        "a secret of at least 16",
-                        "gateway.authentication",
-                        "required",
-                        "gateway.access-keys",
-                        "operator:password"));
-        operator = MillraceClient.builder()
-                .endpoint(cluster.endpoint())
-                .accessKey("operator", "password")
-                .build();
-        admin = cluster.admin(sasl("operator", "password"));
+    static void start() throws Exception {
+        operator = cluster.client();
+        admin = cluster.kafka().admin(sasl(TestCluster.OPERATOR, TestCluster.OPERATOR_SECRET));
         admin.createTopics(List.of(new NewTopic("shop.orders", 1, (short) 1), new NewTopic("salaries", 1, (short) 1)))
                 .all()
                 .get();
@@ -82,8 +69,6 @@ class AclsIT {
     @AfterAll
     static void stop() {
         admin.close();
-        operator.close();
-        cluster.close();
     }
 
     @Test
@@ -94,8 +79,8 @@ class AclsIT {
                 "ALLOW User:shop READ TOPIC shop.+",
                 "ALLOW User:shop READ GROUP shop-+");
 
-        try (var producer = cluster.producer(sasl(key));
-                Admin own = cluster.admin(sasl(key))) {
+        try (var producer = cluster.kafka().producer(sasl(key));
+                Admin own = cluster.kafka().admin(sasl(key))) {
             producer.send(new ProducerRecord<>("shop.orders", "k", "sold")).get();
             assertThatThrownBy(() -> producer.send(new ProducerRecord<>("salaries", "k", "v"))
                             .get())
@@ -116,7 +101,7 @@ class AclsIT {
         }
         Map<String, Object> settings = new HashMap<>(sasl(key));
         settings.putAll(Map.of("group.id", "shop-billing", "group.protocol", "consumer"));
-        try (var consumer = cluster.consumer(settings)) {
+        try (var consumer = cluster.kafka().consumer(settings)) {
             consumer.subscribe(List.of("shop.orders"));
             Await.until(
                     "a record arrives",
@@ -133,13 +118,13 @@ class AclsIT {
                         .accessKey(key.key().id(), key.secret())
                         .build();
                 KinesisClient kinesis = KinesisClient.builder()
-                        .endpointOverride(URI.create(cluster.kinesisUrl()))
+                        .endpointOverride(cluster.gateway(0))
                         .region(Region.US_EAST_1)
                         .credentialsProvider(StaticCredentialsProvider.create(
                                 AwsBasicCredentials.create(key.key().id(), key.secret())))
                         .httpClientBuilder(UrlConnectionHttpClient.builder())
                         .build();
-                var producer = cluster.producer(sasl(key))) {
+                var producer = cluster.kafka().producer(sasl(key))) {
             Runnable put = () -> kinesis.putRecord(
                     r -> r.streamName("salaries").partitionKey("k").data(SdkBytes.fromUtf8String("v")));
             put.run();
@@ -161,7 +146,7 @@ class AclsIT {
         NewAccessKey key = user("greedy", "ReadOnly", "Producer", "Consumer");
         grant("ALLOW User:greedy ALL TOPIC *", "ALLOW User:greedy ALL GROUP *", "DENY User:greedy READ TOPIC salaries");
 
-        try (Admin own = cluster.admin(sasl(key))) {
+        try (Admin own = cluster.kafka().admin(sasl(key))) {
             assertThatThrownBy(() -> own.createAcls(
                                     List.of(AclRequests.binding("ALLOW User:greedy ALL CLUSTER kafka-cluster")))
                             .all()

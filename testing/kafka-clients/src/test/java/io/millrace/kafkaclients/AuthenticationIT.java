@@ -21,6 +21,7 @@ import io.millrace.testkit.Needs;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.TestAuthority;
 import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
@@ -63,7 +64,7 @@ class AuthenticationIT {
     private static Path directory;
     private static HttpServer provider;
     private static ECKey signingKey;
-    private static KafkaCluster cluster;
+    private static TestCluster cluster;
     private static NewAccessKey key;
 
     @BeforeAll
@@ -80,28 +81,17 @@ class AuthenticationIT {
         provider.start();
         Path trusted = Files.writeString(directory.resolve("ca.pem"), AUTHORITY.certificate());
         AUTHORITY.certify("server", LATER).write(directory.resolve("server.pem"), directory.resolve("server.key"));
-        cluster = KafkaCluster.start(
-                1,
-                directory,
-                Map.of(
-                        "tls.certificate",
-                        directory.resolve("server.pem").toString(),
-                        "tls.private-key",
-                        directory.resolve("server.key").toString(),
-                        "tls.trusted-certificates",
-                        trusted.toString(),
-                        "cluster.secret",
-                        "a secret of at least 16",
-                        "gateway.access-keys",
-                        "operator:password",
-                        "security.authentication",
-                        "required",
-                        "security.oidc.issuer",
-                        issuer(),
-                        "security.oidc.jwks",
-                        issuer() + "/keys",
-                        "security.oidc.audience",
-                        "millrace"));
+        cluster = TestCluster.builder(directory)
+                .setting("tls.certificate", directory.resolve("server.pem").toString())
+                .setting("tls.private-key", directory.resolve("server.key").toString())
+                .setting("tls.trusted-certificates", trusted.toString())
+                .setting("cluster.secret", "a secret of at least 16")
+                .setting("gateway.access-keys", "operator:password")
+                .setting("security.authentication", "required")
+                .setting("security.oidc.issuer", issuer())
+                .setting("security.oidc.jwks", issuer() + "/keys")
+                .setting("security.oidc.audience", "millrace")
+                .start();
         try (MillraceClient operator = MillraceClient.builder()
                 .endpoint(cluster.endpoint())
                 .tls(trusted)
@@ -172,7 +162,7 @@ class AuthenticationIT {
     @Test
     void certificates() throws Exception {
         assertIsProducer(certificate("shop"));
-        try (var stranger = cluster.producer(certificate("stranger"))) {
+        try (var stranger = cluster.kafka().producer(certificate("stranger"))) {
             assertThatThrownBy(() ->
                             stranger.send(new ProducerRecord<>("orders", "v")).get())
                     .hasCauseInstanceOf(TopicAuthorizationException.class);
@@ -243,8 +233,8 @@ class AuthenticationIT {
     }
 
     private static void assertIsProducer(Map<String, Object> settings) throws Exception {
-        try (var producer = cluster.producer(settings);
-                var consumer = cluster.consumer(settings)) {
+        try (var producer = cluster.kafka().producer(settings);
+                var consumer = cluster.kafka().consumer(settings)) {
             assertThat(producer.send(new ProducerRecord<>("orders", "v")).get().hasOffset())
                     .isTrue();
             assertThatThrownBy(() -> consumer.endOffsets(List.of(new TopicPartition("orders", 0))))
@@ -253,7 +243,7 @@ class AuthenticationIT {
     }
 
     private static void assertFails(Map<String, Object> settings, String message) {
-        try (var consumer = cluster.consumer(settings)) {
+        try (var consumer = cluster.kafka().consumer(settings)) {
             assertThatThrownBy(() -> consumer.partitionsFor("orders"))
                     .isInstanceOf(SaslAuthenticationException.class)
                     .hasMessageContaining(message);

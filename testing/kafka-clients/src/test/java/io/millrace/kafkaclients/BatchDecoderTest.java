@@ -16,6 +16,7 @@ import io.millrace.common.record.Block;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.common.record.StoredRecord;
 import io.millrace.node.write.ProducedBatches;
+import io.millrace.testkit.Seeds;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -103,7 +104,7 @@ class BatchDecoderTest {
     @ParameterizedTest
     @MethodSource("codecs")
     void aMutatedBatchIsRejectedOrReadsTheSameInKafka(Compression codec) {
-        Random random = new Random(Long.getLong("fuzz.seed", 45));
+        Random random = new Random(Long.getLong("fuzz.seed", Seeds.shifted(45)));
         int accepted = 0;
 
         for (int i = 0; i < MUTATIONS; i++) {

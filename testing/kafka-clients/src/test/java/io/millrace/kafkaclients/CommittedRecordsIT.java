@@ -27,7 +27,8 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.proto.api.v1.GetRecordsRequest;
 import io.millrace.proto.api.v1.StreamServiceGrpc;
 import io.millrace.testkit.Await;
-import java.net.URI;
+import io.millrace.testkit.cluster.SharedCluster;
+import io.millrace.testkit.cluster.TestCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +50,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
@@ -65,27 +65,26 @@ class CommittedRecordsIT {
     private static final List<String> VALUES =
             IntStream.range(0, 10).mapToObj(number -> "v" + number).toList();
 
-    private Path directory;
-    private KafkaCluster cluster;
+    @SharedCluster
+    private static TestCluster cluster;
+
     private MillraceClient client;
 
     @BeforeAll
-    void start(@TempDir Path temporary) {
-        directory = temporary;
-        cluster = KafkaCluster.start(1, directory.resolve("data"), Map.of());
+    void start() {
+
         client = MillraceClient.builder().endpoint(cluster.endpoint()).build();
     }
 
     @AfterAll
     void stop() {
         client.close();
-        cluster.close();
     }
 
     @Test
     void everyReaderWaitsForAnOpenTransactionAndSkipsAbortedOnes() throws Exception {
         create("mixed");
-        Path bucket = Files.createDirectories(directory.resolve("data/delivered/archive"));
+        Path bucket = Files.createDirectories(cluster.delivered().resolve("archive"));
         client.queues().createOverStream("jobs", "mixed", StartPosition.trimHorizon(), QueueSettings.defaults());
         client.deliveries()
                 .create(new NewDelivery(
@@ -95,8 +94,8 @@ class CommittedRecordsIT {
                         DeliveryFormat.TEXT,
                         new ObjectDestination("archive", "", "errors/", ObjectCompression.NONE, Duration.ofSeconds(1)),
                         Map.of()));
-        KafkaProducer<String, String> producer =
-                cluster.producer(Map.of("transactional.id", "billing", "transaction.timeout.ms", 600_000));
+        KafkaProducer<String, String> producer = cluster.kafka()
+                .producer(Map.of("transactional.id", cluster.name("billing"), "transaction.timeout.ms", 600_000));
         String latest;
         try (KinesisClient kinesis = kinesis()) {
             producer.initTransactions();
@@ -115,13 +114,13 @@ class CommittedRecordsIT {
             assertThat(page.millisBehindLatest()).isZero();
             latest = iterator(kinesis, "LATEST");
             Await.until(
-                    "the delivery's lag names the transaction", () -> blockers().contains("billing"));
-            TransactionDescription open = client.transactions().describe("billing");
+                    "the delivery's lag names the transaction", () -> blockers().contains(cluster.name("billing")));
+            TransactionDescription open = client.transactions().describe(cluster.name("billing"));
             assertThat(client.transactions().listUnfinished(Duration.ZERO))
                     .extracting(TransactionDescription::id)
-                    .contains("billing");
+                    .contains(cluster.name("billing"));
 
-            client.transactions().abort("billing", open.number());
+            client.transactions().abort(cluster.name("billing"), open.number());
 
             assertThat(kinesis.getRecords(r -> r.shardIterator(latest)).records())
                     .map(record -> record.data().asUtf8String())
@@ -131,7 +130,7 @@ class CommittedRecordsIT {
         }
         List<String> visible = List.of("committed", "behind");
         assertThat(read("mixed")).isEqualTo(visible);
-        for (String commit : List.of("0f9e8b8", "69c4eae", "4654069")) {
+        for (String commit : List.of("0f9e8b8", "69c4eae", "4654069", "aa66d540")) {
             try (ReleasedSdk sdk = new ReleasedSdk(commit, SdkReads.class)) {
                 @SuppressWarnings("unchecked") // It is an SdkReads of another class loader.
                 var reads = (BiFunction<String, String, List<List<String>>>) sdk.newProgram();
@@ -166,7 +165,8 @@ class CommittedRecordsIT {
         create("windowed");
         ManagedChannel channel = Grpc.newChannelBuilder(cluster.endpoint(), InsecureChannelCredentials.create())
                 .build();
-        try (var producer = cluster.producer(Map.of("transactional.id", "slow", "transaction.timeout.ms", 600_000));
+        try (var producer = cluster.kafka()
+                        .producer(Map.of("transactional.id", cluster.name("slow"), "transaction.timeout.ms", 600_000));
                 KinesisClient kinesis = kinesis()) {
             producer.initTransactions();
             producer.beginTransaction();
@@ -284,7 +284,7 @@ class CommittedRecordsIT {
 
     private KinesisClient kinesis() {
         return KinesisClient.builder()
-                .endpointOverride(URI.create(cluster.kinesisUrl()))
+                .endpointOverride(cluster.gateway(0))
                 .region(Region.US_EAST_1)
                 .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create("any", "any")))
                 .httpClientBuilder(UrlConnectionHttpClient.builder())

@@ -1,5 +1,6 @@
 package io.millrace.kafkaclients;
 
+import static io.millrace.cli.Commands.millrace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,13 +11,13 @@ import io.millrace.client.QueueSettings;
 import io.millrace.client.StartPosition;
 import io.millrace.client.kpl.KplAggregator;
 import io.millrace.common.record.UserRecord;
-import io.millrace.kafkaclients.encryption.EncryptedCluster;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.NpmPackage;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.TestSettings;
 import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -78,20 +79,25 @@ class CompactionIT {
     private static final Path CLIENTS = Path.of("src/clients").toAbsolutePath();
 
     private Path directory;
-    private EncryptedCluster cluster;
+    private TestCluster cluster;
     private MillraceClient client;
 
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
         directory = temporary;
         Map<String, String> settings = new HashMap<>(TestSettings.withStableLeaders(Map.of()));
-        settings.putAll(Map.of(
-                "cleaner.interval", "200ms", "retention.interval", "1s", "cluster.secret", EncryptedCluster.SECRET));
-        cluster = new EncryptedCluster(3, directory.resolve("data"), settings);
-        client = cluster.client;
+        settings.putAll(
+                Map.of("cleaner.interval", "200ms", "retention.interval", "1s", "cluster.secret", TestCluster.SECRET));
+        cluster = TestCluster.builder(directory.resolve("data"))
+                .servers(3)
+                .unlimited()
+                .failover()
+                .settings(settings)
+                .start();
+        client = cluster.client();
         create(TOPIC, EAGER);
-        cluster.start(TOPIC, "prices");
-        try (var producer = cluster.kafka.producer(Map.of("compression.type", "gzip", "linger.ms", 50))) {
+        cluster.kinesis().startEncryption(TOPIC, "prices");
+        try (var producer = cluster.kafka().producer(Map.of("compression.type", "gzip", "linger.ms", 50))) {
             for (int offset = 0; offset < 100; offset++) {
                 producer.send(new ProducerRecord<>(TOPIC, 0, "k" + offset % 10, "v" + offset));
                 if (offset == 49) {
@@ -126,7 +132,7 @@ class CompactionIT {
     private List<String> consume(TopicPartition partition) {
         List<String> read = new ArrayList<>();
         try (KafkaConsumer<String, String> consumer =
-                cluster.kafka.consumer(Map.of("group.id", partition.topic(), "fetch.max.wait.ms", 50))) {
+                cluster.kafka().consumer(Map.of("group.id", partition.topic(), "fetch.max.wait.ms", 50))) {
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));
             long end = consumer.endOffsets(List.of(partition)).get(partition);
@@ -143,19 +149,20 @@ class CompactionIT {
     @Test
     void theJavaConsumerHasNoLagAndTheReplicasAreEqual() throws IOException {
         assertThat(client.groups().groupLag(TOPIC).records()).isZero();
-        assertThat(cluster.millrace(
+        assertThat(millrace(
+                        cluster,
                         "cluster",
                         "audit",
                         "--config",
                         cluster.serverSettings(directory.resolve("audit.yaml"), 1, directory)))
                 .startsWith("0:");
-        assertThat(cluster.get(TOPIC)).as("the closed shard").isEmpty();
+        assertThat(cluster.kinesis().get(TOPIC)).as("the closed shard").isEmpty();
     }
 
     @Test
     @Needs(Tool.KCAT)
     void librdkafkaReadsToTheEnd() {
-        assertThat(run("kcat", "-b", cluster.kafka.bootstrap(), "-C", "-t", TOPIC, "-eq", "-f", "%o %s\\n"))
+        assertThat(run("kcat", "-b", cluster.bootstrap(), "-C", "-t", TOPIC, "-eq", "-f", "%o %s\\n"))
                 .isEqualTo(LEFT);
     }
 
@@ -165,7 +172,7 @@ class CompactionIT {
         assertThat(run(
                         "/usr/bin/python3",
                         CLIENTS.resolve("kafka-python/read_to_end.py").toString(),
-                        cluster.kafka.bootstrap(),
+                        cluster.bootstrap(),
                         TOPIC))
                 .isEqualTo(LEFT);
     }
@@ -177,12 +184,7 @@ class CompactionIT {
                 CLIENTS.resolve("kafkajs/read-to-end.cjs"),
                 NpmPackage.install(CLIENTS.resolve("kafkajs")).resolve("read-to-end.cjs"),
                 StandardCopyOption.REPLACE_EXISTING);
-        assertThat(run(
-                        "node",
-                        script.toAbsolutePath().toString(),
-                        cluster.kafka.bootstrap(),
-                        TOPIC,
-                        String.valueOf(END)))
+        assertThat(run("node", script.toAbsolutePath().toString(), cluster.bootstrap(), TOPIC, String.valueOf(END)))
                 .isEqualTo(LEFT);
     }
 
@@ -199,12 +201,12 @@ class CompactionIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0f9e8b8", "69c4eae", "4654069"})
+    @ValueSource(strings = {"0f9e8b8", "69c4eae", "4654069", "aa66d540"})
     void aReleasedSdkReadsToTheEnd(String commit) throws Exception {
         try (ReleasedSdk sdk = new ReleasedSdk(commit, SdkReads.class)) {
             @SuppressWarnings("unchecked") // It is an SdkReads of another class loader.
             var reads = (BiFunction<String, String, List<List<String>>>) sdk.newProgram();
-            assertThat(reads.apply(cluster.kafka.endpoint(), TOPIC))
+            assertThat(reads.apply(cluster.endpoint(), TOPIC))
                     .hasSize(2)
                     .allSatisfy(read -> assertThat(values(read)).isEqualTo(values(LEFT)));
         }
@@ -224,7 +226,7 @@ class CompactionIT {
                         "application.id",
                         "table",
                         "bootstrap.servers",
-                        cluster.kafka.bootstrap(),
+                        cluster.bootstrap(),
                         "state.dir",
                         directory.resolve("state").toString())))) {
             streams.start();
@@ -241,17 +243,20 @@ class CompactionIT {
 
     @Test
     void aKinesisStreamIsCompactedByPartitionKey() {
-        cluster.create("devices");
-        assertThat(cluster.millrace("stream", "compaction", "devices", "on")).startsWith("0:");
+        cluster.streams().create("devices");
+        assertThat(millrace(cluster, "stream", "compaction", "devices", "on")).startsWith("0:");
         client.topics().configure("devices", EAGER, List.of());
-        cluster.kinesis.putRecords(call -> call.streamName("devices")
-                .records(Stream.of("a1", "b1", "a2", "c1", "b2")
-                        .map(text -> PutRecordsRequestEntry.builder()
-                                .partitionKey(text.substring(0, 1))
-                                .data(SdkBytes.fromUtf8String(text))
-                                .build())
-                        .toList()));
-        Await.until("the stream is cleaned", () -> cluster.get("devices").equals(List.of("a2", "c1", "b2")));
+        cluster.kinesis()
+                .sdk()
+                .putRecords(call -> call.streamName("devices")
+                        .records(Stream.of("a1", "b1", "a2", "c1", "b2")
+                                .map(text -> PutRecordsRequestEntry.builder()
+                                        .partitionKey(text.substring(0, 1))
+                                        .data(SdkBytes.fromUtf8String(text))
+                                        .build())
+                                .toList()));
+        Await.until(
+                "the stream is cleaned", () -> cluster.kinesis().get("devices").equals(List.of("a2", "c1", "b2")));
 
         UserRecord aggregate = aggregate("a", "b");
         assertThat(client.putRecords("devices", List.of(aggregate))).asString().contains("AggregationEnabled=false");
@@ -276,7 +281,7 @@ class CompactionIT {
         assertThatThrownBy(() -> client.queues()
                         .createOverStream("jobs", TOPIC, StartPosition.trimHorizon(), QueueSettings.defaults()))
                 .hasMessageContaining("is compacted");
-        cluster.create("work");
+        cluster.streams().create("work");
         client.queues().createOverStream("jobs", "work", StartPosition.trimHorizon(), QueueSettings.defaults());
         assertThatThrownBy(() -> client.topics().configure("work", EAGER, List.of()))
                 .hasMessageContaining("queue jobs");
@@ -285,7 +290,7 @@ class CompactionIT {
     @Test
     void retentionBytesLimitsAllShardsOfAPartitionTogether() throws Exception {
         create("limited", Map.of("retention.bytes", "25000"));
-        try (var producer = cluster.kafka.producer(Map.of())) {
+        try (var producer = cluster.kafka().producer(Map.of())) {
             for (int offset = 0; offset < 6; offset++) {
                 producer.send(new ProducerRecord<>("limited", 0, "k", "x".repeat(10_000)))
                         .get();
@@ -296,7 +301,7 @@ class CompactionIT {
             }
         }
         TopicPartition partition = new TopicPartition("limited", 0);
-        try (var consumer = cluster.kafka.consumer(Map.of())) {
+        try (var consumer = cluster.kafka().consumer(Map.of())) {
             Await.until(
                     "the oldest records are gone",
                     () -> consumer.beginningOffsets(List.of(partition)).get(partition) >= 3);

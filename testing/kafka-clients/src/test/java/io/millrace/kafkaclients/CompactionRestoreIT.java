@@ -2,11 +2,12 @@ package io.millrace.kafkaclients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.Commands;
 import io.millrace.client.ReaderOptions;
 import io.millrace.common.record.UserRecord;
-import io.millrace.kafkaclients.encryption.EncryptedCluster;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestSettings;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -25,45 +26,49 @@ class CompactionRestoreIT {
     @Test
     void aBackupFromTheMiddleOfAPassHasEveryKeyAndIsCleanedToTheEnd(@TempDir Path directory) throws IOException {
         Map<String, String> settings = new HashMap<>(TestSettings.withStableLeaders(
-                Map.of("cleaner.interval", "200ms", "cluster.secret", EncryptedCluster.SECRET)));
+                Map.of("cleaner.interval", "200ms", "cluster.secret", TestCluster.SECRET)));
         Path restored = directory.resolve("restored");
         String backups = directory.resolve("backups").toString();
         Map<String, String> slow = new HashMap<>(settings);
         slow.put("cleaner.read-rate", "1MiB");
-        try (EncryptedCluster cluster = new EncryptedCluster(1, directory.resolve("data"), slow)) {
-            cluster.create("table");
+        try (TestCluster cluster = TestCluster.builder(directory.resolve("data"))
+                .unlimited()
+                .settings(slow)
+                .start()) {
+            cluster.streams().create("table");
             for (int key = 0; key < KEYS; key++) {
-                cluster.client.putRecords("table", List.of(record(key, "old", 1), record(key, "new", 40_000)));
+                cluster.client().putRecords("table", List.of(record(key, "old", 1), record(key, "new", 40_000)));
             }
             String config = cluster.serverSettings(directory.resolve("server.yaml"), 1, restored);
-            cluster.client.topics().configure("table", CompactionIT.EAGER, List.of());
+            cluster.client().topics().configure("table", CompactionIT.EAGER, List.of());
             Await.until(
                     "the first run is replaced",
                     () -> !cluster.metrics(0).contains("millrace_cleaner_removed_records_total 0.0"));
 
-            assertThat(EncryptedCluster.run("cluster", "backup", "--config", config, "--to", backups))
+            assertThat(Commands.run("cluster", "backup", "--config", config, "--to", backups))
                     .startsWith("0:");
-            assertThat(EncryptedCluster.run("cluster", "restore", "--config", config, "--from", backups))
+            assertThat(Commands.run("cluster", "restore", "--config", config, "--from", backups))
                     .startsWith("0:");
         }
 
         List<String> latest =
                 IntStream.range(0, KEYS).mapToObj(key -> "new-" + key).toList();
-        try (EncryptedCluster cluster = new EncryptedCluster(1, restored, settings)) {
+        try (TestCluster cluster =
+                TestCluster.builder(restored).unlimited().settings(settings).start()) {
             Await.until("the pass is finished", () -> {
-                List<String> values = cluster.read("table", ReaderOptions.polling()).stream()
+                List<String> values = cluster.streams().texts("table", ReaderOptions.polling()).stream()
                         .map(String::strip)
                         .toList();
                 assertThat(values).containsSubsequence(latest);
                 return values.equals(latest);
             });
-            cluster.client.putRecords("table", List.of(record(0, "restored", 1)));
+            cluster.client().putRecords("table", List.of(record(0, "restored", 1)));
             Await.until(
                     "the cleaner passes the restore's gap",
-                    () -> cluster.read("table", ReaderOptions.polling()).stream()
+                    () -> cluster.streams().texts("table", ReaderOptions.polling()).stream()
                             .map(String::strip)
                             .noneMatch("new-0"::equals));
-            assertThat(cluster.read("table", ReaderOptions.subscribed()))
+            assertThat(cluster.streams().texts("table", ReaderOptions.subscribed()))
                     .hasSize(KEYS)
                     .endsWith("restored-0 ");
         }

@@ -10,6 +10,7 @@ import io.millrace.testkit.NpmPackage;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.TestPorts;
 import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -45,14 +46,17 @@ class ConnectIT {
             """;
 
     private Path directory;
-    private KafkaCluster cluster;
+    private TestCluster cluster;
     private Admin admin;
 
     @BeforeEach
     void start(@TempDir Path directory) {
         this.directory = directory;
-        cluster = KafkaCluster.start(3, directory, Map.of("cleaner.interval", "1s"));
-        admin = cluster.admin(Map.of());
+        cluster = TestCluster.builder(directory)
+                .servers(3)
+                .setting("cleaner.interval", "1s")
+                .start();
+        admin = cluster.kafka().admin(Map.of());
     }
 
     @AfterEach
@@ -87,7 +91,7 @@ class ConnectIT {
         try (DebeziumRecipe recipe = new DebeziumRecipe(cluster, directory);
                 MillraceClient client =
                         MillraceClient.builder().endpoint(cluster.endpoint()).build();
-                var producer = cluster.producer(Map.of())) {
+                var producer = cluster.kafka().producer(Map.of())) {
             for (String topic : List.of("connect-configs", "connect-offsets", "connect-status")) {
                 client.topics().create(topic, 1, CompactionIT.EAGER);
                 client.admin().awaitActive(topic, LIMIT);

@@ -9,7 +9,7 @@ import io.millrace.client.MillraceClient;
 import io.millrace.client.PartitionOffsets;
 import io.millrace.client.StartPosition;
 import io.millrace.testkit.Await;
-import io.millrace.testkit.TestSettings;
+import io.millrace.testkit.cluster.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,19 +54,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Kafka's Java consumers, administration client and Kafka Streams, as members and managers of groups on three servers. */
 class ConsumerGroupsIT {
 
-    private static KafkaCluster cluster;
+    private static TestCluster cluster;
     private static Admin admin;
     private static KafkaProducer<String, String> producer;
     private static MillraceClient client;
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        cluster = KafkaCluster.start(3, directory, TestSettings.FAILOVER);
-        admin = cluster.admin(Map.of());
-        producer = cluster.producer(Map.of());
-        client = MillraceClient.builder()
-                .endpoints(cluster.servers().endpoints())
-                .build();
+        cluster = TestCluster.builder(directory).servers(3).failover().start();
+        admin = cluster.kafka().admin(Map.of());
+        producer = cluster.kafka().producer(Map.of());
+        client = MillraceClient.builder().endpoints(cluster.endpoints()).build();
     }
 
     @AfterAll
@@ -118,7 +116,7 @@ class ConsumerGroupsIT {
     /** Starts a member of the group that is named after its topic. */
     private static GroupMember member(String topic, String protocol, String... more) {
         return new GroupMember(
-                cluster.consumer(settings(topic, protocol, more)),
+                cluster.kafka().consumer(settings(topic, protocol, more)),
                 (consumer, listener) -> consumer.subscribe(List.of(topic), listener));
     }
 
@@ -217,7 +215,7 @@ class ConsumerGroupsIT {
         statics.forEach(GroupMember::close);
 
         int leader = leadingController();
-        cluster.servers().stop(leader);
+        cluster.stop(leader);
         try {
             for (String protocol : protocols) {
                 String topic = "calm-" + protocol;
@@ -234,8 +232,8 @@ class ConsumerGroupsIT {
                     .isEqualTo(changes);
         } finally {
             members.values().forEach(GroupMember::close);
-            cluster.servers().restart(leader);
-            cluster.servers().awaitReady();
+            cluster.restart(leader);
+            cluster.awaitReady();
         }
     }
 
@@ -253,7 +251,7 @@ class ConsumerGroupsIT {
         topic("other-logs-a", 1);
         // A consumer that closes while it still has a deleted topic would retry its last commit for 30 seconds.
         try (GroupMember member = new GroupMember(
-                cluster.consumer(settings("logs", "consumer", "enable.auto.commit", "false")),
+                cluster.kafka().consumer(settings("logs", "consumer", "enable.auto.commit", "false")),
                 (consumer, listener) -> consumer.subscribe(new SubscriptionPattern("logs-.*"), listener))) {
             member.awaitPartitions(1);
             topic("logs-b", 2);
@@ -265,7 +263,7 @@ class ConsumerGroupsIT {
             admin.deleteTopics(List.of("logs-b")).all().get();
             member.awaitPartitions(2);
         }
-        try (var consumer = cluster.consumer(settings("logs", "consumer"))) {
+        try (var consumer = cluster.kafka().consumer(settings("logs", "consumer"))) {
             consumer.subscribe(new SubscriptionPattern("logs-[a"));
             assertThatThrownBy(() -> consumer.poll(Duration.ofSeconds(30)))
                     .isInstanceOf(InvalidRegularExpression.class)
@@ -280,7 +278,7 @@ class ConsumerGroupsIT {
         TopicPartition first = new TopicPartition(topic, 0);
         TopicPartition second = new TopicPartition(topic, 1);
         send(topic, 2, 0, 20);
-        try (var consumer = cluster.consumer(Map.of("group.id", group, "enable.auto.commit", false))) {
+        try (var consumer = cluster.kafka().consumer(Map.of("group.id", group, "enable.auto.commit", false))) {
             consumer.assign(List.of(first, second));
             assertThat(consumer.committed(Set.of(first)).get(first)).isNull();
             consumer.commitSync(
@@ -324,7 +322,7 @@ class ConsumerGroupsIT {
         send(topic, 3, 0, 300);
         Map<String, Object> settings =
                 settings(topic, protocol, "enable.auto.commit", "false", "auto.offset.reset", "earliest");
-        try (var failing = cluster.consumer(settings)) {
+        try (var failing = cluster.kafka().consumer(settings)) {
             failing.subscribe(List.of(topic));
             Await.until(
                     "the first record",
@@ -407,7 +405,7 @@ class ConsumerGroupsIT {
     void aKafkaConsumerCannotJoinOrDeleteAGroupOfAnotherKind() throws Exception {
         String topic = topic("mixed", 1);
         try (var worker = client.consumerGroup("native").stream(topic).start(received -> {});
-                var consumer = cluster.consumer(settings("native", "classic"))) {
+                var consumer = cluster.kafka().consumer(settings("native", "classic"))) {
             consumer.subscribe(List.of(topic));
 
             assertThatThrownBy(() -> consumer.poll(Duration.ofSeconds(30))).isInstanceOf(InvalidGroupIdException.class);
@@ -423,7 +421,7 @@ class ConsumerGroupsIT {
         topic("words", 2);
         topic("word-counts", 1);
         Map<String, String> counts = new HashMap<>();
-        try (var results = cluster.consumer(Map.of())) {
+        try (var results = cluster.kafka().consumer(Map.of())) {
             results.assign(List.of(new TopicPartition("word-counts", 0)));
             for (int run = 1; run <= 2; run++) {
                 for (int i = 0; i < 30; i++) {

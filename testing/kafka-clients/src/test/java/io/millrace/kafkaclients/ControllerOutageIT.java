@@ -9,12 +9,11 @@ import io.millrace.client.MillraceClient;
 import io.millrace.client.NewAccessKey;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.server.Server;
-import io.millrace.server.ServerContext;
 import io.millrace.server.config.ConfigLoader;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestPorts;
 import io.millrace.testkit.TestSettings;
-import io.prometheus.client.CollectorRegistry;
+import io.millrace.testkit.cluster.TestClusterBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -150,12 +149,7 @@ class ControllerOutageIT {
                     "listen.admin-port", String.valueOf(port + 2),
                     "kafka.port", String.valueOf(i == 0 ? 0 : port + 3),
                     "console.port", "0"));
-            servers.add(new Server(
-                    ConfigLoader.of(settings),
-                    new ServerContext(
-                            environment,
-                            new CollectorRegistry(),
-                            (message, cause) -> new AssertionError(message, cause).printStackTrace())));
+            servers.add(new Server(ConfigLoader.of(settings), TestClusterBuilder.context(environment)));
         }
         servers.parallelStream().forEach(Server::start);
         Await.until(

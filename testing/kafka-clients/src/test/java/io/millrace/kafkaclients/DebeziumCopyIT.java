@@ -17,6 +17,7 @@ import io.millrace.testkit.Needs;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.TestPorts;
 import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.ServerProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -90,10 +91,9 @@ class DebeziumCopyIT {
         Path errors = Files.createDirectory(directory.resolve("errors"));
         try (LocalPostgres source = new LocalPostgres();
                 LocalPostgres copy = new LocalPostgres();
-                LocalCluster cluster = LocalCluster.builder()
+                LocalCluster cluster = ServerProcesses.builder(directory.resolve("data"))
                         .shortLived()
                         .kafka()
-                        .dataDir(directory.resolve("data"))
                         .setting("limits.profile", "unlimited")
                         .setting("roles", "[controller, node, delivery]")
                         .setting("delivery.allowed-hosts", "['http://127.0.0.1:*']")

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.testkit.LocalPostgres;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.TestPorts;
+import io.millrace.testkit.cluster.ProductJvm;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,13 +29,13 @@ final class DebeziumRecipe implements AutoCloseable {
     private static final Pattern BLOCK = Pattern.compile("(?:`([^` ]+)`:\n\n)?```(\\w+)\n(.*?)```", Pattern.DOTALL);
     private static final String CONNECT = "org.apache.kafka.connect.cli.ConnectDistributed";
 
-    private final KafkaCluster cluster;
+    private final TestCluster cluster;
     private final Path directory;
     private final int port = TestPorts.next();
     private final StringBuilder script = new StringBuilder();
 
     /** Saves the files of the page. */
-    DebeziumRecipe(KafkaCluster cluster, Path directory) throws IOException {
+    DebeziumRecipe(TestCluster cluster, Path directory) throws IOException {
         this.cluster = cluster;
         this.directory = directory;
         String page = Files.readString(PAGE)
@@ -59,18 +61,7 @@ final class DebeziumRecipe implements AutoCloseable {
     void run(LocalPostgres database) throws IOException {
         installConnector(directory);
         Path bin = Files.createDirectories(directory.resolve("bin"));
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        install(
-                bin.resolve("millrace"),
-                "exec "
-                        + words(List.of(
-                                java,
-                                "-XX:TieredStopAtLevel=1",
-                                "-XX:+UseSerialGC",
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                "io.millrace.server.MillraceMain"))
-                        + " \"$@\"");
+        install(bin.resolve("millrace"), "exec " + words(ProductJvm.command(ProductJvm.MAIN_CLASS)) + " \"$@\"");
         install(
                 bin.resolve("connect-distributed.sh"),
                 words(connect()) + " \"$2\" > worker.log 2>&1 &\necho $! > worker.pid");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.client.IdentityDescription;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewAccessKey;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ class DifferentialIT {
 
     @Test
     void millraceRespondsLikeKafkaExceptForTheKnownDifferences() throws IOException {
-        try (KafkaCluster cluster = KafkaCluster.start(1, directory, Map.of())) {
+        try (TestCluster cluster = TestCluster.builder(directory).start()) {
             List<String> lines =
                     lines(RequestScript.run(cluster.config(0).kafka().port()));
 
@@ -54,7 +55,7 @@ class DifferentialIT {
     /** The differences are the ones that docs/kafka-requests.md lists. */
     @Test
     void transactionsWorkLikeKafkasExceptForTheKnownDifferences() throws IOException {
-        try (KafkaCluster cluster = KafkaCluster.start(1, directory, Map.of())) {
+        try (TestCluster cluster = TestCluster.builder(directory).start()) {
             List<String> lines =
                     lines(TransactionScript.run(cluster.config(0).kafka().port()));
 
@@ -75,7 +76,9 @@ class DifferentialIT {
     /** The differences are the ones that docs/kafka-acls.md and docs/quotas.md list. */
     @Test
     void aclsWorkLikeKafkasExceptForTheKnownDifferences() throws IOException {
-        try (KafkaCluster cluster = KafkaCluster.start(1, directory, Map.of("gateway.access-keys", "admin:secret"));
+        try (TestCluster cluster = TestCluster.builder(directory)
+                        .setting("gateway.access-keys", "admin:secret")
+                        .start();
                 MillraceClient operator =
                         MillraceClient.builder().endpoint(cluster.endpoint()).build()) {
             operator.access().putIdentity(new IdentityDescription("user/alice", List.of(), List.of()));

@@ -1,5 +1,6 @@
 package io.millrace.kafkaclients;
 
+import static io.millrace.cli.Commands.millrace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.terminal.ExitCode;
@@ -10,17 +11,15 @@ import io.millrace.client.ReaderOptions;
 import io.millrace.client.ReceiveOptions;
 import io.millrace.client.StartPosition;
 import io.millrace.common.record.UserRecord;
-import io.millrace.kafkaclients.encryption.EncryptedCluster;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.FileSearch;
-import io.millrace.testkit.TestSettings;
+import io.millrace.testkit.cluster.TestCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -37,18 +36,19 @@ class ErasureIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private Path directory;
-    private EncryptedCluster cluster;
+    private TestCluster cluster;
     private MillraceClient client;
 
     @BeforeAll
     void start(@TempDir Path temporary) {
         directory = temporary;
-        cluster = new EncryptedCluster(
-                3,
-                directory.resolve("data"),
-                TestSettings.withStableLeaders(
-                        Map.of("cleaner.interval", "200ms", "cluster.secret", EncryptedCluster.SECRET)));
-        client = cluster.client;
+        cluster = TestCluster.builder(directory.resolve("data"))
+                .servers(3)
+                .unlimited()
+                .setting("cleaner.interval", "200ms")
+                .setting("cluster.secret", TestCluster.SECRET)
+                .start();
+        client = cluster.client();
     }
 
     @AfterAll
@@ -71,8 +71,8 @@ class ErasureIT {
 
     @Test
     void theBytesLeaveAllDisksAndTheNeighborsStay() throws Exception {
-        cluster.create("people");
-        cluster.create("neighbor");
+        cluster.streams().create("people");
+        cluster.streams().create("neighbor");
         put("neighbor", "ann=kept-1");
         put("people", "bea=1", "ann=MARKER-first", "cem=2");
         client.admin().updateShardCount("people", 2);
@@ -83,17 +83,18 @@ class ErasureIT {
 
         // The file is as Windows saves it.
         Path keys = Files.writeString(directory.resolve("keys.txt"), "\uFEFF dan\r\n\r\n", StandardCharsets.UTF_16LE);
-        assertThat(cluster.millrace("stream", "erase", "people", "--key", "ann", "--dry-run"))
+        assertThat(millrace(cluster, "stream", "erase", "people", "--key", "ann", "--dry-run"))
                 .startsWith("0:")
                 .contains("would erase 2 records");
-        assertThat(cluster.millrace("stream", "erase", "people", "--key", "ann", "--keys-file", keys.toString()))
+        assertThat(millrace(cluster, "stream", "erase", "people", "--key", "ann", "--keys-file", keys.toString()))
                 .startsWith("0:")
                 .contains("erased 3 records", "backups");
 
         assertThat(filesWith("MARKER")).isEmpty();
-        assertThat(cluster.read("people", ReaderOptions.polling())).containsExactly("1", "2", "3");
-        assertThat(cluster.get("neighbor")).containsExactly("kept-1");
-        assertThat(cluster.millrace(
+        assertThat(cluster.streams().texts("people", ReaderOptions.polling())).containsExactly("1", "2", "3");
+        assertThat(cluster.kinesis().get("neighbor")).containsExactly("kept-1");
+        assertThat(millrace(
+                        cluster,
                         "cluster",
                         "audit",
                         "--config",
@@ -110,41 +111,43 @@ class ErasureIT {
         put("latest", "ann=SECRET-cleaned", "bea=2");
         Await.until(
                 "the stream is cleaned",
-                () -> cluster.read("latest", ReaderOptions.polling()).equals(List.of("SECRET-cleaned", "2")));
-        cluster.kafka.servers().stop(2);
+                () -> cluster.streams()
+                        .texts("latest", ReaderOptions.polling())
+                        .equals(List.of("SECRET-cleaned", "2")));
+        cluster.stop(2);
 
         AtomicBoolean restarted = new AtomicBoolean();
         ErasureClient.Progress result = client.erasure()
                 .erase("latest", List.of("ann".getBytes(StandardCharsets.UTF_8)), Set.of(), progress -> {
                     if (progress.activity().contains("on dev-3 does not respond")
                             && restarted.compareAndSet(false, true)) {
-                        cluster.kafka.servers().restart(2);
+                        cluster.restart(2);
                     }
                 });
 
         assertThat(restarted).isTrue();
         assertThat(result.erasedRecords()).isEqualTo(1);
         assertThat(filesWith("SECRET-")).isEmpty();
-        cluster.kafka.servers().awaitReady();
-        assertThat(cluster.read("latest", ReaderOptions.polling())).containsExactly("2");
+        cluster.awaitReady();
+        assertThat(cluster.streams().texts("latest", ReaderOptions.polling())).containsExactly("2");
     }
 
     @Test
     void anAggregateWithOtherKeysIsReportedAndErasedOnlyOnRequest() {
-        cluster.create("packed");
-        cluster.start("packed", "orders");
+        cluster.streams().create("packed");
+        cluster.kinesis().startEncryption("packed", "orders");
         client.putRecords("packed", List.of(CompactionIT.aggregate("bea", "ann")));
         put("packed", "ann=alone", "cem=1");
         client.queues().createOverStream("packed", "packed", StartPosition.trimHorizon(), QueueSettings.defaults());
 
-        assertThat(cluster.millrace("stream", "erase", "packed", "--hex", "--key", "616E6e"))
+        assertThat(millrace(cluster, "stream", "erase", "packed", "--hex", "--key", "616E6e"))
                 .startsWith(ExitCode.REFUSED + ":")
                 .contains("erased 1 record", "remain in 1 KPL aggregate");
-        assertThat(cluster.read("packed", ReaderOptions.polling())).containsExactly("bea", "ann", "1");
-        assertThat(cluster.millrace("stream", "erase", "packed", "--key", "ann", "--with-aggregates"))
+        assertThat(cluster.streams().texts("packed", ReaderOptions.polling())).containsExactly("bea", "ann", "1");
+        assertThat(millrace(cluster, "stream", "erase", "packed", "--key", "ann", "--with-aggregates"))
                 .startsWith("0:");
 
-        assertThat(cluster.get("packed")).containsExactly("1*");
+        assertThat(cluster.kinesis().get("packed")).containsExactly("1*");
         List<String> received = new ArrayList<>();
         Await.until("the remaining message", () -> {
             client.queues()
@@ -157,10 +160,10 @@ class ErasureIT {
 
     @Test
     void badKeysAreRejected() {
-        cluster.create("strict");
-        assertThat(cluster.millrace("stream", "erase", "strict")).contains("Give the keys");
-        assertThat(cluster.millrace("stream", "erase", "strict", "--key", "")).contains("Key 1 is empty");
-        assertThat(cluster.millrace("stream", "erase", "strict", "--hex", "--key", "xy"))
+        cluster.streams().create("strict");
+        assertThat(millrace(cluster, "stream", "erase", "strict")).contains("Give the keys");
+        assertThat(millrace(cluster, "stream", "erase", "strict", "--key", "")).contains("Key 1 is empty");
+        assertThat(millrace(cluster, "stream", "erase", "strict", "--hex", "--key", "xy"))
                 .contains("'xy' is not hexadecimal");
     }
 }

@@ -9,6 +9,7 @@ import io.millrace.testkit.Needs;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.TestPorts;
 import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.ServerProcesses;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -64,7 +65,11 @@ class ExactlyOnceApplicationsIT {
 
     @BeforeAll
     void start() {
-        cluster = LocalCluster.builder().kafka().groups(2).shortLived().start();
+        cluster = ServerProcesses.builder("exactly-once")
+                .kafka()
+                .groups(2)
+                .shortLived()
+                .start();
         brokers = cluster.servers().stream().map(LocalServer::kafkaEndpoint).collect(Collectors.joining(","));
         admin = Admin.create(Map.of("bootstrap.servers", brokers));
         producer = new KafkaProducer<>(

@@ -1,10 +1,13 @@
 package io.millrace.kafkaclients;
 
+import static io.millrace.testkit.cluster.SharedCluster.Kind.REPLICATED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.MillraceClient;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.Program;
+import io.millrace.testkit.cluster.SharedCluster;
+import io.millrace.testkit.cluster.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,12 +30,14 @@ class FlinkIT {
     private static final int WORDS = 10;
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
+    @SharedCluster(REPLICATED)
+    private static TestCluster cluster;
+
     @Test
     void aJobCountsWordsCommitsItsOffsetsAndContinuesFromThem(@TempDir Path directory) throws Exception {
-        try (KafkaCluster cluster = KafkaCluster.start(3, directory, Map.of());
-                Admin admin = cluster.admin(Map.of());
-                var producer = cluster.producer(Map.of());
-                var results = cluster.consumer(Map.of());
+        try (Admin admin = cluster.kafka().admin(Map.of());
+                var producer = cluster.kafka().producer(Map.of());
+                var results = cluster.kafka().consumer(Map.of());
                 MillraceClient client =
                         MillraceClient.builder().endpoint(cluster.endpoint()).build()) {
             admin.createTopics(List.of(new NewTopic("words", 4, (short) 3), new NewTopic("counts", 1, (short) 3)))

@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.millrace.testkit.Await;
-import io.millrace.testkit.TestSettings;
-import java.net.URI;
+import io.millrace.testkit.cluster.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,11 +56,11 @@ import software.amazon.awssdk.services.kinesis.model.StreamStatus;
 /** Kafka's Java producer and consumer against three servers. */
 class JavaClientIT {
 
-    private static KafkaCluster cluster;
+    private static TestCluster cluster;
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        cluster = KafkaCluster.start(3, directory, TestSettings.FAILOVER);
+        cluster = TestCluster.builder(directory).servers(3).failover().start();
     }
 
     @AfterAll
@@ -74,7 +73,7 @@ class JavaClientIT {
     void recordsSurviveEveryCodec(String codec) throws Exception {
         String topic = "codec-" + codec;
         List<Header> headers = List.of(new RecordHeader("a", new byte[] {0, -1}), new RecordHeader("a", (byte[]) null));
-        try (var producer = cluster.producer(Map.of("compression.type", codec))) {
+        try (var producer = cluster.kafka().producer(Map.of("compression.type", codec))) {
             producer.send(new ProducerRecord<>(topic, 0, 1_000L, "key", "v".repeat(100_000), headers));
             producer.send(new ProducerRecord<>(topic, 0, 3_000L, null, ""));
             assertThat(producer.send(new ProducerRecord<String, String>(topic, 0, 2_000L, "gone", null))
@@ -93,7 +92,7 @@ class JavaClientIT {
                         tuple(1L, 3_000L, null, ""),
                         tuple(2L, 2_000L, "gone", null));
         assertThat(records.get(0).headers()).containsExactlyElementsOf(headers);
-        try (var consumer = cluster.consumer(Map.of())) {
+        try (var consumer = cluster.kafka().consumer(Map.of())) {
             TopicPartition partition = new TopicPartition(topic, 0);
             assertThat(consumer.offsetsForTimes(Map.of(partition, 1_500L))
                             .get(partition)
@@ -109,7 +108,7 @@ class JavaClientIT {
         String topic = "acks-" + acks;
         List<String> values =
                 IntStream.range(0, 2_000).mapToObj(String::valueOf).toList();
-        try (var producer = cluster.producer(Map.of("acks", acks, "batch.size", 200, "linger.ms", 0))) {
+        try (var producer = cluster.kafka().producer(Map.of("acks", acks, "batch.size", 200, "linger.ms", 0))) {
             values.forEach(value -> producer.send(new ProducerRecord<>(topic, value)));
         }
 
@@ -120,15 +119,15 @@ class JavaClientIT {
     void anIdempotentProducerWritesEachRecordOnceWhileEveryServerRestarts() throws Exception {
         List<String> values = new ArrayList<>();
         List<Future<RecordMetadata>> results = new ArrayList<>();
-        try (var producer = cluster.producer(Map.of("batch.size", 200))) {
+        try (var producer = cluster.kafka().producer(Map.of("batch.size", 200))) {
             for (int server = 0; server < 3; server++) {
                 for (int i = 0; i < 1_000; i++) {
                     values.add(server + "-" + i);
                     results.add(producer.send(new ProducerRecord<>("restarts", server + "-" + i)));
                 }
-                cluster.servers().stop(server);
-                cluster.servers().restart(server);
-                cluster.servers().awaitReady();
+                cluster.stop(server);
+                cluster.restart(server);
+                cluster.awaitReady();
             }
         }
 
@@ -143,12 +142,12 @@ class JavaClientIT {
     @Test
     void kafkaAndKinesisReadEachOthersRecords() throws Exception {
         try (KinesisClient kinesis = KinesisClient.builder()
-                        .endpointOverride(URI.create(cluster.kinesisUrl()))
+                        .endpointOverride(cluster.gateway(0))
                         .region(Region.US_EAST_1)
                         .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create("any", "any")))
                         .httpClientBuilder(UrlConnectionHttpClient.builder())
                         .build();
-                var producer = cluster.producer(Map.of("compression.type", "lz4"))) {
+                var producer = cluster.kafka().producer(Map.of("compression.type", "lz4"))) {
             kinesis.createStream(r -> r.streamName("both").shardCount(1));
             Await.until(
                     "the stream is active",
@@ -174,7 +173,7 @@ class JavaClientIT {
 
     @Test
     void consumersThatWaitForManyBytesDoNotHoldUpOthers() throws Exception {
-        try (var producer = cluster.producer(Map.of())) {
+        try (var producer = cluster.kafka().producer(Map.of())) {
             producer.send(new ProducerRecord<>("waiting", "v".repeat(400_000))).get();
             int port = producer.partitionsFor("waiting").get(0).leader().port();
             List<RawClient> clients =
@@ -252,7 +251,7 @@ class JavaClientIT {
     @Test
     void everyBrokerReportsTheSizesOfItsReplicas() throws Exception {
         fill("sizes", List.of(1_000, 100_000), 3);
-        try (Admin admin = cluster.admin(Map.of())) {
+        try (Admin admin = cluster.kafka().admin(Map.of())) {
             Await.until(
                     "every replica has its size",
                     () -> admin
@@ -286,7 +285,7 @@ class JavaClientIT {
     @Test
     void theAdminClientReadsTheQuorumAndAllPagesOfATopic() throws Exception {
         fill("pages", Collections.nCopies(5, 1), 1);
-        try (Admin admin = cluster.admin(Map.of())) {
+        try (Admin admin = cluster.kafka().admin(Map.of())) {
             QuorumInfo quorum = admin.describeMetadataQuorum().quorumInfo().get();
             assertThat(quorum.leaderId())
                     .isEqualTo(admin.describeCluster().controller().get().id());
@@ -312,8 +311,8 @@ class JavaClientIT {
 
     /** Creates a topic, writes batches of the given size to each partition, and returns the port of their leader. */
     private static int fill(String topic, List<Integer> sizes, int batches) throws Exception {
-        try (Admin admin = cluster.admin(Map.of());
-                var producer = cluster.producer(Map.of())) {
+        try (Admin admin = cluster.kafka().admin(Map.of());
+                var producer = cluster.kafka().producer(Map.of())) {
             admin.createTopics(List.of(new NewTopic(topic, sizes.size(), (short) 3)))
                     .all()
                     .get();
@@ -342,8 +341,8 @@ class JavaClientIT {
 
     @Test
     void aCommittedTransactionIsReadAndAnAbortedOneIsNot() throws Exception {
-        try (var producer = cluster.producer(Map.of("transactional.id", "payments"));
-                var consumer = cluster.consumer(Map.of("isolation.level", "read_committed"))) {
+        try (var producer = cluster.kafka().producer(Map.of("transactional.id", "payments"));
+                var consumer = cluster.kafka().consumer(Map.of("isolation.level", "read_committed"))) {
             producer.initTransactions();
             producer.beginTransaction();
             producer.send(new ProducerRecord<>("payments", 0, "k", "aborted")).get();
@@ -364,7 +363,7 @@ class JavaClientIT {
 
     @Test
     void theClusterHasThreeBrokersWithTheirZonesAsRacks() {
-        try (Admin admin = cluster.admin(Map.of())) {
+        try (Admin admin = cluster.kafka().admin(Map.of())) {
             Await.until(
                     "all brokers are listed",
                     () -> admin.describeCluster().nodes().toCompletionStage().toCompletableFuture().join().stream()
@@ -377,7 +376,7 @@ class JavaClientIT {
 
     private static List<ConsumerRecord<String, String>> read(String topic, int count) {
         List<ConsumerRecord<String, String>> records = new ArrayList<>();
-        try (var consumer = cluster.consumer(Map.of("fetch.max.wait.ms", 50))) {
+        try (var consumer = cluster.kafka().consumer(Map.of("fetch.max.wait.ms", 50))) {
             consumer.assign(List.of(new TopicPartition(topic, 0)));
             Await.until(
                     count + " records of " + topic,

@@ -2,6 +2,7 @@ package io.millrace.kafkaclients;
 
 import io.millrace.local.LocalCluster;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.ServerProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -43,9 +44,8 @@ class LargeCompactionIT {
     Path directory;
 
     private LocalCluster start() {
-        return LocalCluster.builder()
+        return ServerProcesses.builder(directory.resolve("data"))
                 .servers(1)
-                .dataDir(directory.resolve("data"))
                 .profile("unlimited")
                 .kafka()
                 .jvmOptions("-Xmx1g", "-XX:+ExitOnOutOfMemoryError")

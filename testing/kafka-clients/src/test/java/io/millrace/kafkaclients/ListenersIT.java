@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestAuthority;
 import io.millrace.testkit.TestPorts;
+import io.millrace.testkit.cluster.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +28,8 @@ class ListenersIT {
                 "kafka.external-address", "kafka-1.example.com:443",
                 "kafka.auto-create-topics", "false",
                 "kafka.max-connections", "2");
-        try (KafkaCluster cluster = KafkaCluster.start(1, directory, settings);
+        try (TestCluster cluster =
+                        TestCluster.builder(directory).settings(settings).start();
                 RawClient inside = new RawClient(cluster.config(0).kafka().port());
                 RawClient outside = new RawClient(external);
                 RawClient third = new RawClient(external)) {
@@ -65,9 +67,10 @@ class ListenersIT {
                 "PEM",
                 "ssl.truststore.certificates",
                 authority.certificate());
-        try (KafkaCluster cluster = KafkaCluster.start(1, directory, settings);
-                Admin outside = cluster.admin(withTls);
-                Admin inside = cluster.admin(Map.of())) {
+        try (TestCluster cluster =
+                        TestCluster.builder(directory).settings(settings).start();
+                Admin outside = cluster.kafka().admin(withTls);
+                Admin inside = cluster.kafka().admin(Map.of())) {
             outside.createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
                     .all()
                     .get();

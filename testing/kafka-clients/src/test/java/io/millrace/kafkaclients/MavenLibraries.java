@@ -1,5 +1,6 @@
 package io.millrace.kafkaclients;
 
+import io.millrace.testkit.ProcessLock;
 import io.millrace.testkit.Program;
 import java.io.File;
 import java.io.IOException;
@@ -23,7 +24,11 @@ public final class MavenLibraries {
     private MavenLibraries() {}
 
     /** Returns the class path. Maven is run only if the POM has changed. */
-    public static synchronized String classPath(String name) {
+    public static String classPath(String name) {
+        return ProcessLock.holding(Path.of("target", "tools", name + ".lock"), () -> resolve(name));
+    }
+
+    private static String resolve(String name) {
         try {
             Path pom = Path.of("src", "tools", name, "pom.xml");
             String text = Files.readString(pom);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.TestAuthority;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
@@ -56,17 +57,19 @@ class MigrationIT {
     @TempDir
     Path directory;
 
-    private KafkaCluster cluster;
+    private TestCluster cluster;
 
     @Test
     void applicationsContinueWithOnlyANewAddress() throws Exception {
         TestAuthority authority = new TestAuthority("Kafka");
         try (RealKafka kafka = RealKafka.startWithTls(
                         directory, authority.certify("localhost", Instant.now().plus(Duration.ofDays(1))));
-                KafkaCluster registry = KafkaCluster.start(1, directory.resolve("registry"), Map.of());
-                KafkaCluster started = KafkaCluster.start(1, directory.resolve("millrace"), Map.of());
-                Admin source = started.admin(Map.of("bootstrap.servers", kafka.bootstrap()));
-                Admin copy = started.admin(Map.of())) {
+                TestCluster registry =
+                        TestCluster.builder(directory.resolve("registry")).start();
+                TestCluster started =
+                        TestCluster.builder(directory.resolve("millrace")).start();
+                Admin source = started.kafka().admin(Map.of("bootstrap.servers", kafka.bootstrap()));
+                Admin copy = started.kafka().admin(Map.of())) {
             cluster = started;
             List<List<String>> commands = commandsOfThePage(kafka, registry);
             RegistryHttp schemas = new RegistryHttp(HttpClient.newBuilder(), registry.registryUrl());
@@ -121,7 +124,7 @@ class MigrationIT {
         }
     }
 
-    private List<List<String>> commandsOfThePage(RealKafka kafka, KafkaCluster registry) throws IOException {
+    private List<List<String>> commandsOfThePage(RealKafka kafka, TestCluster registry) throws IOException {
         return Files.readAllLines(Path.of("../../docs/migrate-from-kafka.md")).stream()
                 .map(String::strip)
                 .filter(line -> line.startsWith("millrace migrate --from kafka://"))
@@ -176,7 +179,8 @@ class MigrationIT {
         admin.deleteRecords(Map.of(ORDERS.get(0), RecordsToDelete.beforeOffset(3)))
                 .all()
                 .get();
-        try (var producer = cluster.producer(Map.of("bootstrap.servers", bootstrap, "compression.type", "lz4"))) {
+        try (var producer =
+                cluster.kafka().producer(Map.of("bootstrap.servers", bootstrap, "compression.type", "lz4"))) {
             long past = System.currentTimeMillis() - 60_000;
             for (int i = 0; i < 100; i++) {
                 producer.send(new ProducerRecord<>(
@@ -195,8 +199,8 @@ class MigrationIT {
 
     /** Commits a round of records, and aborts another. */
     private void produce(String bootstrap, String codec) {
-        try (var producer = cluster.producer(
-                Map.of("bootstrap.servers", bootstrap, "compression.type", codec, "transactional.id", "t"))) {
+        try (var producer = cluster.kafka()
+                .producer(Map.of("bootstrap.servers", bootstrap, "compression.type", codec, "transactional.id", "t"))) {
             producer.initTransactions();
             for (Runnable end : List.<Runnable>of(producer::commitTransaction, producer::abortTransaction)) {
                 producer.beginTransaction();
@@ -213,7 +217,7 @@ class MigrationIT {
     }
 
     private long copied() {
-        try (var consumer = cluster.consumer(Map.of("allow.auto.create.topics", false))) {
+        try (var consumer = cluster.kafka().consumer(Map.of("allow.auto.create.topics", false))) {
             return consumer.partitionsFor("orders").isEmpty()
                     ? 0
                     : consumer.endOffsets(ORDERS).values().stream()
@@ -225,8 +229,9 @@ class MigrationIT {
     /** Has the group read at least this many records, and returns their places. */
     private List<String> consume(String bootstrap, int count) {
         List<String> places = new ArrayList<>();
-        try (var consumer = cluster.consumer(
-                Map.of("bootstrap.servers", bootstrap, "group.id", "billing", "isolation.level", "read_committed"))) {
+        try (var consumer = cluster.kafka()
+                .consumer(Map.of(
+                        "bootstrap.servers", bootstrap, "group.id", "billing", "isolation.level", "read_committed"))) {
             consumer.subscribe(List.of("orders"));
             Await.until(
                     "the group has read " + count,
@@ -244,7 +249,7 @@ class MigrationIT {
 
     /** Has Kafka Streams count ten more words exactly once. It starts without local state, so it restores from its changelog. */
     private void count(String bootstrap, int round) {
-        try (var producer = cluster.producer(Map.of("bootstrap.servers", bootstrap))) {
+        try (var producer = cluster.kafka().producer(Map.of("bootstrap.servers", bootstrap))) {
             IntStream.range(0, 10).forEach(i -> producer.send(new ProducerRecord<>("words", "k" + i, "word")));
         }
         StreamsBuilder topology = new StreamsBuilder();

@@ -1,5 +1,6 @@
 package io.millrace.kafkaclients;
 
+import static io.millrace.cli.Commands.millrace;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.client.ConsumerGroup;
 import io.millrace.client.ReaderOptions;
 import io.millrace.client.StartPosition;
-import io.millrace.kafkaclients.encryption.EncryptedCluster;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.Imports;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestSettings;
+import io.millrace.testkit.cluster.TestCluster;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -44,14 +45,20 @@ import org.junit.jupiter.api.io.TempDir;
 class MirrorIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
-    private EncryptedCluster east;
-    private EncryptedCluster west;
+    private TestCluster east;
+    private TestCluster west;
 
     @BeforeAll
     void start(@TempDir Path directory) {
         Map<String, String> settings = TestSettings.withStableLeaders(Map.of("cleaner.interval", "200ms"));
-        east = new EncryptedCluster(1, directory.resolve("east"), settings);
-        west = new EncryptedCluster(1, directory.resolve("west"), settings);
+        east = TestCluster.builder(directory.resolve("east"))
+                .unlimited()
+                .settings(settings)
+                .start();
+        west = TestCluster.builder(directory.resolve("west"))
+                .unlimited()
+                .settings(settings)
+                .start();
     }
 
     @AfterAll
@@ -63,19 +70,20 @@ class MirrorIT {
     @Test
     void kafkaRecordsAndGroupsKeepTheirOffsets() throws Exception {
         TopicPartition partition = new TopicPartition("topic", 0);
-        try (Admin source = east.kafka.admin(Map.of());
-                Admin copy = west.kafka.admin(Map.of());
-                var producer = east.kafka.producer(Map.of(
-                        "transactional.id",
-                        "t",
-                        "transaction.timeout.ms",
-                        600_000,
-                        "compression.type",
-                        "zstd",
-                        "batch.size",
-                        1 << 20,
-                        "linger.ms",
-                        5000))) {
+        try (Admin source = east.kafka().admin(Map.of());
+                Admin copy = west.kafka().admin(Map.of());
+                var producer = east.kafka()
+                        .producer(Map.of(
+                                "transactional.id",
+                                "t",
+                                "transaction.timeout.ms",
+                                600_000,
+                                "compression.type",
+                                "zstd",
+                                "batch.size",
+                                1 << 20,
+                                "linger.ms",
+                                5000))) {
             source.createTopics(List.of(new NewTopic("topic", 1, (short) 1)))
                     .all()
                     .get();
@@ -112,14 +120,14 @@ class MirrorIT {
             producer.commitTransaction();
             assertThat(promotion.get()).startsWith("0:");
         }
-        assertThat(TopicContents.read(west.kafka.bootstrap(), "topic"))
+        assertThat(TopicContents.read(west.bootstrap(), "topic"))
                 .hasSize(21_997)
-                .isEqualTo(TopicContents.read(east.kafka.bootstrap(), "topic"));
+                .isEqualTo(TopicContents.read(east.bootstrap(), "topic"));
 
         // Nothing has diverged, so the old source keeps its stream.
         assertThat(toEast("run", "topic", "--once")).startsWith("0:");
         assertThat(force(east, "topic")).startsWith("0:");
-        try (var producer = east.kafka.producer(Map.of())) {
+        try (var producer = east.kafka().producer(Map.of())) {
             assertThat(producer.send(new ProducerRecord<>("topic", "after the gap"))
                             .get()
                             .offset())
@@ -130,12 +138,12 @@ class MirrorIT {
                 .contains("has rejoined")
                 .doesNotContain("diverged");
         assertThat(toWest("run", "topic", "--once")).startsWith("0:");
-        assertThat(TopicContents.read(west.kafka.bootstrap(), "topic")).hasSize(21_998);
+        assertThat(TopicContents.read(west.bootstrap(), "topic")).hasSize(21_998);
     }
 
     @Test
     void aGroupContinuesThroughAForcedPromotionAndAFailback() throws Exception {
-        east.create("orders");
+        east.streams().create("orders");
         put(east, "orders", "a");
         scale(east, "orders", 2);
         put(east, "orders", "b");
@@ -146,7 +154,7 @@ class MirrorIT {
         assertThat(west.metrics(0)).contains("millrace_mirror_lag_seconds{mirror=\"orders\"");
 
         HttpRequest page = HttpRequest.newBuilder(URI.create(
-                        "http://127.0.0.1:" + west.kafka.config(0).console().port() + "/api/stream?name=orders"))
+                        "http://127.0.0.1:" + west.config(0).console().port() + "/api/stream?name=orders"))
                 .build();
         assertThat(HttpClient.newHttpClient()
                         .send(page, HttpResponse.BodyHandlers.ofString())
@@ -155,7 +163,7 @@ class MirrorIT {
 
         put(east, "orders", "never copied");
         assertThat(force(west, "orders")).startsWith("0:");
-        assertThat(new Imports(ClusterCalls.of(west.client))
+        assertThat(new Imports(ClusterCalls.of(west.client()))
                         .describe("orders", 0)
                         .values())
                 .as("the gap of an empty shard must not expire at once")
@@ -171,16 +179,17 @@ class MirrorIT {
 
         assertThatThrownBy(() -> put(west, "orders", "x")).hasMessageContaining("is a mirror");
         assertThat(consumeUpTo(east, "e")).containsExactly("e");
-        assertThat(east.read("orders", ReaderOptions.polling())).containsExactly("a", "b", "c", "d", "e");
-        assertThat(east.read("orders.diverged-1", ReaderOptions.polling())).containsExactly("never copied", "stale");
+        assertThat(east.streams().texts("orders", ReaderOptions.polling())).containsExactly("a", "b", "c", "d", "e");
+        assertThat(east.streams().texts("orders.diverged-1", ReaderOptions.polling()))
+                .containsExactly("never copied", "stale");
     }
 
     @Test
     void stopsAndSaysSoIfTheSourceHasDeletedRecordsOrTheStream() throws Exception {
-        east.create("trimmed");
+        east.streams().create("trimmed");
         assertThat(toWest("run", "trimmed", "--once")).startsWith("0:");
-        try (Admin admin = east.kafka.admin(Map.of());
-                var producer = east.kafka.producer(Map.of())) {
+        try (Admin admin = east.kafka().admin(Map.of());
+                var producer = east.kafka().producer(Map.of())) {
             producer.send(new ProducerRecord<>("trimmed", "lost")).get();
             producer.send(new ProducerRecord<>("trimmed", "kept")).get();
             admin.deleteRecords(Map.of(new TopicPartition("trimmed", 0), RecordsToDelete.beforeOffset(1)))
@@ -189,25 +198,25 @@ class MirrorIT {
         }
         assertThat(toWest("run", "trimmed", "--once")).startsWith("1:").contains("between the offsets 0 and 1");
         assertThat(west.metrics(0)).containsPattern("millrace_mirror_stalled.mirror=.trimmed.* 1.0");
-        assertThat(west.client.admin().clusterStatus().problems())
+        assertThat(west.client().admin().clusterStatus().problems())
                 .anyMatch(problem -> problem.startsWith("Mirror trimmed is stalled"));
         assertThat(toWest("promote", "trimmed")).startsWith("1:");
         put(east, "trimmed", "still writable");
         assertThat(toWest("run", "trimmed", "--once", "--follow-deletions", ".*"))
                 .startsWith("0:");
 
-        east.client.admin().deleteStream("trimmed");
-        east.client.admin().awaitDeleted("trimmed", LIMIT);
+        east.client().admin().deleteStream("trimmed");
+        east.client().admin().awaitDeleted("trimmed", LIMIT);
         assertThat(toWest("run", "trimmed", "--once")).startsWith("1:").contains("The source has no stream");
-        east.create("trimmed");
+        east.streams().create("trimmed");
         assertThat(toWest("run", "trimmed", "--once")).startsWith("1:").contains("created again");
-        assertThat(west.read("trimmed", ReaderOptions.polling())).containsExactly("kept", "still writable");
+        assertThat(west.streams().texts("trimmed", ReaderOptions.polling())).containsExactly("kept", "still writable");
     }
 
     @Test
     void stopsIfItMayHaveMissedATombstone() throws Exception {
-        try (Admin admin = east.kafka.admin(Map.of());
-                var producer = east.kafka.producer(Map.of())) {
+        try (Admin admin = east.kafka().admin(Map.of());
+                var producer = east.kafka().producer(Map.of())) {
             Map<String, String> configs = new HashMap<>(CompactionIT.EAGER);
             configs.put("delete.retention.ms", "1");
             admin.createTopics(List.of(new NewTopic("table", 1, (short) 1).configs(configs)))
@@ -221,17 +230,17 @@ class MirrorIT {
         Await.until(
                 "the tombstone is gone",
                 LIMIT,
-                () -> east.read("table", ReaderOptions.polling()).equals(List.of("kept")),
+                () -> east.streams().texts("table", ReaderOptions.polling()).equals(List.of("kept")),
                 () -> "");
         assertThat(toWest("run", "table", "--once")).startsWith("1:").contains("may have missed tombstones");
     }
 
     @Test
     void schemasKeepTheirIdsAndAConflictPreventsAPromotion() {
-        RegistryHttp source = new RegistryHttp(HttpClient.newBuilder(), east.kafka.registryUrl());
-        RegistryHttp copy = new RegistryHttp(HttpClient.newBuilder(), west.kafka.registryUrl());
+        RegistryHttp source = new RegistryHttp(HttpClient.newBuilder(), east.registryUrl());
+        RegistryHttp copy = new RegistryHttp(HttpClient.newBuilder(), west.registryUrl());
         SampleSchemas.register(source);
-        east.create("schemas");
+        east.streams().create("schemas");
         assertThat(toWest("run", "schemas", "--once")).startsWith("0:");
         SampleSchemas.assertCopied(source, copy);
 
@@ -243,9 +252,9 @@ class MirrorIT {
         assertThat(toWest("promote", "schemas")).startsWith("0:");
     }
 
-    private static List<String> consumeUpTo(EncryptedCluster cluster, String last) throws Exception {
+    private static List<String> consumeUpTo(TestCluster cluster, String last) throws Exception {
         List<String> seen = new CopyOnWriteArrayList<>();
-        try (ConsumerGroup unused = cluster.client.consumerGroup("workers").stream(
+        try (ConsumerGroup unused = cluster.client().consumerGroup("workers").stream(
                         "orders", StartPosition.trimHorizon())
                 .failoverTime(Duration.ofMinutes(2))
                 .start(record -> seen.add(new String(record.data(), UTF_8)))) {
@@ -253,30 +262,34 @@ class MirrorIT {
                     "the group has stored its checkpoint",
                     LIMIT,
                     () -> seen.contains(last)
-                            && cluster.client.groups().groupLag("workers").records() == 0,
+                            && cluster.client().groups().groupLag("workers").records() == 0,
                     seen::toString);
         }
         Await.until(
                 "the worker has left",
-                () -> cluster.client.groups().describeGroup("workers").workers().isEmpty());
+                () -> cluster.client()
+                        .groups()
+                        .describeGroup("workers")
+                        .workers()
+                        .isEmpty());
         return seen;
     }
 
-    private static void put(EncryptedCluster cluster, String stream, String value) {
-        cluster.client.put(stream, "key", value.getBytes(UTF_8));
+    private static void put(TestCluster cluster, String stream, String value) {
+        cluster.client().put(stream, "key", value.getBytes(UTF_8));
     }
 
-    private static void scale(EncryptedCluster cluster, String stream, int shards) {
-        cluster.client.admin().updateShardCount(stream, shards);
-        cluster.client.admin().awaitActive(stream, LIMIT);
+    private static void scale(TestCluster cluster, String stream, int shards) {
+        cluster.client().admin().updateShardCount(stream, shards);
+        cluster.client().admin().awaitActive(stream, LIMIT);
     }
 
-    private static String status(EncryptedCluster cluster) {
-        return cluster.millrace("mirror", "status", "--timeout", "2m");
+    private static String status(TestCluster cluster) {
+        return millrace(cluster, "mirror", "status", "--timeout", "2m");
     }
 
-    private static String force(EncryptedCluster cluster, String name) {
-        return cluster.millrace("mirror", "promote", name, "--force", "--timeout", "2m");
+    private static String force(TestCluster cluster, String name) {
+        return millrace(cluster, "mirror", "promote", name, "--force", "--timeout", "2m");
     }
 
     private String toWest(String command, String name, String... more) {
@@ -287,20 +300,21 @@ class MirrorIT {
         return mirror(west, east, command, name, more);
     }
 
-    private static String mirror(
-            EncryptedCluster from, EncryptedCluster to, String command, String name, String... more) {
-        return to.millrace(Stream.concat(
-                        Stream.of(
-                                "mirror",
-                                command,
-                                name,
-                                "--streams",
-                                name,
-                                "--from",
-                                from.kafka.endpoint(),
-                                "--timeout",
-                                "2m"),
-                        Stream.of(more))
-                .toArray(String[]::new));
+    private static String mirror(TestCluster from, TestCluster to, String command, String name, String... more) {
+        return millrace(
+                to,
+                Stream.concat(
+                                Stream.of(
+                                        "mirror",
+                                        command,
+                                        name,
+                                        "--streams",
+                                        name,
+                                        "--from",
+                                        from.endpoint(),
+                                        "--timeout",
+                                        "2m"),
+                                Stream.of(more))
+                        .toArray(String[]::new));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.millrace.testkit.Await;
 import io.millrace.testkit.Program;
+import io.millrace.testkit.cluster.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,11 +34,11 @@ class MirrorMakerIT {
     @Test
     void copiesRecordsAndTranslatesOffsets(@TempDir Path directory) throws Exception {
         try (RealKafka kafka = RealKafka.start(directory);
-                KafkaCluster cluster = KafkaCluster.start(1, directory, Map.of());
-                Admin source = cluster.admin(Map.of("bootstrap.servers", kafka.bootstrap()));
-                Admin target = cluster.admin(Map.of());
-                var producer = cluster.producer(Map.of("bootstrap.servers", kafka.bootstrap()));
-                var consumer = cluster.consumer(Map.of("group.id", "billing"))) {
+                TestCluster cluster = TestCluster.builder(directory).start();
+                Admin source = cluster.kafka().admin(Map.of("bootstrap.servers", kafka.bootstrap()));
+                Admin target = cluster.kafka().admin(Map.of());
+                var producer = cluster.kafka().producer(Map.of("bootstrap.servers", kafka.bootstrap()));
+                var consumer = cluster.kafka().consumer(Map.of("group.id", "billing"))) {
             for (Admin admin : List.of(source, target)) {
                 admin.createTopics(List.of(new NewTopic("orders", 2, (short) 1)))
                         .all()

@@ -1,11 +1,14 @@
 package io.millrace.kafkaclients;
 
+import static io.millrace.testkit.cluster.SharedCluster.Kind.REPLICATED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.NpmPackage;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.SharedCluster;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,17 +33,13 @@ class OtherClientsIT {
     private static final String ROUND_TRIP = "0 k v h=1 1000\n1 gone null h=1 1000\ncommitted 2\n";
 
     private static Path directory;
-    private static KafkaCluster cluster;
+
+    @SharedCluster(REPLICATED)
+    private static TestCluster cluster;
 
     @BeforeAll
     static void start(@TempDir Path temporary) {
         directory = temporary;
-        cluster = KafkaCluster.start(3, directory, Map.of("gateway.access-keys", "app:secret"));
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     @ParameterizedTest
@@ -84,7 +82,7 @@ class OtherClientsIT {
                 "-t",
                 "payments",
                 "-X",
-                "transactional.id=t",
+                "transactional.id=" + cluster.name("t"),
                 "-m",
                 "30",
                 "-l",
@@ -121,7 +119,7 @@ class OtherClientsIT {
         run(MavenLibraries.java(
                 "spring-kafka", program.toString(), cluster.bootstrap(), TopicDefinitions.FILE.toString()));
 
-        try (var admin = cluster.admin(Map.of())) {
+        try (var admin = cluster.kafka().admin(Map.of())) {
             TopicDefinitions.assertCreatedAsDeclared(admin);
         }
     }
@@ -165,7 +163,7 @@ class OtherClientsIT {
     @Test
     @Tag("external-tools")
     void kafkasToolsForDisksAndControllers() throws Exception {
-        try (var producer = cluster.producer(Map.of())) {
+        try (var producer = cluster.kafka().producer(Map.of())) {
             producer.send(new ProducerRecord<>("disks", "v".repeat(50_000))).get();
         }
 
@@ -194,7 +192,7 @@ class OtherClientsIT {
         assertThat(tool("ConfigCommand", "--describe --topic tools")).contains("max.message.bytes=2000000");
         assertThat(tool("TopicCommand", "--describe --topic tools"))
                 .contains("PartitionCount: 3", "ReplicationFactor: 3", "retention.ms=3600000");
-        try (var producer = cluster.producer(Map.of())) {
+        try (var producer = cluster.kafka().producer(Map.of())) {
             producer.send(new ProducerRecord<>("tools", 2, "k", "first"));
             producer.send(new ProducerRecord<>("tools", 2, "k", "second")).get();
         }

@@ -1,18 +1,20 @@
 package io.millrace.kafkaclients;
 
+import static io.millrace.cli.Commands.millrace;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.Commands;
 import io.millrace.client.Producer;
 import io.millrace.client.QueueSettings;
 import io.millrace.client.ReaderOptions;
 import io.millrace.client.ReceiveOptions;
 import io.millrace.client.StartPosition;
 import io.millrace.client.StreamReader;
-import io.millrace.kafkaclients.encryption.EncryptedCluster;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.FileSearch;
 import io.millrace.testkit.TestSettings;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +46,7 @@ class PartitionMovesIT {
     private static final long TIMESTAMP = 1_700_000_000_000L;
     private static final Map<String, String> SETTINGS = TestSettings.withStableLeaders(Map.of(
             "cluster.secret",
-            EncryptedCluster.SECRET,
+            TestCluster.SECRET,
             "cluster.groups-per-three-nodes",
             "2",
             "cleaner.interval",
@@ -53,7 +55,7 @@ class PartitionMovesIT {
             "1s"));
 
     private Path directory;
-    private EncryptedCluster cluster;
+    private TestCluster cluster;
 
     @BeforeAll
     void start(@TempDir Path temporary) throws IOException {
@@ -61,7 +63,10 @@ class PartitionMovesIT {
         Map<String, String> settings = new HashMap<>(SETTINGS);
         settings.put(
                 "tier.place", Files.createDirectory(directory.resolve("tier")).toString());
-        cluster = new EncryptedCluster(1, directory.resolve("data"), settings);
+        cluster = TestCluster.builder(directory.resolve("data"))
+                .unlimited()
+                .settings(settings)
+                .start();
     }
 
     @AfterAll
@@ -72,19 +77,19 @@ class PartitionMovesIT {
     @Test
     void everyReaderGetsEachRecordOnceAndInOrder() throws Exception {
         create(cluster, "orders", Map.of());
-        cluster.start("orders", "key");
-        cluster.client
+        cluster.kinesis().startEncryption("orders", "key");
+        cluster.client()
                 .queues()
                 .createOverStream("jobs", "orders", StartPosition.trimHorizon(), QueueSettings.defaults());
         List<Future<?>> sends = new ArrayList<>();
         List<String> consumed = new ArrayList<>();
         List<String> pushed = new ArrayList<>();
         try (KafkaProducer<String, String> kafka =
-                        cluster.kafka.producer(Map.of("delivery.timeout.ms", (int) TIMEOUT.toMillis()));
-                Producer sdk = cluster.client.producer("orders");
-                KafkaConsumer<String, String> consumer = cluster.kafka.consumer(Map.of());
-                StreamReader subscriber = cluster.client.reader(
-                        "orders", ReaderOptions.subscribed().from(StartPosition.trimHorizon()))) {
+                        cluster.kafka().producer(Map.of("delivery.timeout.ms", (int) TIMEOUT.toMillis()));
+                Producer sdk = cluster.client().producer("orders");
+                KafkaConsumer<String, String> consumer = cluster.kafka().consumer(Map.of());
+                StreamReader subscriber = cluster.client()
+                        .reader("orders", ReaderOptions.subscribed().from(StartPosition.trimHorizon()))) {
             consumer.assign(List.of(new TopicPartition("orders", 0)));
             Runnable read = () -> {
                 consumer.poll(Duration.ofMillis(10)).forEach(record -> consumed.add(record.value()));
@@ -114,12 +119,12 @@ class PartitionMovesIT {
                             .toList());
         }
         assertThat(pushed).isEqualTo(consumed);
-        assertThat(cluster.get("orders"))
+        assertThat(cluster.kinesis().get("orders"))
                 .isEqualTo(consumed.stream().map(value -> value + "*").toList());
         Set<String> received = new HashSet<>();
         await(
                 "all messages",
-                () -> cluster.client
+                () -> cluster.client()
                         .queues()
                         .receive("jobs", ReceiveOptions.upTo(1000))
                         .forEach(message -> received.add(new String(message.body(), UTF_8))),
@@ -132,10 +137,13 @@ class PartitionMovesIT {
         Path restored = directory.resolve("restored");
         String backups = directory.resolve("backups").toString();
         TopicPartition partition = new TopicPartition("ledger", 0);
-        try (EncryptedCluster first = new EncryptedCluster(1, directory.resolve("first"), SETTINGS);
+        try (TestCluster first = TestCluster.builder(directory.resolve("first"))
+                        .unlimited()
+                        .settings(SETTINGS)
+                        .start();
                 KafkaProducer<String, String> producer =
-                        first.kafka.producer(Map.of("transactional.id", "clerk", "transaction.timeout.ms", 900_000));
-                KafkaConsumer<String, String> consumer = first.kafka.consumer(Map.of())) {
+                        first.kafka().producer(Map.of("transactional.id", "clerk", "transaction.timeout.ms", 900_000));
+                KafkaConsumer<String, String> consumer = first.kafka().consumer(Map.of())) {
             create(first, "ledger", Map.of());
             producer.initTransactions();
             producer.beginTransaction();
@@ -152,53 +160,55 @@ class PartitionMovesIT {
             producer.send(new ProducerRecord<>("ledger", "after")).get();
             put(first, "ledger", "key", "plain");
 
-            assertThat(first.get("ledger")).containsExactly("committed");
+            assertThat(first.kinesis().get("ledger")).containsExactly("committed");
             assertThat(consumer.offsetsForTimes(Map.of(partition, TIMESTAMP))
                             .get(partition)
                             .offset())
                     .isEqualTo(1);
-            Await.until("the reason", () -> first.millrace("cluster", "balance").contains("It waits for transactions"));
+            Await.until(
+                    "the reason", () -> millrace(first, "cluster", "balance").contains("It waits for transactions"));
             String config = first.serverSettings(directory.resolve("server.yaml"), 1, restored);
-            assertThat(EncryptedCluster.run("cluster", "backup", "--config", config, "--to", backups))
+            assertThat(Commands.run("cluster", "backup", "--config", config, "--to", backups))
                     .startsWith("0:");
-            assertThat(EncryptedCluster.run("cluster", "restore", "--config", config, "--from", backups))
+            assertThat(Commands.run("cluster", "restore", "--config", config, "--from", backups))
                     .startsWith("0:");
 
             producer.commitTransaction();
             awaitEnd(first, () -> {});
-            assertThat(first.get("ledger")).containsExactly("committed", "before", "after", "plain");
+            assertThat(first.kinesis().get("ledger")).containsExactly("committed", "before", "after", "plain");
         }
-        try (EncryptedCluster second = new EncryptedCluster(1, restored, SETTINGS)) {
+        try (TestCluster second =
+                TestCluster.builder(restored).unlimited().settings(SETTINGS).start()) {
             awaitEnd(second, () -> {});
             put(second, "ledger", "key", "restored");
-            assertThat(second.read("ledger", ReaderOptions.polling()))
+            assertThat(second.streams().texts("ledger", ReaderOptions.polling()))
                     .containsExactly("committed", "plain", "restored");
         }
     }
 
     @Test
     void tieredRecordsAreReadDuringAndAfterAMove() throws Exception {
-        Await.until("the tier", () -> cluster.client.operations().tier().enabled());
+        Await.until("the tier", () -> cluster.client().operations().tier().enabled());
         create(cluster, "history", Map.of("local.retention.ms", "1000"));
         put(cluster, "history", "key", "old");
         await(
                 "the eviction",
                 () -> {},
-                () -> cluster.client.operations().tier().streams().stream()
+                () -> cluster.client().operations().tier().streams().stream()
                         .anyMatch(stream -> stream.name().equals("history")
                                 && stream.tieredBytes() > 0
                                 && stream.localBytes() == 0));
         try (KafkaProducer<String, String> producer =
-                cluster.kafka.producer(Map.of("transactional.id", "archivist", "transaction.timeout.ms", 900_000))) {
+                cluster.kafka().producer(Map.of("transactional.id", "archivist", "transaction.timeout.ms", 900_000))) {
             producer.initTransactions();
             producer.beginTransaction();
             producer.send(new ProducerRecord<>("history", "new")).get();
             handOver(cluster, "history", () -> {});
-            assertThat(cluster.get("history")).containsExactly("old");
+            assertThat(cluster.kinesis().get("history")).containsExactly("old");
             producer.commitTransaction();
         }
         awaitEnd(cluster, () -> {});
-        assertThat(cluster.get("history")).containsExactly("old", "new");
+        assertThat(cluster.kinesis().get("history")).containsExactly("old", "new");
     }
 
     @Test
@@ -209,27 +219,27 @@ class PartitionMovesIT {
         handOver(cluster, "people", () -> {});
         put(cluster, "people", "bea", "2");
 
-        assertThat(cluster.millrace("stream", "erase", "people", "--key", "ann"))
+        assertThat(millrace(cluster, "stream", "erase", "people", "--key", "ann"))
                 .startsWith("0:")
                 .contains("erased 1 record");
         assertThat(FileSearch.filesWith(directory.resolve("data"), "MARKER")).isEmpty();
         await(
                 "the cleaner",
                 () -> {},
-                () -> cluster.read("people", ReaderOptions.polling()).equals(List.of("2")));
+                () -> cluster.streams().texts("people", ReaderOptions.polling()).equals(List.of("2")));
     }
 
     @Test
     void theCommandLinePausesTheBalancerAndExplainsRejections() {
         create(cluster, "still", Map.of());
 
-        assertThat(cluster.millrace("cluster", "balance", "--pause")).contains("The balancer is paused.");
+        assertThat(millrace(cluster, "cluster", "balance", "--pause")).contains("The balancer is paused.");
         assertThat(cluster.metrics(0)).contains("millrace_balancer_paused 1");
-        assertThat(cluster.millrace("cluster", "balance", "--resume", "-o", "json"))
+        assertThat(millrace(cluster, "cluster", "balance", "--resume", "-o", "json"))
                 .containsPattern("paused\" ?: ?false");
-        assertThat(cluster.millrace("cluster", "move", "still", "7", "--to-group", "1"))
+        assertThat(millrace(cluster, "cluster", "move", "still", "7", "--to-group", "1"))
                 .contains("partitions 0 to 0, not 7");
-        assertThat(cluster.millrace("cluster", "move", "still", "0", "--to-group", "-1"))
+        assertThat(millrace(cluster, "cluster", "move", "still", "0", "--to-group", "-1"))
                 .contains("Group -1 does not exist");
     }
 
@@ -239,7 +249,8 @@ class PartitionMovesIT {
     void aSurplusGroupIsEmptiedAndDeleted() {
         Path data = directory.resolve("shrinking");
         List<String> streams = List.of("left", "right");
-        try (EncryptedCluster before = new EncryptedCluster(1, data, SETTINGS)) {
+        try (TestCluster before =
+                TestCluster.builder(data).unlimited().settings(SETTINGS).start()) {
             for (String stream : streams) {
                 create(before, stream, Map.of());
                 put(before, stream, "key", stream);
@@ -247,45 +258,46 @@ class PartitionMovesIT {
         }
         Map<String, String> fewer = new HashMap<>(SETTINGS);
         fewer.put("cluster.groups-per-three-nodes", "1");
-        try (EncryptedCluster after = new EncryptedCluster(1, data, fewer)) {
+        try (TestCluster after =
+                TestCluster.builder(data).unlimited().settings(fewer).start()) {
             Await.until(
                     "one group is left on disk",
                     Duration.ofMinutes(15),
                     () -> data.resolve("dev-1/groups").toFile().list().length == 1,
-                    () -> after.millrace("cluster", "balance"));
-            assertThat(after.client.operations().balance().groups()).hasSize(1);
-            streams.forEach(stream -> assertThat(after.get(stream)).containsExactly(stream));
+                    () -> millrace(after, "cluster", "balance"));
+            assertThat(after.client().operations().balance().groups()).hasSize(1);
+            streams.forEach(stream -> assertThat(after.kinesis().get(stream)).containsExactly(stream));
         }
     }
 
-    private static void create(EncryptedCluster on, String topic, Map<String, String> configs) {
-        on.client.topics().create(topic, 1, configs);
-        on.client.admin().awaitActive(topic, TIMEOUT);
+    private static void create(TestCluster on, String topic, Map<String, String> configs) {
+        on.client().topics().create(topic, 1, configs);
+        on.client().admin().awaitActive(topic, TIMEOUT);
     }
 
-    private static void put(EncryptedCluster on, String stream, String key, String value) {
-        try (Producer producer = on.client.producer(stream)) {
+    private static void put(TestCluster on, String stream, String key, String value) {
+        try (Producer producer = on.client().producer(stream)) {
             producer.send(key, value.getBytes(UTF_8)).join();
         }
     }
 
     /** Waits until the other group owns the stream. A handover that a stalled machine has canceled begins again, as the balancer's would. */
-    private static void handOver(EncryptedCluster on, String stream, Runnable load) {
-        on.client.admin().awaitActive(stream, TIMEOUT);
-        int target = 3 - on.client.admin().listShards(stream).get(0).group();
+    private static void handOver(TestCluster on, String stream, Runnable load) {
+        on.client().admin().awaitActive(stream, TIMEOUT);
+        int target = 3 - on.client().admin().listShards(stream).get(0).group();
         await("the handover", load, () -> {
-            if (on.client.operations().balance().moves().isEmpty()) {
-                on.client.operations().movePartition(stream, 0, target);
+            if (on.client().operations().balance().moves().isEmpty()) {
+                on.client().operations().movePartition(stream, 0, target);
             }
-            return on.client.admin().listShards(stream).get(0).group() == target;
+            return on.client().admin().listShards(stream).get(0).group() == target;
         });
     }
 
-    private static void awaitEnd(EncryptedCluster on, Runnable load) {
+    private static void awaitEnd(TestCluster on, Runnable load) {
         await(
                 "the end of the move",
                 load,
-                () -> on.client.operations().balance().moves().isEmpty());
+                () -> on.client().operations().balance().moves().isEmpty());
     }
 
     private static void await(String what, Runnable meanwhile, BooleanSupplier condition) {

@@ -17,7 +17,7 @@ import io.millrace.client.StreamReader;
 import io.millrace.client.UserQuota;
 import io.millrace.common.error.MillraceException;
 import io.millrace.testkit.Await;
-import java.net.URI;
+import io.millrace.testkit.cluster.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,13 +54,15 @@ class QuotasIT {
 
     private static final OptionalLong NONE = OptionalLong.empty();
 
-    private static KafkaCluster cluster;
+    private static TestCluster cluster;
     private static MillraceClient operator;
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        cluster = KafkaCluster.start(
-                1, directory, Map.of("gateway.authentication", "required", "limits.profile", "unlimited"));
+        cluster = TestCluster.builder(directory)
+                .setting("gateway.authentication", "required")
+                .unlimited()
+                .start();
         operator = MillraceClient.builder().endpoint(cluster.endpoint()).build();
     }
 
@@ -72,7 +74,7 @@ class QuotasIT {
 
     @Test
     void kafkaAndKinesisClientsShareTheRatesOfTheirUser() throws Exception {
-        try (Admin admin = cluster.admin(Map.of())) {
+        try (Admin admin = cluster.kafka().admin(Map.of())) {
             admin.createTopics(List.of(new NewTopic("shared", 1, (short) 1)))
                     .all()
                     .get();
@@ -232,7 +234,7 @@ class QuotasIT {
 
     private static KinesisClient kinesis(NewAccessKey key) {
         return KinesisClient.builder()
-                .endpointOverride(URI.create(cluster.kinesisUrl()))
+                .endpointOverride(cluster.gateway(0))
                 .region(Region.US_EAST_1)
                 .credentialsProvider(StaticCredentialsProvider.create(
                         AwsBasicCredentials.create(key.key().id(), key.secret())))

@@ -34,6 +34,8 @@ import io.millrace.proto.api.v1.StreamServiceGrpc;
 import io.millrace.proto.api.v1.SubscribeRequest;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.Program;
+import io.millrace.testkit.cluster.ProductJvm;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -97,15 +99,15 @@ class RecordsAcrossProtocolsIT {
     private static final List<String> DERIVED = perCodec("k|" + TEXT, "/wA=|", "|no key");
 
     private Path directory;
-    private KafkaCluster cluster;
+    private TestCluster cluster;
     private MillraceClient client;
 
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
         directory = temporary;
-        cluster = KafkaCluster.start(1, directory.resolve("data"), Map.of());
+        cluster = TestCluster.builder(directory.resolve("data")).start();
         client = MillraceClient.builder().endpoint(cluster.endpoint()).build();
-        try (Admin admin = cluster.admin(Map.of())) {
+        try (Admin admin = cluster.kafka().admin(Map.of())) {
             admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1), new NewTopic("spread", 2, (short) 1)))
                     .all()
                     .get();
@@ -169,7 +171,7 @@ class RecordsAcrossProtocolsIT {
     @Test
     void aKinesisClientGetsPartitionKeysAndData() {
         try (KinesisClient kinesis = KinesisClient.builder()
-                .endpointOverride(URI.create(cluster.kinesisUrl()))
+                .endpointOverride(cluster.gateway(0))
                 .region(Region.US_EAST_1)
                 .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create("any", "any")))
                 .httpClientBuilder(UrlConnectionHttpClient.builder())
@@ -358,7 +360,7 @@ class RecordsAcrossProtocolsIT {
     void aRestoredClusterHasTheTopicsTheirTimeIndexAndTheOffsetsOfGroups() throws Exception {
         TopicPartition orders = new TopicPartition("restored-orders", 1);
         var acl = AclRequests.binding("DENY User:* CREATE TOPIC forbidden+");
-        try (Admin admin = cluster.admin(Map.of())) {
+        try (Admin admin = cluster.kafka().admin(Map.of())) {
             NewTopic topic = new NewTopic(orders.topic(), 2, (short) 1).configs(Map.of("retention.ms", "-1"));
             admin.createTopics(List.of(topic)).all().get();
             admin.createAcls(List.of(acl)).all().get();
@@ -392,8 +394,8 @@ class RecordsAcrossProtocolsIT {
         millrace("cluster", "backup", "--config", config.toString(), "--to", backups.toString());
         millrace("cluster", "restore", "--config", config.toString(), "--from", backups.toString());
 
-        try (KafkaCluster second = KafkaCluster.start(1, restored, Map.of());
-                Admin admin = second.admin(Map.of())) {
+        try (TestCluster second = TestCluster.builder(restored).start();
+                Admin admin = second.kafka().admin(Map.of())) {
             TopicPartition partition = new TopicPartition(TOPIC, 0);
             assertThat(consume(second, TOPIC)).isEqualTo(WRITTEN);
             assertThat(admin.describeAcls(acl.toFilter()).values().get()).containsExactly(acl);
@@ -424,8 +426,8 @@ class RecordsAcrossProtocolsIT {
     }
 
     /** Returns the offset of the record. */
-    private static long send(KafkaCluster to, TopicPartition partition, String value) throws Exception {
-        try (KafkaProducer<String, String> producer = to.producer(Map.of())) {
+    private static long send(TestCluster to, TopicPartition partition, String value) throws Exception {
+        try (KafkaProducer<String, String> producer = to.kafka().producer(Map.of())) {
             return producer.send(new ProducerRecord<>(partition.topic(), partition.partition(), "k", value))
                     .get()
                     .offset();
@@ -434,10 +436,10 @@ class RecordsAcrossProtocolsIT {
 
     /** Joins the group that is named after its protocol, and reads at least that many records. */
     private static List<String> consumeAndCommit(
-            KafkaCluster from, TopicPartition partition, String protocol, int count) {
+            TestCluster from, TopicPartition partition, String protocol, int count) {
         List<String> values = new ArrayList<>();
-        try (KafkaConsumer<String, String> consumer =
-                from.consumer(Map.of("group.id", protocol, "group.protocol", protocol, "fetch.max.wait.ms", 50))) {
+        try (KafkaConsumer<String, String> consumer = from.kafka()
+                .consumer(Map.of("group.id", protocol, "group.protocol", protocol, "fetch.max.wait.ms", 50))) {
             consumer.subscribe(List.of(partition.topic()));
             Await.until("records for the group " + protocol, () -> {
                 consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
@@ -449,12 +451,7 @@ class RecordsAcrossProtocolsIT {
     }
 
     private String millrace(String... arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.millrace.server.MillraceMain"));
+        List<String> command = ProductJvm.command(ProductJvm.MAIN_CLASS);
         command.addAll(List.of(arguments));
         try (Program program = Program.start(directory.resolve(arguments[1] + ".log"), directory, command)) {
             assertThat(program.exitCode(TIMEOUT)).as(program.logTail()).isZero();
@@ -463,7 +460,7 @@ class RecordsAcrossProtocolsIT {
     }
 
     /** Reads all partitions to their ends, and checks that their offsets have no gaps. */
-    private static List<String> consume(KafkaCluster from, String topic) {
+    private static List<String> consume(TestCluster from, String topic) {
         try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
                 Map.of("bootstrap.servers", from.bootstrap(), "auto.offset.reset", "earliest", "fetch.max.wait.ms", 50),
                 new ByteArrayDeserializer(),

@@ -12,12 +12,13 @@ import io.millrace.kafka.protocol.ApiVersions;
 import io.millrace.kafka.protocol.BadRequestException;
 import io.millrace.kafka.protocol.Request;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.Seeds;
+import io.millrace.testkit.cluster.TestCluster;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -39,9 +40,9 @@ import org.slf4j.LoggerFactory;
 class RequestFuzzIT {
 
     private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 5);
-    private static final long SEED = Long.getLong("fuzz.seed", 1);
+    private static final long SEED = Long.getLong("fuzz.seed", Seeds.shifted(1));
 
-    private static KafkaCluster cluster;
+    private static TestCluster cluster;
     private static RawClient client;
     private static final List<Kind> KINDS = new ArrayList<>();
     private static final Handlers PARSED = new Handlers();
@@ -50,7 +51,7 @@ class RequestFuzzIT {
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        cluster = KafkaCluster.start(1, directory, Map.of());
+        cluster = TestCluster.builder(directory).start();
         client = new RawClient(cluster.config(0).kafka().port());
         for (ApiVersion offered : client.call(new ApiVersionsRequestData(), 0, ApiVersionsResponseData.class)
                 .apiKeys()) {

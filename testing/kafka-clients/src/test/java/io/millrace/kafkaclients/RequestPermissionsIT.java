@@ -1,5 +1,6 @@
 package io.millrace.kafkaclients;
 
+import static io.millrace.testkit.cluster.SharedCluster.Kind.SECURED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.AclBinding;
@@ -7,10 +8,10 @@ import io.millrace.client.IdentityDescription;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewAccessKey;
 import io.millrace.testkit.Await;
-import java.nio.file.Path;
+import io.millrace.testkit.cluster.SharedCluster;
+import io.millrace.testkit.cluster.TestCluster;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -40,10 +41,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.common.utils.Utils;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The table of who may send which Kafka request. The policy changes while one connection stays open. */
 class RequestPermissionsIT {
@@ -136,23 +135,15 @@ class RequestPermissionsIT {
             new Row(Requests.createPartitions(TOPIC, 2), 3, "kinesis:UpdateShardCount"),
             new Row(Requests.deleteTopic("new"), 5, "kinesis:ListShards kinesis:DeleteStream"));
 
-    private static KafkaCluster cluster;
+    @SharedCluster(SECURED)
+    private static TestCluster cluster;
+
     private static MillraceClient operator;
 
     @BeforeAll
-    static void start(@TempDir Path directory) {
-        cluster = KafkaCluster.start(
-                1,
-                directory,
-                Map.of(
-                        "security.authentication", "required",
-                        "cluster.secret", "a secret of at least 16",
-                        "gateway.access-keys", "operator:password"));
-        operator = MillraceClient.builder()
-                .endpoint(cluster.endpoint())
-                .accessKey("operator", "password")
-                .build();
-        try (RawClient client = connect("operator", "password")) {
+    static void start() {
+        operator = cluster.client();
+        try (RawClient client = connect(TestCluster.OPERATOR, TestCluster.OPERATOR_SECRET)) {
             for (String topic : List.of(TOPIC, "hidden")) {
                 Await.until(
                         "the topic exists",
@@ -163,12 +154,6 @@ class RequestPermissionsIT {
                                 == 0);
             }
         }
-    }
-
-    @AfterAll
-    static void stop() {
-        operator.close();
-        cluster.close();
     }
 
     @Test

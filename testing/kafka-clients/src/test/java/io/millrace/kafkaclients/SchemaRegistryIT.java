@@ -15,6 +15,7 @@ import io.millrace.testkit.Needs;
 import io.millrace.testkit.NpmPackage;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -24,7 +25,6 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -45,13 +45,13 @@ class SchemaRegistryIT {
     private static final ObjectNode STRING = schema("AVRO", "'string'");
 
     private static Path directory;
-    private static KafkaCluster cluster;
+    private static TestCluster cluster;
     private static RegistryHttp http;
 
     @BeforeAll
     static void start(@TempDir Path temporary) {
         directory = temporary;
-        cluster = KafkaCluster.start(3, directory, Map.of());
+        cluster = TestCluster.builder(directory).servers(3).start();
         http = new RegistryHttp(HttpClient.newBuilder(), cluster.registryUrl());
         http.ok("POST /subjects/known/versions", STRING);
     }
@@ -302,15 +302,15 @@ class SchemaRegistryIT {
         JsonNode before = http.ok("POST /subjects/failover/versions", schema("JSON", "{'title':'before'}"));
         // Each controller that has the schema serves it.
         http.ok("POST /subjects/failover/versions", schema("JSON", "{'title':'later'}"));
-        cluster.servers().stop(1);
-        cluster.servers().stop(2);
+        cluster.stop(1);
+        cluster.stop(2);
         try {
             assertThat(http.ok("GET /schemas/ids/" + before.get("id")).get("schema"))
                     .isEqualTo(before.get("schema"));
         } finally {
-            cluster.servers().restart(1);
-            cluster.servers().restart(2);
-            cluster.servers().awaitReady();
+            cluster.restart(1);
+            cluster.restart(2);
+            cluster.awaitReady();
         }
         assertThat(http.ok("POST /subjects/failover/versions", schema("JSON", "{'title':'after'}"))
                         .get("version")

@@ -45,8 +45,8 @@ import io.millrace.testkit.Needs;
 import io.millrace.testkit.NpmPackage;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,15 +113,17 @@ class ShardReaderIT {
 
     private final SlowRemoteBlocks remote = new SlowRemoteBlocks();
     private Path directory;
-    private KafkaCluster cluster;
+    private TestCluster cluster;
     private MillraceClient client;
 
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
         directory = temporary;
-        cluster = KafkaCluster.start(1, directory.resolve("data"), Map.of(), remote);
+        cluster = TestCluster.builder(directory.resolve("data"))
+                .remoteBlocks(remote)
+                .start();
         client = MillraceClient.builder().endpoint(cluster.endpoint()).build();
-        try (Admin admin = cluster.admin(Map.of())) {
+        try (Admin admin = cluster.kafka().admin(Map.of())) {
             admin.createTopics(List.of(new NewTopic(STREAM, 1, (short) 1)))
                     .all()
                     .get();
@@ -223,7 +225,7 @@ class ShardReaderIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0f9e8b8", "69c4eae", "4654069"})
+    @ValueSource(strings = {"0f9e8b8", "69c4eae", "4654069", "aa66d540"})
     void aReleasedSdkReadsThem(String commit) throws Exception {
         try (ReleasedSdk sdk = new ReleasedSdk(commit, SdkReads.class)) {
             @SuppressWarnings("unchecked") // It is an SdkReads of another class loader.
@@ -274,7 +276,7 @@ class ShardReaderIT {
     void aKinesisClientReadsThemWithinItsLimit(int limit) {
         List<String> read = new ArrayList<>();
         try (KinesisClient kinesis = KinesisClient.builder()
-                .endpointOverride(URI.create(cluster.kinesisUrl()))
+                .endpointOverride(cluster.gateway(0))
                 .region(Region.US_EAST_1)
                 .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create("any", "any")))
                 .httpClientBuilder(UrlConnectionHttpClient.builder())
@@ -303,8 +305,8 @@ class ShardReaderIT {
     @ValueSource(strings = {"read_uncommitted", "read_committed"})
     void aKafkaConsumerReadsThemAndReachesTheEnd(String isolation) {
         List<String> read = new ArrayList<>();
-        try (KafkaConsumer<String, String> consumer = cluster.consumer(
-                Map.of("group.id", isolation, "isolation.level", isolation, "auto.offset.reset", "none"))) {
+        try (KafkaConsumer<String, String> consumer = cluster.kafka()
+                .consumer(Map.of("group.id", isolation, "isolation.level", isolation, "auto.offset.reset", "none"))) {
             consumer.assign(List.of(PARTITION));
             consumer.seek(PARTITION, 0);
             Await.until("the end offset", () -> {
@@ -333,14 +335,14 @@ class ShardReaderIT {
     @Test
     void aPartitionThatIsBeingDownloadedDoesNotDelayAnotherInTheSameFetch() throws Exception {
         TopicPartition hot = new TopicPartition("hot", 0);
-        try (Admin admin = cluster.admin(Map.of())) {
+        try (Admin admin = cluster.kafka().admin(Map.of())) {
             admin.createTopics(List.of(new NewTopic(hot.topic(), 1, (short) 1)))
                     .all()
                     .get();
         }
         CompletableFuture<Void> held = remote.hold();
-        try (var producer = cluster.producer(Map.of());
-                var consumer = cluster.consumer(Map.of())) {
+        try (var producer = cluster.kafka().producer(Map.of());
+                var consumer = cluster.kafka().consumer(Map.of())) {
             consumer.assign(List.of(PARTITION, hot));
             consumer.seek(PARTITION, 0);
             consumer.seek(hot, 0);

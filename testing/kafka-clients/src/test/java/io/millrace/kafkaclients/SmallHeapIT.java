@@ -13,6 +13,7 @@ import io.millrace.client.StartPosition;
 import io.millrace.local.LocalCluster;
 import io.millrace.local.LocalServer;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.ServerProcesses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -62,9 +63,8 @@ class SmallHeapIT {
     @BeforeAll
     static void start() throws IOException {
         objects = Files.createDirectory(directory.resolve("objects"));
-        cluster = LocalCluster.builder()
+        cluster = ServerProcesses.builder(directory.resolve("data"))
                 .servers(1)
-                .dataDir(directory.resolve("data"))
                 .profile("unlimited")
                 .kafka()
                 .setting("roles", "[controller, node, delivery]")

@@ -21,6 +21,7 @@ import io.millrace.proto.internal.v1.DescribeTierRequest;
 import io.millrace.proto.internal.v1.ShardTier;
 import io.millrace.proto.internal.v1.TierServiceGrpc;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -57,30 +58,25 @@ class TieredReadsIT {
             .toList();
 
     private Path place;
-    private KafkaCluster cluster;
+    private TestCluster cluster;
     private MillraceClient client;
     private ManagedChannel channel;
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
         place = Files.createDirectory(directory.resolve("tier"));
-        cluster = KafkaCluster.start(
-                3,
-                directory.resolve("data"),
-                Map.of(
-                        "tier.place",
-                        place.toString(),
-                        "tier.local-retention",
-                        "1s",
-                        "tier.object-size",
-                        "64KiB",
-                        "retention.interval",
-                        "1s"));
+        cluster = TestCluster.builder(directory.resolve("data"))
+                .servers(3)
+                .setting("tier.place", place.toString())
+                .setting("tier.local-retention", "1s")
+                .setting("tier.object-size", "64KiB")
+                .setting("retention.interval", "1s")
+                .start();
         client = MillraceClient.builder().endpoint(cluster.endpoint()).build();
         channel = Grpc.newChannelBuilder(cluster.endpoint(), InsecureChannelCredentials.create())
                 .build();
-        try (Admin admin = cluster.admin(Map.of());
-                var producer = cluster.producer(Map.of())) {
+        try (Admin admin = cluster.kafka().admin(Map.of());
+                var producer = cluster.kafka().producer(Map.of())) {
             admin.createTopics(TOPICS.stream()
                             .map(topic -> new NewTopic(topic, 1, (short) 3))
                             .toList())
@@ -107,7 +103,7 @@ class TieredReadsIT {
     @Test
     void kafkaReadsThemByOffsetAndTimestamp() {
         TopicPartition partition = new TopicPartition("history", 0);
-        try (var consumer = cluster.consumer(Map.of())) {
+        try (var consumer = cluster.kafka().consumer(Map.of())) {
             consumer.assign(List.of(partition));
             List<String> values = new ArrayList<>();
             Await.until("all records", () -> {
@@ -125,9 +121,9 @@ class TieredReadsIT {
     @Test
     void abortedAndDeletedRecordsStayHiddenAfterAReshard() throws Exception {
         TopicPartition partition = new TopicPartition("mixed", 0);
-        try (Admin admin = cluster.admin(Map.of());
-                var producer = cluster.producer(Map.of("transactional.id", "mixed"));
-                var consumer = cluster.consumer(Map.of("isolation.level", "read_committed"))) {
+        try (Admin admin = cluster.kafka().admin(Map.of());
+                var producer = cluster.kafka().producer(Map.of("transactional.id", "mixed"));
+                var consumer = cluster.kafka().consumer(Map.of("isolation.level", "read_committed"))) {
             admin.createTopics(List.of(new NewTopic("mixed", 1, (short) 3)))
                     .all()
                     .get();

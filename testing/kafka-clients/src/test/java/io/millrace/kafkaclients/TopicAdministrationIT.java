@@ -13,6 +13,7 @@ import io.millrace.client.ReaderOptions;
 import io.millrace.client.StreamReader;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -77,23 +78,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's admin client against three servers, and what its changes mean for producers and consumers. */
 class TopicAdministrationIT {
-    private static KafkaCluster cluster;
+    private static TestCluster cluster;
     private static Admin admin;
     private static MillraceClient millrace;
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        cluster = KafkaCluster.start(
-                3,
-                directory,
-                Map.of(
-                        "retention.interval",
-                        "200ms",
-                        "cluster.groups-per-three-nodes",
-                        "3",
-                        "kafka.topic-defaults",
-                        "max.message.bytes=2000000,compression.type=lz4"));
-        admin = cluster.admin(Map.of());
+        cluster = TestCluster.builder(directory)
+                .servers(3)
+                .setting("retention.interval", "200ms")
+                .setting("cluster.groups-per-three-nodes", "3")
+                .setting("kafka.topic-defaults", "max.message.bytes=2000000,compression.type=lz4")
+                .start();
+        admin = cluster.kafka().admin(Map.of());
         millrace = MillraceClient.builder()
                 .endpoints(List.of(cluster.endpoint()))
                 .plaintext()
@@ -182,7 +179,7 @@ class TopicAdministrationIT {
     void anIdempotentProducerKeepsItsOffsetsWhilePartitionsAreAdded() throws Exception {
         create("grown", 1, Map.of());
         List<Future<RecordMetadata>> sent = new ArrayList<>();
-        try (KafkaProducer<String, String> producer = cluster.producer(Map.of("linger.ms", 0))) {
+        try (KafkaProducer<String, String> producer = cluster.kafka().producer(Map.of("linger.ms", 0))) {
             for (int partitions : new int[] {2, 5, 12}) {
                 Future<Void> growing = admin.createPartitions(Map.of("grown", NewPartitions.increaseTo(partitions)))
                         .all();
@@ -275,7 +272,7 @@ class TopicAdministrationIT {
     @Test
     void theSettingsGiveNewTopicsDefaultsThatAreNotOverrides() throws Exception {
         create("defaulted", 1, Map.of());
-        try (KafkaProducer<String, String> producer = cluster.producer(Map.of("max.request.size", 2_000_000))) {
+        try (KafkaProducer<String, String> producer = cluster.kafka().producer(Map.of("max.request.size", 2_000_000))) {
             producer.send(new ProducerRecord<>("defaulted", "v".repeat(1_500_000)))
                     .get();
         }
@@ -307,7 +304,7 @@ class TopicAdministrationIT {
         String value = IntStream.range(0, 30_000).mapToObj(Integer::toString).collect(Collectors.joining(" a value "));
         for (String codec : List.of("gzip", "snappy", "lz4", "zstd")) {
             create("stored-" + codec, 1, Map.of("compression.type", codec));
-            try (KafkaProducer<String, String> producer = cluster.producer(Map.of())) {
+            try (KafkaProducer<String, String> producer = cluster.kafka().producer(Map.of())) {
                 producer.send(new ProducerRecord<>("stored-" + codec, value)).get();
             }
             assertThat(read("stored-" + codec, 1).get(0).value().equals(value))
@@ -353,7 +350,7 @@ class TopicAdministrationIT {
         Map<String, Object> rack =
                 Map.of("client.rack", cluster.config(1).node().zone(), "fetch.max.wait.ms", 50);
         List<String> values = new ArrayList<>();
-        try (KafkaConsumer<String, String> consumer = cluster.consumer(rack)) {
+        try (KafkaConsumer<String, String> consumer = cluster.kafka().consumer(rack)) {
             consumer.assign(IntStream.range(0, 3)
                     .mapToObj(partition -> new TopicPartition("zoned", partition))
                     .toList());
@@ -503,7 +500,7 @@ class TopicAdministrationIT {
     }
 
     private static void write(String topic, int partition, int count) throws Exception {
-        try (KafkaProducer<String, String> producer = cluster.producer(Map.of())) {
+        try (KafkaProducer<String, String> producer = cluster.kafka().producer(Map.of())) {
             List<Future<RecordMetadata>> sent = IntStream.range(0, count)
                     .mapToObj(i -> producer.send(new ProducerRecord<>(topic, partition, "key", "v" + i)))
                     .toList();
@@ -515,7 +512,7 @@ class TopicAdministrationIT {
 
     private static List<ConsumerRecord<String, String>> read(String topic, int count) {
         List<ConsumerRecord<String, String>> records = new ArrayList<>();
-        try (KafkaConsumer<String, String> consumer = cluster.consumer(Map.of("fetch.max.wait.ms", 50))) {
+        try (KafkaConsumer<String, String> consumer = cluster.kafka().consumer(Map.of("fetch.max.wait.ms", 50))) {
             consumer.assign(consumer.partitionsFor(topic).stream()
                     .map(partition -> new TopicPartition(topic, partition.partition()))
                     .toList());

@@ -2,10 +2,11 @@ package io.millrace.kafkaclients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.Commands;
 import io.millrace.client.ReaderOptions;
-import io.millrace.kafkaclients.encryption.EncryptedCluster;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestSettings;
+import io.millrace.testkit.cluster.TestCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -35,17 +36,20 @@ class TransactionRestoreIT {
     @Test
     void outputsAndOffsetsAgreeAfterARestore(@TempDir Path directory) throws Exception {
         Map<String, String> settings = TestSettings.withStableLeaders(
-                Map.of("cluster.secret", EncryptedCluster.SECRET, "cleaner.interval", "100ms"));
+                Map.of("cluster.secret", TestCluster.SECRET, "cleaner.interval", "100ms"));
         Path restored = directory.resolve("restored");
         String backups = directory.resolve("backups").toString();
         long committedBefore;
-        try (EncryptedCluster cluster = new EncryptedCluster(1, directory.resolve("data"), settings);
+        try (TestCluster cluster = TestCluster.builder(directory.resolve("data"))
+                        .unlimited()
+                        .settings(settings)
+                        .start();
                 KafkaProducer<String, String> idle = producer(cluster, "idle");
                 KafkaProducer<String, String> copier = producer(cluster, GROUP)) {
-            cluster.create(INPUT.topic());
-            OUTPUTS.forEach(cluster::create);
-            cluster.create(STATE);
-            cluster.client.topics().configure(STATE, CompactionIT.EAGER, List.of());
+            cluster.streams().create(INPUT.topic());
+            OUTPUTS.forEach(cluster.streams()::create);
+            cluster.streams().create(STATE);
+            cluster.client().topics().configure(STATE, CompactionIT.EAGER, List.of());
             idle.beginTransaction();
             idle.send(new ProducerRecord<>(OUTPUTS.get(0), "never committed")).get();
             ConsumerGroupMetadata group = group(cluster);
@@ -63,18 +67,21 @@ class TransactionRestoreIT {
             try {
                 Await.until("the first commits", () -> committed.get() >= 20 || load.isDone());
                 committedBefore = committed.get();
-                assertThat(EncryptedCluster.run("cluster", "backup", "--config", config, "--to", backups))
+                assertThat(Commands.run("cluster", "backup", "--config", config, "--to", backups))
                         .startsWith("0:");
             } finally {
                 running.set(false);
                 load.get();
             }
-            assertThat(EncryptedCluster.run("cluster", "restore", "--config", config, "--from", backups))
+            assertThat(Commands.run("cluster", "restore", "--config", config, "--from", backups))
                     .startsWith("0:");
         }
 
-        try (EncryptedCluster cluster = new EncryptedCluster(1, restored, settings);
-                Admin admin = cluster.kafka.admin(Map.of());
+        try (TestCluster cluster = TestCluster.builder(restored)
+                        .unlimited()
+                        .settings(settings)
+                        .start();
+                Admin admin = cluster.kafka().admin(Map.of());
                 KafkaProducer<String, String> copier = producer(cluster, GROUP)) {
             long offset = Objects.requireNonNull(admin.listConsumerGroupOffsets(GROUP)
                             .partitionsToOffsetAndMetadata()
@@ -82,29 +89,29 @@ class TransactionRestoreIT {
                             .get(INPUT))
                     .offset();
             assertThat(offset).isGreaterThanOrEqualTo(committedBefore);
-            assertThat(cluster.read(STATE, ReaderOptions.polling())).endsWith(Long.toString(offset));
+            assertThat(cluster.streams().texts(STATE, ReaderOptions.polling())).endsWith(Long.toString(offset));
 
             copy(copier, group(cluster), offset);
 
             List<String> expected =
                     LongStream.rangeClosed(0, offset).mapToObj(Long::toString).toList();
             for (String output : OUTPUTS) {
-                assertThat(cluster.read(output, ReaderOptions.polling()))
+                assertThat(cluster.streams().texts(output, ReaderOptions.polling()))
                         .as(output)
                         .isEqualTo(expected);
             }
         }
     }
 
-    private static KafkaProducer<String, String> producer(EncryptedCluster cluster, String id) {
+    private static KafkaProducer<String, String> producer(TestCluster cluster, String id) {
         KafkaProducer<String, String> producer =
-                cluster.kafka.producer(Map.of("transactional.id", id, "transaction.timeout.ms", 900_000));
+                cluster.kafka().producer(Map.of("transactional.id", id, "transaction.timeout.ms", 900_000));
         producer.initTransactions();
         return producer;
     }
 
-    private static ConsumerGroupMetadata group(EncryptedCluster cluster) {
-        try (KafkaConsumer<String, String> consumer = cluster.kafka.consumer(Map.of("group.id", GROUP))) {
+    private static ConsumerGroupMetadata group(TestCluster cluster) {
+        try (KafkaConsumer<String, String> consumer = cluster.kafka().consumer(Map.of("group.id", GROUP))) {
             return consumer.groupMetadata();
         }
     }

@@ -3,6 +3,7 @@ package io.millrace.kafkaclients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,11 +32,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Delayed requests, aborted data and Kafka Streams. */
 class TransactionsIT {
 
-    private static KafkaCluster cluster;
+    private static TestCluster cluster;
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        cluster = KafkaCluster.start(1, directory, Map.of());
+        cluster = TestCluster.builder(directory).start();
     }
 
     @AfterAll
@@ -48,7 +49,7 @@ class TransactionsIT {
         int port = cluster.config(0).kafka().port();
         try (RawClient stalled = new RawClient(port);
                 RawClient current = new RawClient(port);
-                var plain = cluster.producer(Map.of())) {
+                var plain = cluster.kafka().producer(Map.of())) {
             plain.partitionsFor("delayed");
             var granted = stalled.call(
                     Requests.initProducerId("delayed").setTransactionTimeoutMs(300_000),
@@ -73,7 +74,7 @@ class TransactionsIT {
         int port = cluster.config(0).kafka().port();
         try (RawClient transactions = new RawClient(port);
                 RawClient offsets = new RawClient(port);
-                var plain = cluster.producer(Map.of())) {
+                var plain = cluster.kafka().producer(Map.of())) {
             plain.partitionsFor("two");
             var granted = transactions.call(
                     Requests.initProducerId("two").setTransactionTimeoutMs(300_000),
@@ -92,7 +93,7 @@ class TransactionsIT {
 
     @Test
     void fetchesOfOneBytePassAbortedData() throws Exception {
-        try (var producer = cluster.producer(Map.of("transactional.id", "bulk"))) {
+        try (var producer = cluster.kafka().producer(Map.of("transactional.id", "bulk"))) {
             producer.initTransactions();
             producer.beginTransaction();
             for (int i = 0; i < 200; i++) {
@@ -110,9 +111,9 @@ class TransactionsIT {
 
     @Test
     void aTransactionEndsAlthoughOneOfItsTopicsWasDeletedAndAnotherHasGrown() throws Exception {
-        try (Admin admin = cluster.admin(Map.of());
-                var producer =
-                        cluster.producer(Map.of("transactional.id", "changing", "transaction.timeout.ms", 300_000))) {
+        try (Admin admin = cluster.kafka().admin(Map.of());
+                var producer = cluster.kafka()
+                        .producer(Map.of("transactional.id", "changing", "transaction.timeout.ms", 300_000))) {
             producer.initTransactions();
             producer.beginTransaction();
             producer.send(new ProducerRecord<>("deleted", 0, "k", "gone")).get();
@@ -132,8 +133,9 @@ class TransactionsIT {
     @Tag("long")
     void theOffsetsOfAProducerThatNeverReturnsBlockItsGroupOnlyUntilTheTimeout() throws Exception {
         TopicPartition input = new TopicPartition("orphaned", 0);
-        var producer = cluster.producer(Map.of("transactional.id", "used-once", "transaction.timeout.ms", 10_000));
-        try (var consumer = cluster.consumer(Map.of("group.id", "orphaned", "enable.auto.commit", false))) {
+        var producer =
+                cluster.kafka().producer(Map.of("transactional.id", "used-once", "transaction.timeout.ms", 10_000));
+        try (var consumer = cluster.kafka().consumer(Map.of("group.id", "orphaned", "enable.auto.commit", false))) {
             producer.partitionsFor(input.topic());
             consumer.commitSync(Map.of(input, new OffsetAndMetadata(3)));
             producer.initTransactions();
@@ -171,7 +173,7 @@ class TransactionsIT {
                 Serdes.StringSerde.class,
                 "dsl.store.suppliers.class",
                 "org.apache.kafka.streams.state.BuiltInDslStoreSuppliers$InMemoryDslStoreSuppliers"));
-        try (var producer = cluster.producer(Map.of());
+        try (var producer = cluster.kafka().producer(Map.of());
                 KafkaStreams streams = new KafkaStreams(topology.build(), settings)) {
             for (int i = 0; i < 200; i++) {
                 producer.send(new ProducerRecord<>("clicks", "k", "v")).get();
@@ -179,8 +181,8 @@ class TransactionsIT {
                     streams.start();
                     read("totals", "1", 1 << 20);
                 } else if (i == 100) {
-                    cluster.servers().stop(0);
-                    cluster.servers().restart(0);
+                    cluster.stop(0);
+                    cluster.restart(0);
                 }
             }
 
@@ -194,13 +196,14 @@ class TransactionsIT {
     /** Reads the committed values of partition 0 until the given one has arrived. */
     private static List<String> read(String topic, String last, int maxBytes) {
         List<String> values = new ArrayList<>();
-        try (var consumer = cluster.consumer(Map.of(
-                "isolation.level",
-                "read_committed",
-                "fetch.max.bytes",
-                maxBytes,
-                "max.partition.fetch.bytes",
-                maxBytes))) {
+        try (var consumer = cluster.kafka()
+                .consumer(Map.of(
+                        "isolation.level",
+                        "read_committed",
+                        "fetch.max.bytes",
+                        maxBytes,
+                        "max.partition.fetch.bytes",
+                        maxBytes))) {
             consumer.assign(List.of(new TopicPartition(topic, 0)));
             Await.until(last + " arrives", () -> {
                 consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));

@@ -5,6 +5,7 @@ import io.millrace.local.LocalCluster;
 import io.millrace.local.LocalServer;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestPorts;
+import io.millrace.testkit.cluster.ServerProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
@@ -77,16 +78,9 @@ final class KinesisServers implements AutoCloseable {
     }
 
     static KinesisServers start(String name, int servers, Map<String, String> settings) {
-        Path directory = Path.of("target", name);
-        try {
-            LocalCluster.deleteTree(directory);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot clear " + directory, e);
-        }
-        var builder = LocalCluster.builder()
+        var builder = ServerProcesses.builder(name)
                 .servers(servers)
-                .dataDir(directory)
-                .jvmOptions("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")
+                .shortLived()
                 .setting("roles", "[controller, node, gateway]")
                 .setting("gateway.access-keys", "[\"" + Libraries.ACCESS_KEY + ":" + Libraries.SECRET_KEY + "\"]");
         settings.forEach(builder::setting);

@@ -16,6 +16,7 @@ import io.millrace.proto.api.v1.DemoteStreamRequest;
 import io.millrace.proto.api.v1.DescribeImportsResponse;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
 import io.millrace.proto.api.v1.StreamLayout;
+import io.millrace.testkit.Seeds;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.time.Duration;
 import java.util.HashMap;
@@ -27,6 +28,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -38,7 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class MirrorSimTest {
     private static final String STREAM = "orders";
     private static final MirrorName NAME = new MirrorName("dr");
-    private static final int SEEDS = Integer.getInteger("mirror.seeds", 3);
+    private static final int SEEDS = Seeds.count("mirror.seeds", 1, 3);
 
     enum PlantedBug {
         NONE(""),
@@ -71,6 +73,7 @@ class MirrorSimTest {
 
     @ParameterizedTest
     @EnumSource(value = PlantedBug.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    @Tag("planted-bugs")
     void findsAPlantedBug(PlantedBug bug) {
         boolean planned = bug == PlantedBug.SOURCE_STAYS_WRITABLE || bug == PlantedBug.OPEN_TRANSACTIONS_ARE_IGNORED;
         assertThatThrownBy(() -> atEachCall(50, bug, planned ? Run::planned : Run::forced))
@@ -78,7 +81,7 @@ class MirrorSimTest {
     }
 
     private static void atEachCall(int seeds, PlantedBug bug, Consumer<Run> scenario) {
-        for (int seed = 0; seed < seeds; seed++) {
+        for (int seed = Seeds.shifted(0); seed < Seeds.shifted(seeds); seed++) {
             boolean killed = true;
             for (int call = 1; killed; call++) {
                 Run run = new Run(seed, call, bug);

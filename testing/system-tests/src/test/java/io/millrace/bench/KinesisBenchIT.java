@@ -4,50 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.millrace.cli.dev.DevCluster;
-import io.millrace.cli.dev.DevSettings;
 import io.millrace.client.MillraceClient;
-import io.millrace.common.env.SystemEnvironment;
-import io.millrace.testkit.TestPorts;
+import io.millrace.testkit.cluster.SharedCluster;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** {@code millrace bench kinesis} against a real server, on which the module of the benchmarks does not depend. */
 class KinesisBenchIT {
 
-    private static final SystemEnvironment ENVIRONMENT = new SystemEnvironment();
+    @SharedCluster
+    private static TestCluster cluster;
 
-    @TempDir
-    static Path data;
-
-    private static DevCluster cluster;
     private static String url;
 
     @BeforeAll
     static void start() throws IOException {
         Map<String, String> settings = Map.of("limits.profile", "unlimited", "gateway.authentication", "none");
-        cluster = new DevCluster(
-                new DevSettings(1, TestPorts.row(DevSettings.PORTS), data, settings), ENVIRONMENT, (message, cause) -> {
-                    throw new AssertionError(message, cause);
-                });
-        cluster.start();
         url = "http://127.0.0.1:" + cluster.config(0).gateway().port();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
-        ENVIRONMENT.close();
     }
 
     @Test
@@ -93,8 +74,8 @@ class KinesisBenchIT {
     }
 
     private static JsonNode bench(int exitCode, String options) throws IOException {
-        String line = "kinesis --warmup=0 --seconds=1 --shards=1 --output=JSON --endpoint="
-                + cluster.endpoints().get(0) + " --url=" + url + " " + options;
+        String line = "kinesis --warmup=0 --seconds=1 --shards=1 --output=JSON --endpoint=" + cluster.endpoint()
+                + " --url=" + url + " " + options;
         StringWriter out = new StringWriter();
         PrintWriter writer = new PrintWriter(out);
         int exit = new CommandLine(new BenchCommand())

@@ -9,8 +9,9 @@ import io.millrace.cli.terminal.ExitCode;
 import io.millrace.cli.terminal.TerminalTraits;
 import io.millrace.client.MillraceClient;
 import io.millrace.local.LocalCluster;
-import io.millrace.server.MillraceMain;
 import io.millrace.testkit.TestPorts;
+import io.millrace.testkit.cluster.ProductJvm;
+import io.millrace.testkit.cluster.ServerProcesses;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,7 +34,10 @@ class ClientCommandsIT {
 
     @BeforeAll
     static void start() {
-        server = LocalCluster.builder().servers(1).shortLived().start();
+        server = ServerProcesses.builder("client-commands")
+                .servers(1)
+                .shortLived()
+                .start();
     }
 
     @AfterAll
@@ -338,13 +342,7 @@ class ClientCommandsIT {
         int nowhere = TestPorts.next();
         File output = directory.resolve("output").toFile();
         ProcessBuilder command = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        MillraceMain.class.getName(),
-                        "cluster",
-                        "log-level",
-                        "info")
+                        ProductJvm.command(ProductJvm.MAIN_CLASS, "cluster", "log-level", "info"))
                 .redirectErrorStream(true)
                 .redirectOutput(output);
         command.environment()

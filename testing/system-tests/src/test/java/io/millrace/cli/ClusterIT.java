@@ -12,8 +12,6 @@ import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
-import io.millrace.cli.dev.DevCluster;
-import io.millrace.cli.dev.DevSettings;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.Producer;
 import io.millrace.client.PutResult;
@@ -21,7 +19,6 @@ import io.millrace.client.ReadRecord;
 import io.millrace.client.ReaderOptions;
 import io.millrace.client.StreamReader;
 import io.millrace.common.auth.CallSignature;
-import io.millrace.common.env.SystemEnvironment;
 import io.millrace.local.LocalCluster;
 import io.millrace.proto.api.v1.PutRecordRequest;
 import io.millrace.proto.api.v1.StreamServiceGrpc;
@@ -32,7 +29,7 @@ import io.millrace.proto.internal.v1.NodeServiceGrpc;
 import io.millrace.server.config.Secret;
 import io.millrace.server.grpc.ClusterSecret;
 import io.millrace.testkit.Await;
-import io.millrace.testkit.TestPorts;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -68,31 +65,23 @@ class ClusterIT {
     private static final String SECRET = "a-secret-of-at-least-16";
     private static final String KEY = "operator";
 
-    private final SystemEnvironment environment = new SystemEnvironment();
     private final Map<String, String> written = new LinkedHashMap<>();
-    private DevCluster cluster;
+    private TestCluster cluster;
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
-        cluster = new DevCluster(
-                new DevSettings(
-                        3,
-                        TestPorts.row(DevSettings.PORTS),
-                        directory,
-                        Map.of(
-                                "cluster.groups-per-three-nodes", String.valueOf(GROUPS),
-                                "security.authentication", "required",
-                                "cluster.secret", SECRET,
-                                "gateway.access-keys", KEY + ":" + SECRET,
-                                "limits.profile", "unlimited",
-                                "raft.segment-size", "1MiB",
-                                "raft.keep-log", "1MiB",
-                                "raft.flush-interval", "1s")),
-                environment,
-                (message, cause) -> {
-                    throw new AssertionError(message, cause);
-                });
-        cluster.start();
+        cluster = TestCluster.builder(directory)
+                .servers(3)
+                .failover()
+                .setting("cluster.groups-per-three-nodes", String.valueOf(GROUPS))
+                .setting("security.authentication", "required")
+                .setting("cluster.secret", SECRET)
+                .setting("gateway.access-keys", KEY + ":" + SECRET)
+                .unlimited()
+                .setting("raft.segment-size", "1MiB")
+                .setting("raft.keep-log", "1MiB")
+                .setting("raft.flush-interval", "1s")
+                .start();
         try (MillraceClient client = client(0)) {
             client.admin().createStream(STREAM, 4);
             client.admin().awaitActive(STREAM, Duration.ofSeconds(60));
@@ -102,7 +91,6 @@ class ClusterIT {
     @AfterAll
     void stop() {
         cluster.close();
-        environment.close();
     }
 
     @Test

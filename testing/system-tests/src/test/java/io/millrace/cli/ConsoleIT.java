@@ -7,8 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.cli.dev.DevCertificate;
-import io.millrace.cli.dev.DevCluster;
-import io.millrace.cli.dev.DevSettings;
 import io.millrace.client.ConsumerGroup;
 import io.millrace.client.DeliveryFormat;
 import io.millrace.client.EncryptionClient;
@@ -25,16 +23,15 @@ import io.millrace.client.QueueSettings;
 import io.millrace.client.ReceiveOptions;
 import io.millrace.client.StartPosition;
 import io.millrace.client.kpl.KplAggregator;
-import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.env.Timers;
 import io.millrace.common.record.UserRecord;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.TestHandlers;
-import io.millrace.testkit.TestPorts;
-import io.millrace.testkit.TestSettings;
 import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.TestCluster;
+import io.millrace.testkit.cluster.TestClusterBuilder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -68,8 +65,6 @@ class ConsoleIT {
     private static final String ADMIN = "operator";
     private static final String SECRET = "a-secret-of-at-least-16";
     private static final int SHARDS = 4;
-    private static final int CONSOLE = 5;
-    private static final int KAFKA = 6;
     /** The one with most lines in the log. */
     private static final String BUSY_CLIENT = "66.249.73.135";
 
@@ -87,20 +82,18 @@ class ConsoleIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
-    private final SystemEnvironment environment = new SystemEnvironment();
     private final List<AutoCloseable> open = new ArrayList<>();
     private LocalIdentityProvider provider;
-    private DevCluster cluster;
+    private TestCluster cluster;
     private MillraceClient client;
     private NewAccessKey reader;
     private NewAccessKey outsider;
     private String sequence;
-    private int port;
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
-        port = TestPorts.row(DevSettings.PORTS);
-        provider = LocalIdentityProvider.start(DevCertificate.in(directory), address());
+        TestClusterBuilder builder = TestCluster.builder(directory).servers(3);
+        provider = LocalIdentityProvider.start(DevCertificate.in(directory), builder.consoleUrl());
         Map<String, String> settings = new HashMap<>(provider.settings());
         settings.put("security.oidc.client-id", "console");
         settings.put("security.oidc.client-secret", "console");
@@ -110,20 +103,7 @@ class ConsoleIT {
         settings.put("limits.shard-read-bytes", "64MiB");
         settings.put("cluster.secret", SECRET);
         settings.put("gateway.access-keys", ADMIN + ":" + SECRET);
-        cluster = new DevCluster(
-                new DevSettings(
-                        3,
-                        port,
-                        port + 3,
-                        port + CONSOLE,
-                        port + KAFKA,
-                        directory,
-                        TestSettings.withStableLeaders(settings)),
-                environment,
-                (message, cause) -> {
-                    throw new AssertionError(message, cause);
-                });
-        cluster.start();
+        cluster = builder.settings(settings).start();
         client = MillraceClient.builder()
                 .endpoints(cluster.endpoints())
                 .accessKey(ADMIN, SECRET)
@@ -201,7 +181,7 @@ class ConsoleIT {
                 .toString();
         // While the browser looks, more of the log comes in, and one client stands out.
         Iterator<String> more = Stream.generate(() -> log).flatMap(List::stream).iterator();
-        Timers.Timer timer = environment.timers().every(Duration.ofMillis(200), () -> {
+        Timers.Timer timer = cluster.environment().timers().every(Duration.ofMillis(200), () -> {
             for (int i = 0; i < 20; i++) {
                 String line = more.next();
                 producer.send(clientOf(line), bytes(line));
@@ -276,7 +256,6 @@ class ConsoleIT {
         }
         client.close();
         cluster.close();
-        environment.close();
         provider.close();
     }
 
@@ -296,7 +275,7 @@ class ConsoleIT {
     }
 
     private String address() {
-        return "http://127.0.0.1:" + (port + CONSOLE);
+        return cluster.consoleUrl();
     }
 
     private ObjectNode task() {

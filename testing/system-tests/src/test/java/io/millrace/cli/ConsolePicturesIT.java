@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.millrace.cli.dev.DevCluster;
-import io.millrace.cli.dev.DevSettings;
 import io.millrace.client.ConsumerGroup;
 import io.millrace.client.DeliveryFormat;
 import io.millrace.client.MillraceClient;
@@ -15,12 +13,11 @@ import io.millrace.client.ObjectCompression;
 import io.millrace.client.ObjectDestination;
 import io.millrace.client.Producer;
 import io.millrace.client.StartPosition;
-import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.env.Timers;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.Program;
-import io.millrace.testkit.TestPorts;
 import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.TestCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,8 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIfSystemProperty(named = "update", matches = ".*")
 class ConsolePicturesIT {
 
-    private static final int CONSOLE = 5;
-    private static final int KAFKA = 6;
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Map<String, Integer> SHARDS =
             Map.of("orders", 4, "page-views", 6, "payments", 2, "inventory", 1, "sensor-readings", 2);
@@ -58,15 +53,8 @@ class ConsolePicturesIT {
 
     @Test
     void takesTheScreenshots(@TempDir Path directory) throws Exception {
-        int port = TestPorts.row(DevSettings.PORTS);
-        try (SystemEnvironment environment = new SystemEnvironment();
-                DevCluster cluster = new DevCluster(
-                        new DevSettings(3, port, port + 3, port + CONSOLE, port + KAFKA, directory, Map.of()),
-                        environment,
-                        (message, cause) -> {
-                            throw new AssertionError(message, cause);
-                        })) {
-            cluster.start();
+        try (TestCluster cluster =
+                TestCluster.builder(directory).servers(3).failover().start()) {
             try (MillraceClient client =
                     MillraceClient.builder().endpoints(cluster.endpoints()).build()) {
                 SHARDS.forEach(client.admin()::createStream);
@@ -92,10 +80,10 @@ class ConsolePicturesIT {
                         group(client, "search-indexer", "inventory", 1));
                 Map<String, Producer> producers = new TreeMap<>();
                 SHARDS.keySet().forEach(name -> producers.put(name, client.producer(name)));
-                Timers.Timer timer = environment.timers().every(TICK, () -> tick(producers));
+                Timers.Timer timer = cluster.environment().timers().every(TICK, () -> tick(producers));
                 ObjectNode task = JsonNodeFactory.instance
                         .objectNode()
-                        .put("url", "http://127.0.0.1:" + (port + CONSOLE))
+                        .put("url", cluster.consoleUrl())
                         .put(
                                 "pictures",
                                 Path.of("../..", "docs", "images").toRealPath().toString());

@@ -2,42 +2,20 @@ package io.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.local.LocalCluster;
+import io.millrace.testkit.cluster.SharedCluster;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Every example, as it is called, against a real server; what it finds is known from the data. */
 class ExamplesIT {
 
-    private static LocalCluster server;
-
-    @TempDir
-    static Path delivered;
-
-    @BeforeAll
-    static void start() {
-        server = LocalCluster.builder()
-                .servers(1)
-                .shortLived()
-                .profile("unlimited")
-                .setting("roles", "[controller, node, delivery]")
-                .setting("delivery.allowed-hosts", "['http://127.0.0.1:*']")
-                .setting("delivery.places", "['" + delivered + "']")
-                .start();
-    }
-
-    @AfterAll
-    static void stop() {
-        server.close();
-    }
+    @SharedCluster
+    private static TestCluster server;
 
     private static List<String> run(String example, String... options) {
         CommandLine commands = MillraceCommand.commandLine("example");
@@ -63,7 +41,7 @@ class ExamplesIT {
     /** As a spreadsheet says of the shop's file. */
     @Test
     void ordersAddUpInFilesOfBothKinds() {
-        assertThat(run("orders", "--directory", delivered.toString()))
+        assertThat(run("orders", "--directory", server.delivered().toString()))
                 .contains("10,000 order lines are in stream shop-orders. The servers write them to files.")
                 .map(line -> line.replaceAll(" +", " "))
                 .contains(

@@ -3,12 +3,11 @@ package io.millrace.cli;
 import io.millrace.cli.dev.DevSettings;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.server.Server;
-import io.millrace.server.ServerContext;
 import io.millrace.server.config.ConfigLoader;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestPorts;
-import io.prometheus.client.CollectorRegistry;
+import io.millrace.testkit.cluster.TestClusterBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -169,9 +168,7 @@ final class ManualCluster implements AutoCloseable {
             ServerConfig config = ConfigLoader.load(settings(machine), Map.of());
             server = new Server(
                     config,
-                    new ServerContext(environment, new CollectorRegistry(), (message, cause) -> {
-                        throw new AssertionError(message, cause);
-                    }),
+                    TestClusterBuilder.context(environment),
                     () -> ConfigLoader.load(settings(machine), Map.of()));
             running.put(machine, server);
         }

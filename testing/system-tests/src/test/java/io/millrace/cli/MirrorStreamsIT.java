@@ -3,10 +3,7 @@ package io.millrace.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.cli.dev.DevCluster;
-import io.millrace.cli.dev.DevSettings;
 import io.millrace.client.MillraceClient;
-import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.ShardId;
@@ -30,15 +27,12 @@ import io.millrace.proto.api.v1.StartingPosition;
 import io.millrace.proto.api.v1.StreamLayout;
 import io.millrace.proto.api.v1.StreamServiceGrpc;
 import io.millrace.testkit.Await;
-import io.millrace.testkit.TestPorts;
-import io.millrace.testkit.TestSettings;
-import java.nio.file.Path;
+import io.millrace.testkit.cluster.SharedCluster;
+import io.millrace.testkit.cluster.TestCluster;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** One stream of a server copies another through the public calls, and then takes its place. */
 class MirrorStreamsIT {
@@ -46,21 +40,12 @@ class MirrorStreamsIT {
     private static final String COPY = "copy";
     private static final String OWNER = "this test";
 
+    @SharedCluster
+    private static TestCluster cluster;
+
     @Test
-    void aCopyKeepsSequenceNumbersAcrossAReshardAndTakesOver(@TempDir Path directory) throws Exception {
-        int port = TestPorts.row(DevSettings.PORTS);
-        DevSettings settings =
-                new DevSettings(1, port, port + 3, 0, port + 6, directory, TestSettings.withStableLeaders(Map.of()));
-        try (SystemEnvironment environment = new SystemEnvironment();
-                DevCluster cluster = new DevCluster(settings, environment, (message, cause) -> {
-                    throw new AssertionError(message, cause);
-                })) {
-            cluster.start();
-            try (MillraceClient client =
-                    MillraceClient.builder().endpoints(cluster.endpoints()).build()) {
-                copyAndTakeOver(client);
-            }
-        }
+    void aCopyKeepsSequenceNumbersAcrossAReshardAndTakesOver() throws Exception {
+        copyAndTakeOver(cluster.client());
     }
 
     private static void copyAndTakeOver(MillraceClient client) {

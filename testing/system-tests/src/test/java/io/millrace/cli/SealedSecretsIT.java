@@ -4,19 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.backup.BackupCommand;
 import io.millrace.cli.backup.RestoreCommand;
-import io.millrace.cli.dev.DevCluster;
-import io.millrace.cli.dev.DevSettings;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewAccessKey;
 import io.millrace.common.auth.StoredSecret;
-import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.AccessKeyInfo;
 import io.millrace.controller.restore.RestoredMetadata;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.FileSearch;
-import io.millrace.testkit.TestPorts;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,13 +33,11 @@ class SealedSecretsIT {
     @TempDir
     private Path directory;
 
-    private final SystemEnvironment environment = new SystemEnvironment();
     private final CommandLineHarness cli = new CommandLineHarness();
 
     @AfterEach
     void close() {
         cli.close();
-        environment.close();
     }
 
     @Test
@@ -50,10 +45,11 @@ class SealedSecretsIT {
         Path servers = directory.resolve("servers");
         Path backups = directory.resolve("backups");
         Map<String, String> settings = Map.of("cluster.secret", CLUSTER_SECRET, "raft.flush-interval", "1s");
-        DevSettings one = new DevSettings(1, TestPorts.row(DevSettings.PORTS), servers, settings);
+
         NewAccessKey key;
         ServerConfig config;
-        try (DevCluster cluster = new DevCluster(one, environment, SealedSecretsIT::fail)) {
+        try (TestCluster cluster =
+                TestCluster.builder(servers).settings(settings).prepare()) {
             cluster.start();
             config = cluster.config(0);
             try (MillraceClient client = client(cluster)) {
@@ -81,7 +77,7 @@ class SealedSecretsIT {
     /** Until an upgrade is final, servers of the released version may come back, and must read them. */
     @Test
     void leaveTheDiskOfAReleasedVersionWhenItsUpgradeIsFinal() throws IOException {
-        try (DevCluster cluster = ReleasedDataIT.server(Release.FIRST, directory, environment)) {
+        try (TestCluster cluster = ReleasedDataIT.server(Release.FIRST, directory)) {
             Path data = cluster.config(0).data().dir();
             AccessKeyInfo old = accessKey(data.resolve("metadata/metadata.snapshot"));
             String oldSecret = ((StoredSecret.Clear) old.secret()).secret();
@@ -132,8 +128,8 @@ class SealedSecretsIT {
                         .isTrue());
     }
 
-    private static MillraceClient client(DevCluster cluster) {
-        return MillraceClient.builder().endpoint(cluster.endpoints().get(0)).build();
+    private static MillraceClient client(TestCluster cluster) {
+        return MillraceClient.builder().endpoint(cluster.endpoint()).build();
     }
 
     private void backUp(ServerConfig server, Path to) throws IOException {
@@ -167,9 +163,5 @@ class SealedSecretsIT {
                                 server.listen().raftPort(),
                                 data))
                 .toString();
-    }
-
-    private static void fail(String message, Throwable cause) {
-        throw new AssertionError(message, cause);
     }
 }

@@ -5,16 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.connection.SdkCluster;
 import io.millrace.cli.dev.DevCertificate;
-import io.millrace.cli.dev.DevCluster;
-import io.millrace.cli.dev.DevSettings;
 import io.millrace.cli.terminal.ExitCode;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.Producer;
 import io.millrace.common.auth.CallSignature;
-import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.error.MillraceException;
-import io.millrace.testkit.TestPorts;
-import io.millrace.testkit.TestSettings;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -39,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 class TlsIT {
 
     private static final String SECRET = "another-secret";
-    private static final int CONSOLE = 5;
 
     @Test
     void storesARecordOverEncryptedConnectionsAndRefusesOthers(@TempDir Path directory) throws Exception {
@@ -50,17 +45,9 @@ class TlsIT {
         settings.put("tls.trusted-certificates", own.certificate().toString());
         settings.put("cluster.secret", "a secret of at least 16");
         settings.put("gateway.access-keys", "operator:" + SECRET);
-        int port = TestPorts.row(DevSettings.PORTS);
-        try (SystemEnvironment environment = new SystemEnvironment();
-                DevCluster cluster = new DevCluster(
-                        new DevSettings(
-                                3, port, port + 3, port + CONSOLE, directory, TestSettings.withStableLeaders(settings)),
-                        environment,
-                        (message, cause) -> {
-                            throw new AssertionError(message, cause);
-                        })) {
-            cluster.start();
-            String endpoint = cluster.endpoints().get(0);
+        try (TestCluster cluster =
+                TestCluster.builder(directory).servers(3).settings(settings).start()) {
+            String endpoint = cluster.endpoint();
             try (MillraceClient client = MillraceClient.builder()
                     .endpoint(endpoint)
                     .tls(own.certificate())
@@ -79,8 +66,10 @@ class TlsIT {
                     .build()) {
                 assertThatThrownBy(() -> plain.admin().listStreams()).isInstanceOf(MillraceException.class);
             }
-            commandsFindTheWay(directory, settings, endpoint, port);
-            assertThat(session(port + CONSOLE, own.certificate())).contains("; Secure");
+            commandsFindTheWay(
+                    directory, settings, endpoint, cluster.config(0).listen().grpcPort());
+            assertThat(session(cluster.config(0).console().port(), own.certificate()))
+                    .contains("; Secure");
         }
     }
 

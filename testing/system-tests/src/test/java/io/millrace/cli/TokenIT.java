@@ -6,17 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.cli.connection.SdkCluster;
 import io.millrace.cli.dev.DevCertificate;
-import io.millrace.cli.dev.DevCluster;
-import io.millrace.cli.dev.DevSettings;
 import io.millrace.client.IdentityDescription;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.Producer;
-import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.testkit.Needs;
-import io.millrace.testkit.TestPorts;
 import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -49,16 +46,11 @@ class TokenIT {
     void letsInWhoHasATokenAndNoFurtherThanTheGroupsMay(@TempDir Path directory) throws Exception {
         DevCertificate own = DevCertificate.in(directory);
         try (LocalIdentityProvider provider = LocalIdentityProvider.start(own);
-                SystemEnvironment environment = new SystemEnvironment();
-                DevCluster cluster = new DevCluster(
-                        new DevSettings(1, TestPorts.row(DevSettings.PORTS), directory, settings(own, provider)),
-                        environment,
-                        (message, cause) -> {
-                            throw new AssertionError(message, cause);
-                        })) {
+                TestCluster cluster = TestCluster.builder(directory)
+                        .settings(settings(own, provider))
+                        .start()) {
             provider.awaitReady();
-            cluster.start();
-            String endpoint = cluster.endpoints().get(0);
+            String endpoint = cluster.endpoint();
             try (MillraceClient operator = MillraceClient.builder()
                     .endpoint(endpoint)
                     .tls(own.certificate())

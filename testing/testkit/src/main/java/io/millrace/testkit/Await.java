@@ -1,5 +1,10 @@
 package io.millrace.testkit;
 
+import io.grpc.StatusRuntimeException;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.Retry;
+import io.millrace.common.grpc.GrpcErrors;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -8,6 +13,8 @@ import java.util.function.UnaryOperator;
 /**
  * Waits for conditions in tests; fails with what it waited for. Asks again after a few milliseconds, and less often the longer it has
  * waited: a question to a server takes processor time from what is waited for.
+ *
+ * <p>A condition that throws a retryable error, as during an election, does not hold yet. Any other error ends the wait.
  */
 public final class Await {
 
@@ -49,12 +56,48 @@ public final class Await {
             BooleanSupplier condition,
             Supplier<String> state) {
         long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
+        while (true) {
+            RuntimeException error = null;
+            try {
+                if (condition.getAsBoolean()) {
+                    return;
+                }
+            } catch (RuntimeException e) {
+                if (!isRetryable(e)) {
+                    throw e;
+                }
+                error = e;
+            }
             Duration waited = Duration.ofNanos(System.nanoTime() - start);
             if (waited.compareTo(limit) > 0) {
-                throw new AssertionError("not within " + limit.toSeconds() + " s: " + what + " " + state.get());
+                throw new AssertionError(
+                        "not within " + limit.toSeconds() + " s: " + what + " " + describe(state), error);
             }
             pause(pauses.apply(waited));
+        }
+    }
+
+    /** Clients also retry internal errors and corruption, but a test must not overlook those. */
+    private static boolean isRetryable(Throwable error) {
+        if (error instanceof MillraceException || error instanceof StatusRuntimeException) {
+            ErrorCode code = GrpcErrors.fromStatus(error).code();
+            return code.retry() != Retry.NEVER && code != ErrorCode.INTERNAL && code != ErrorCode.CORRUPT;
+        }
+        // This module does not depend on Kafka's client.
+        for (Class<?> type = error.getClass(); type != null; type = type.getSuperclass()) {
+            if (type.getName().equals("org.apache.kafka.common.errors.RetriableException")) {
+                return !error.getClass().getSimpleName().equals("CorruptRecordException");
+            }
+        }
+        Throwable cause = error.getCause();
+        return cause != null && isRetryable(cause);
+    }
+
+    private static String describe(Supplier<String> state) {
+        try {
+            return state.get();
+        } catch (RuntimeException e) {
+            return "(the state is unknown: " + e + ")";
         }
     }
 

@@ -7,8 +7,9 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A test that drives other people's programs. Where one is missing it is left out, and the build says so with the package to install. On a
- * build machine, where {@code CI=true}, a missing program that Debian has is a failure: nobody would see what is left out there.
+ * A test that drives other people's programs. Where one is missing it is left out, and the build says so with the package to install. The
+ * scripts in {@code .ci} install the programs, and make a missing one a failure: {@code -Dtools.required=packaged} does so for those
+ * that Debian has, and {@code -Dtools.required=all} for all.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)

@@ -17,10 +17,11 @@ final class NeedsCondition implements ExecutionCondition {
                 .flatMap(needs -> Stream.of(needs.value()))
                 .filter(tool -> !tool.isThere())
                 .toList();
-        if (Boolean.getBoolean("tools.required")) {
+        String required = System.getProperty("tools.required", "");
+        if (required.equals("all")) {
             require(context.getDisplayName(), missing);
         }
-        return decide(context.getDisplayName(), missing, "true".equals(System.getenv("CI")));
+        return decide(context.getDisplayName(), missing, required.equals("packaged"));
     }
 
     /** The profile {@code external-tools} exists to run these tests, so it must not pass by skipping them. */

@@ -38,7 +38,11 @@ public final class NpmPackage {
     }
 
     /** Tests that run concurrently must not install a package twice, because npm first deletes what is there. */
-    private static synchronized Path install(String name, Source source) {
+    private static Path install(String name, Source source) {
+        return ProcessLock.holding(Path.of("target", "npm", name + ".lock"), () -> installIfMissing(name, source));
+    }
+
+    private static Path installIfMissing(String name, Source source) {
         Path home = Path.of("target", "npm", name);
         try {
             Files.createDirectories(home);
@@ -53,7 +57,7 @@ public final class NpmPackage {
             try (Program npm = Program.start(
                     Path.of("target", "npm-" + name + ".log"),
                     home,
-                    List.of("npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund"))) {
+                    List.of("npm", "ci", "--ignore-scripts", "--prefer-offline", "--no-audit", "--no-fund"))) {
                 if (npm.exitCode(Duration.ofSeconds(INSTALL_SECONDS)) != 0) {
                     throw new IllegalStateException("npm ci failed" + npm.logTail());
                 }

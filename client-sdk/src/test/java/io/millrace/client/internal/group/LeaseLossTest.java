@@ -16,6 +16,7 @@ import io.millrace.client.internal.read.OneRecordFeed;
 import io.millrace.client.internal.read.ShardFeed;
 import io.millrace.client.metrics.ClientMetrics;
 import io.millrace.common.hash.HashKeyRange;
+import io.millrace.testkit.Seeds;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -40,7 +41,7 @@ import org.junit.jupiter.api.Test;
 class LeaseLossTest {
 
     private static final int SHARDS = 3;
-    private static final int SEEDS = Integer.getInteger("seeds", 200);
+    private static final int SEEDS = Seeds.count("seeds", 20, 200);
 
     private static List<Run> runs;
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.testkit.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Seeded hostile input through every conversion. {@code -Dagent.fuzz.seeds=N} makes the run longer. */
 class FlowFuzzTest {
 
-    private static final int SEEDS = Integer.getInteger("agent.fuzz.seeds", 8);
+    private static final int SEEDS = Seeds.count("agent.fuzz.seeds", 2, 8);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String START = ", \"initialPosition\": \"START_OF_FILE\", \"maxBufferAgeMillis\": 1000, ";
     private static final List<String> PIECES = List.of(

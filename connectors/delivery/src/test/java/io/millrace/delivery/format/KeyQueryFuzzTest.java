@@ -3,6 +3,7 @@ package io.millrace.delivery.format;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.query.Query;
+import io.millrace.testkit.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Any query on any payload gives keys or a short reason, and the same again. {@code -Dfuzz.seed} and {@code -Dfuzz.rounds} try more. */
 class KeyQueryFuzzTest {
 
-    private static final long SEED = Long.getLong("fuzz.seed", 1);
+    private static final long SEED = Long.getLong("fuzz.seed", Seeds.shifted(1));
     private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 4000);
     private static final List<String> SIGNATURES = Query.parse("builtins[]").results("null", 0).stream()
             .map(quoted -> quoted.replace("\"", ""))

@@ -8,6 +8,7 @@ import io.millrace.delivery.format.HostileJson;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.TestRecords;
 import io.millrace.delivery.format.UnprocessableException;
+import io.millrace.testkit.Seeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Any payload gives whole rows or a short reason, under any schema. {@code -Dfuzz.seed} and {@code -Dfuzz.rounds} try more. */
 class ParquetFuzzTest {
 
-    private static final long SEED = Long.getLong("fuzz.seed", 1);
+    private static final long SEED = Long.getLong("fuzz.seed", Seeds.shifted(1));
     private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 150);
     private static final int RECORDS = 100;
     private static final List<String> PLAIN = List.of(

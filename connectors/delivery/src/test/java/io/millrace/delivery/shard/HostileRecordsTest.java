@@ -26,6 +26,7 @@ import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.delivery.sink.Places;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.Place;
+import io.millrace.testkit.Seeds;
 import io.millrace.testkit.SimulatedEnvironment;
 import io.millrace.workers.http.Endpoint;
 import io.millrace.workers.http.EndpointAnswer;
@@ -97,7 +98,7 @@ class HostileRecordsTest {
     }
 
     static LongStream many() {
-        return LongStream.range(24, 600);
+        return LongStream.range(24, 600).map(Seeds::shifted);
     }
 
     @ParameterizedTest

@@ -16,6 +16,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.testkit.SeedSearch;
+import io.millrace.testkit.Seeds;
 import io.millrace.testkit.SimulatedEnvironment;
 import io.millrace.workers.http.Endpoint;
 import io.millrace.workers.http.EndpointAnswer;
@@ -41,6 +42,7 @@ import org.apache.iceberg.Table;
 import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.expressions.Expressions;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -53,7 +55,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class IcebergSimTest {
 
-    private static final int SEEDS = Integer.getInteger("iceberg.seeds", 8);
+    private static final int SEEDS = Seeds.count("iceberg.seeds", 2, 8);
     private static final int STEPS = 500;
     private static final int SERVERS = 3;
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -73,12 +75,13 @@ class IcebergSimTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @Tag("planted-bugs")
     void plantedBugsAreFound(Bug bug) {
         assertThat(firstFailure(bug)).isPresent();
     }
 
     private static Optional<String> firstFailure(Bug bug) {
-        return SeedSearch.firstFailure(1, SEEDS, seed -> {
+        return SeedSearch.firstFailure(Seeds.shifted(1), SEEDS, seed -> {
             try {
                 new World(seed, bug).run();
                 return Optional.empty();

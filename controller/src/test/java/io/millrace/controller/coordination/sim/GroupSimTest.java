@@ -3,10 +3,12 @@ package io.millrace.controller.coordination.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testkit.SeedSearch;
+import io.millrace.testkit.Seeds;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -29,8 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class GroupSimTest {
 
-    private static final long FIRST = Long.getLong("groups.first", 1);
-    private static final long SEEDS = Long.getLong("groups.seeds", 400);
+    private static final long FIRST = Long.getLong("groups.first", Seeds.shifted(1));
+    private static final long SEEDS = Seeds.count("groups.seeds", 20, 400);
     private static final long SEEDS_TO_FIND_A_BUG = 300;
     private static final long SEEDS_THAT_SHOW_EVERYTHING = 300;
 
@@ -70,6 +72,7 @@ class GroupSimTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @Tag("planted-bugs")
     void plantedBugIsFound(PlantedBug bug) {
         Optional<Failure> found = SeedSearch.firstFailure(1, SEEDS_TO_FIND_A_BUG, seed -> run(seed, bug));
         assertThat(found)

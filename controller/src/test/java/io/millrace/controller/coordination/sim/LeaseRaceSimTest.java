@@ -2,6 +2,7 @@ package io.millrace.controller.coordination.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testkit.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +21,7 @@ class LeaseRaceSimTest {
     @Tag("long")
     void oneWriterWinsEachOfAHundredThousandRounds() {
         for (long seed = 2; seed < 202; seed++) {
-            race(seed);
+            race(Seeds.shifted(seed));
         }
     }
 

@@ -8,6 +8,7 @@ import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.kafkastate.GroupException;
 import io.millrace.proto.storage.v1.TransactionCommand;
 import io.millrace.proto.storage.v1.TransactionState;
+import io.millrace.testkit.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,6 +19,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -26,7 +28,7 @@ import org.junit.jupiter.api.Test;
  * each number. In the end, each group has exactly the records below the committed offset, once each.
  */
 class TransactionHistoriesTest {
-    private static final int SEEDS = 60;
+    private static final int SEEDS = Seeds.count("transactions.seeds", 10, 60);
     private static final int EVENTS = 3_000;
 
     private enum Bug {
@@ -41,6 +43,7 @@ class TransactionHistoriesTest {
     }
 
     @Test
+    @Tag("planted-bugs")
     void plantedBugsAreFound() {
         for (Bug bug : List.of(Bug.IGNORES_REQUEST_ORDER, Bug.COMPLETES_WITHOUT_GROUPS)) {
             assertThatThrownBy(() -> run(bug), "%s", bug)

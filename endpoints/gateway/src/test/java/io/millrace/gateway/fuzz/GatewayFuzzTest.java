@@ -13,6 +13,7 @@ import io.millrace.gateway.model.OperationModel;
 import io.millrace.gateway.model.ServiceModel;
 import io.millrace.gateway.operation.EventSink;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.Seeds;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.ResourceLeakDetector;
 import java.io.IOException;
@@ -40,7 +41,7 @@ import org.junit.jupiter.api.Timeout;
 class GatewayFuzzTest {
 
     private static final int REQUESTS = Integer.getInteger("fuzz.requests", 4_000);
-    private static final long SEED = Long.getLong("fuzz.seed", 20131202);
+    private static final long SEED = Long.getLong("fuzz.seed", Seeds.shifted(20131202));
     private static final int CLIENTS = 4;
     private static final int SLOW = REQUESTS / 80;
     /** Of the process, after all that the JIT and pools take at first. */

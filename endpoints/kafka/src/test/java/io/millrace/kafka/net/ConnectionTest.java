@@ -11,6 +11,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.kafka.metadata.MetadataHandlers;
 import io.millrace.kafka.metadata.TopicDirectory;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -44,6 +45,7 @@ import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,6 +54,11 @@ class ConnectionTest {
 
     private final TestPort port = new TestPort();
     private final EmbeddedChannel channel = port.connect();
+
+    @AfterEach
+    void close() {
+        port.close();
+    }
 
     @Test
     void writesStartTogetherAndAreAnsweredInOrderWhileOtherRequestsWait() {
@@ -353,6 +360,7 @@ class ConnectionTest {
         MetadataResponseData response = receive(client, ApiKeys.METADATA, 12, 0);
         assertThat(response.brokers().find(0).host()).isEqualTo("n1");
         assertThat(response.topics().find("t").errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
+        old.close();
     }
 
     @Test
@@ -417,7 +425,9 @@ class ConnectionTest {
                         .array());
         send(channel, frame(new MetadataRequestData(), 12, 0));
 
-        assertThat(ByteBufUtil.getBytes(channel.readOutbound())).containsExactly(0, 0, 0, 0);
+        ByteBuf response = channel.readOutbound();
+        assertThat(ByteBufUtil.getBytes(response)).containsExactly(0, 0, 0, 0);
+        response.release();
         assertThat(port.started.get(0).context().caller().getPrincipal()).isEqualTo("user/alice");
     }
 

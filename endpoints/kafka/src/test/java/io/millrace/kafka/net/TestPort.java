@@ -45,7 +45,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 
 /** Connections without sockets, with simulated time, one access key, and handlers that a test completes. */
-final class TestPort implements Authenticator {
+final class TestPort implements Authenticator, AutoCloseable {
 
     static final int MAX_REQUEST_BYTES = 1 << 20;
 
@@ -56,6 +56,8 @@ final class TestPort implements Authenticator {
 
     boolean anonymous = true;
     int featureLevel = FeatureLevels.TOPICS;
+
+    private final List<EmbeddedChannel> channels = new ArrayList<>();
 
     record Started(RequestContext context, ApiMessage request, CompletableFuture<ApiMessage> response) {}
 
@@ -104,11 +106,18 @@ final class TestPort implements Authenticator {
 
     EmbeddedChannel connect(InetAddress from) {
         EmbeddedChannel channel = new EmbeddedChannel();
+        channels.add(channel);
         channel.freezeTime();
         channel.pipeline()
                 .addLast(new Connection(shared, "default", channel, from))
                 .fireChannelActive();
         return channel;
+    }
+
+    /** Closes the connections, and releases the responses that the test has not read. */
+    @Override
+    public void close() {
+        channels.forEach(EmbeddedChannel::finishAndReleaseAll);
     }
 
     void pass(Duration time, EmbeddedChannel channel) {

@@ -16,6 +16,7 @@ import io.millrace.common.schema.Schema;
 import io.millrace.formats.column.SubjectColumns;
 import io.millrace.formats.schema.AvroSchema;
 import io.millrace.formats.schema.ProtobufSchema;
+import io.millrace.testkit.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -269,7 +270,7 @@ class RecordFormatsTest {
     void mutatedRecordsGiveJsonOrABadRecord() throws BadRecordException {
         List<byte[]> seeds = List.of(
                 schemas.encode(order, ORDER_JSON), schemas.encode(sale, SALE_JSON), schemas.encode(click, CLICK_JSON));
-        Random random = new Random(Long.getLong("fuzz.seed", 1));
+        Random random = new Random(Long.getLong("fuzz.seed", Seeds.shifted(1)));
         int rounds = Integer.getInteger("fuzz.rounds", 30_000);
         int decoded = 0;
         for (int i = 0; i < rounds; i++) {
@@ -288,7 +289,7 @@ class RecordFormatsTest {
 
     @Test
     void mutatedJsonGivesARecordThatDecodesOrABadRecord() throws BadRecordException {
-        Random random = new Random(Long.getLong("fuzz.seed", 1));
+        Random random = new Random(Long.getLong("fuzz.seed", Seeds.shifted(1)));
         List<RecordEncoder> encoders = List.of(
                 new RecordEncoder(order, schemas.parsed(order), ""), new RecordEncoder(sale, schemas.parsed(sale), ""));
         int encoded = 0;

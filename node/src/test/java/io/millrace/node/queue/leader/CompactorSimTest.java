@@ -10,6 +10,7 @@ import io.millrace.proto.api.v1.NewMessage;
 import io.millrace.proto.api.v1.QueueMessage;
 import io.millrace.proto.api.v1.StartMoveTaskRequest;
 import io.millrace.testkit.SeedSearch;
+import io.millrace.testkit.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,20 +27,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Compaction frees the blocks of deleted messages, and no others. */
 class CompactorSimTest {
 
-    private static final int SEEDS = Integer.getInteger("queue-sim.seeds", 100);
+    private static final int SEEDS = Seeds.count("queue-sim.seeds", 10, 100);
     private static final String PADDING = " ".repeat(1000);
 
     private final QueueCalls calls = new QueueCalls(1, PlantedBug.NONE);
 
     @Test
     void noMessageIsLostWhileLeadersFail() {
-        assertThat(SeedSearch.firstFailure(0, SEEDS, seed -> lost(seed, PlantedBug.NONE)))
+        assertThat(SeedSearch.firstFailure(Seeds.shifted(0), SEEDS, seed -> lost(seed, PlantedBug.NONE)))
                 .isEmpty();
     }
 
     @Test
+    @Tag("planted-bugs")
     void findsAReplacementThatDropsANeededBlock() {
-        assertThat(SeedSearch.firstFailure(0, SEEDS, seed -> lost(seed, PlantedBug.COMPACTION_DROPS_A_BLOCK)))
+        assertThat(SeedSearch.firstFailure(
+                        Seeds.shifted(0), SEEDS, seed -> lost(seed, PlantedBug.COMPACTION_DROPS_A_BLOCK)))
                 .isPresent();
     }
 

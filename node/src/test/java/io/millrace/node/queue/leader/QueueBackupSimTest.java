@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.common.env.RandomSource;
 import io.millrace.proto.api.v1.StartMoveTaskRequest;
 import io.millrace.testkit.SeedSearch;
+import io.millrace.testkit.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,22 +15,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A backup copies two queues at different moments, while messages move back and forth between them and leaders fail. */
 class QueueBackupSimTest {
 
-    private static final int SEEDS = Integer.getInteger("queue-sim.seeds", 100);
+    private static final int SEEDS = Seeds.count("queue-sim.seeds", 10, 100);
 
     @Test
     void everyMessageIsInOneOfTheRestoredQueues() {
-        assertThat(SeedSearch.firstFailure(0, SEEDS, seed -> lost(seed, PlantedBug.NONE)))
+        assertThat(SeedSearch.firstFailure(Seeds.shifted(0), SEEDS, seed -> lost(seed, PlantedBug.NONE)))
                 .isEmpty();
     }
 
     @Test
+    @Tag("planted-bugs")
     void findsAQueueThatForgetsItsMoves() {
-        assertThat(SeedSearch.firstFailure(0, SEEDS, seed -> lost(seed, PlantedBug.MOVES_ARE_FORGOTTEN)))
+        assertThat(SeedSearch.firstFailure(Seeds.shifted(0), SEEDS, seed -> lost(seed, PlantedBug.MOVES_ARE_FORGOTTEN)))
                 .isPresent();
     }
 

@@ -10,6 +10,7 @@ import io.millrace.proto.api.v1.ReceiveMessagesRequest;
 import io.millrace.proto.api.v1.StartMoveTaskRequest;
 import io.millrace.proto.internal.v1.TransferMessagesRequest;
 import io.millrace.testkit.SeedSearch;
+import io.millrace.testkit.Seeds;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.time.Duration;
 import java.util.Collections;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,13 +29,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The real leader code and state machine in simulated time. {@code -Dqueue-sim.seeds=5000} searches longer. */
 class QueueSimTest {
 
-    private static final int SEEDS = Integer.getInteger("queue-sim.seeds", 100);
+    private static final int SEEDS = Seeds.count("queue-sim.seeds", 10, 100);
 
     @ParameterizedTest
     @EnumSource
     void keepsItsPromises(QueueWorld.Kind kind) {
         assertThat(SeedSearch.firstFailure(
-                        0,
+                        Seeds.shifted(0),
                         SEEDS,
                         seed -> new QueueWorld(seed, kind, PlantedBug.NONE)
                                 .run().stream().findFirst().map(violation -> "seed " + seed + ": " + violation)))
@@ -51,6 +53,7 @@ class QueueSimTest {
         "LINEAGE_IS_IGNORED, ORDERED_OVER_A_STREAM, out of order",
         "FAILED_MOVE_COUNTS_AS_DONE, WITH_A_DEAD_LETTER_QUEUE, lost"
     })
+    @Tag("planted-bugs")
     void findsAPlantedBug(PlantedBug bug, QueueWorld.Kind kind, String symptom) {
         assertThat(SeedSearch.firstFailure(
                         0,

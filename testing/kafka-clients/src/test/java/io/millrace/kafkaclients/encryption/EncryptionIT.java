@@ -1,19 +1,21 @@
 package io.millrace.kafkaclients.encryption;
 
-import static io.millrace.kafkaclients.encryption.EncryptedCluster.SECRET;
-import static io.millrace.kafkaclients.encryption.EncryptedCluster.TIMEOUT;
-import static io.millrace.kafkaclients.encryption.EncryptedCluster.errorOf;
-import static io.millrace.kafkaclients.encryption.EncryptedCluster.filesWith;
+import static io.millrace.cli.Commands.millrace;
+import static io.millrace.testkit.FileSearch.filesWith;
+import static io.millrace.testkit.cluster.KinesisRequests.errorOf;
+import static io.millrace.testkit.cluster.TestCluster.SECRET;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.cli.Commands;
 import io.millrace.client.EncryptionStatus;
 import io.millrace.client.Producer;
 import io.millrace.client.ReaderOptions;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -65,39 +67,46 @@ class EncryptionIT {
                 "1s");
         List<String> orders = new ArrayList<>();
         List<String> clicks = marked("kafka");
-        try (EncryptedCluster cluster = new EncryptedCluster(3, directory.resolve("data"), settings)) {
-            cluster.create("plain");
-            cluster.put("plain", VISIBLE);
-            cluster.create("orders");
-            cluster.start("orders", "arn:aws:kms:us-east-1:000000000000:key/any");
-            try (Admin admin = cluster.kafka.admin(Map.of())) {
+        try (TestCluster cluster = TestCluster.builder(directory.resolve("data"))
+                .servers(3)
+                .unlimited()
+                .failover()
+                .settings(settings)
+                .start()) {
+            cluster.streams().create("plain");
+            cluster.kinesis().put("plain", VISIBLE);
+            cluster.streams().create("orders");
+            cluster.kinesis().startEncryption("orders", "arn:aws:kms:us-east-1:000000000000:key/any");
+            try (Admin admin = cluster.kafka().admin(Map.of())) {
                 admin.createTopics(List.of(new NewTopic("clicks", 1, (short) 3)))
                         .all()
                         .get();
             }
-            assertThat(cluster.millrace("stream", "encrypt", "clicks")).startsWith("0: ");
+            assertThat(millrace(cluster, "stream", "encrypt", "clicks")).startsWith("0: ");
 
             orders.addAll(putThroughTheSdk(cluster));
-            assertThat(cluster.millrace("stream", "split", "orders", "0")).startsWith("0: ");
-            assertThat(cluster.millrace("encryption", "rotate")).startsWith("0: ");
+            assertThat(millrace(cluster, "stream", "split", "orders", "0")).startsWith("0: ");
+            assertThat(millrace(cluster, "encryption", "rotate")).startsWith("0: ");
             orders.addAll(putThroughKinesis(cluster));
-            try (KafkaProducer<String, String> producer = cluster.kafka.producer(Map.of())) {
+            try (KafkaProducer<String, String> producer = cluster.kafka().producer(Map.of())) {
                 clicks.forEach(text -> producer.send(new ProducerRecord<>("clicks", text, text)));
             }
 
-            cluster.kafka.servers().stop(2);
-            FileTree.delete(cluster.kafka.config(2).data().dir());
-            cluster.kafka.servers().restart(2);
-            cluster.kafka.servers().awaitReady();
-            assertThat(cluster.millrace("cluster", "can-stop", "dev-1", "--wait"))
+            cluster.stop(2);
+            FileTree.delete(cluster.config(2).data().dir());
+            cluster.restart(2);
+            cluster.awaitReady();
+            assertThat(millrace(cluster, "cluster", "can-stop", "dev-1", "--wait"))
                     .startsWith("0: ");
 
-            assertThat(cluster.read("orders", ReaderOptions.polling()).stream().sorted())
+            assertThat(cluster.streams().texts("orders", ReaderOptions.polling()).stream()
+                            .sorted())
                     .isEqualTo(orders.stream().sorted().toList());
-            assertThat(cluster.read("clicks", ReaderOptions.subscribed())).isEqualTo(clicks);
+            assertThat(cluster.streams().texts("clicks", ReaderOptions.subscribed()))
+                    .isEqualTo(clicks);
             assertThat(consume(cluster, "clicks")).isEqualTo(clicks);
             assertThat(consume(cluster, "orders")).as("the first partition").isNotEmpty();
-            assertThat(cluster.get("clicks"))
+            assertThat(cluster.kinesis().get("clicks"))
                     .as("Kinesis reads what Kafka wrote")
                     .startsWith(clicks.get(0) + "*");
             backUpAndRestore(cluster);
@@ -107,71 +116,85 @@ class EncryptionIT {
                 .as("the search works")
                 .isNotEmpty();
 
-        try (EncryptedCluster restored = new EncryptedCluster(3, directory.resolve("restored"), settings)) {
-            assertThat(restored.read("orders", ReaderOptions.polling()))
+        try (TestCluster restored = TestCluster.builder(directory.resolve("restored"))
+                .servers(3)
+                .unlimited()
+                .failover()
+                .settings(settings)
+                .start()) {
+            assertThat(restored.streams().texts("orders", ReaderOptions.polling()))
                     .hasSameSizeAs(orders)
                     .allMatch(text -> text.startsWith(MARKER));
-            assertThat(restored.put("orders", "later")).isTrue();
+            assertThat(restored.kinesis().put("orders", "later")).isTrue();
         }
     }
 
     @Test
     void aStreamNeedsOnePassphraseAtATimeAndNeverServesChangedCiphertext() throws Exception {
-        try (EncryptedCluster cluster = single(OLD)) {
-            cluster.create("plain");
-            cluster.create("mixed");
-            assertThat(cluster.put("mixed", "before")).isFalse();
-            cluster.start("mixed", "alias/aws/kinesis");
-            assertThat(cluster.put("mixed", "during")).isTrue();
-            cluster.kinesis.stopStreamEncryption(
-                    r -> r.streamName("mixed").encryptionType("KMS").keyId("alias/aws/kinesis"));
-            assertThat(cluster.put("mixed", "after")).isFalse();
-            assertThat(cluster.get("mixed")).containsExactly("before", "during*", "after");
-            cluster.start("mixed", "alias/other");
+        try (TestCluster cluster = single(OLD)) {
+            cluster.streams().create("plain");
+            cluster.streams().create("mixed");
+            assertThat(cluster.kinesis().put("mixed", "before")).isFalse();
+            cluster.kinesis().startEncryption("mixed", "alias/aws/kinesis");
+            assertThat(cluster.kinesis().put("mixed", "during")).isTrue();
+            cluster.kinesis()
+                    .sdk()
+                    .stopStreamEncryption(
+                            r -> r.streamName("mixed").encryptionType("KMS").keyId("alias/aws/kinesis"));
+            assertThat(cluster.kinesis().put("mixed", "after")).isFalse();
+            assertThat(cluster.kinesis().get("mixed")).containsExactly("before", "during*", "after");
+            cluster.kinesis().startEncryption("mixed", "alias/other");
         }
-        try (EncryptedCluster cluster = single(NEW)) {
-            assertThat(errorOf(() -> cluster.get("mixed"))).isEqualTo("KMSNotFoundException");
-            assertThatThrownBy(() -> cluster.put("mixed", "rejected")).hasMessageContaining("encryption.keyring");
+        try (TestCluster cluster = single(NEW)) {
+            assertThat(errorOf(() -> cluster.kinesis().get("mixed"))).isEqualTo("KMSNotFoundException");
+            assertThatThrownBy(() -> cluster.kinesis().put("mixed", "rejected"))
+                    .hasMessageContaining("encryption.keyring");
             assertThat(cluster.metrics(0)).contains("millrace_streams_without_data_key 1.0");
-            cluster.put("plain", "works");
-            assertThat(cluster.get("plain")).containsExactly("works");
+            cluster.kinesis().put("plain", "works");
+            assertThat(cluster.kinesis().get("plain")).containsExactly("works");
         }
-        try (EncryptedCluster cluster = single(NEW + "," + OLD)) {
-            assertThat(cluster.millrace("encryption", "rotate"))
+        try (TestCluster cluster = single(NEW + "," + OLD)) {
+            assertThat(millrace(cluster, "encryption", "rotate"))
                     .startsWith("0: ")
                     .contains("keyring:alias/other@");
         }
-        try (EncryptedCluster cluster = single(NEW)) {
-            assertThat(cluster.get("mixed")).containsExactly("before", "during*", "after");
+        try (TestCluster cluster = single(NEW)) {
+            assertThat(cluster.kinesis().get("mixed")).containsExactly("before", "during*", "after");
         }
         assertThat(tamperWithEncryptedBlocks()).isPositive();
-        try (EncryptedCluster cluster = single(NEW)) {
-            assertThatThrownBy(() -> cluster.get("mixed")).hasMessageContaining("ciphertext was changed");
+        try (TestCluster cluster = single(NEW)) {
+            assertThatThrownBy(() -> cluster.kinesis().get("mixed")).hasMessageContaining("ciphertext was changed");
         }
     }
 
     @Test
     void aSettingEncryptsEveryKindOfNewStream() throws Exception {
-        try (EncryptedCluster cluster =
-                new EncryptedCluster(1, directory, Map.of("encryption.encrypt-new-streams", "true"))) {
-            cluster.create("stream");
-            assertThat(cluster.put("stream", MARKER)).isTrue();
-            try (KafkaProducer<String, String> producer = cluster.kafka.producer(Map.of())) {
+        try (TestCluster cluster = TestCluster.builder(directory)
+                .unlimited()
+                .setting("encryption.encrypt-new-streams", "true")
+                .start()) {
+            cluster.streams().create("stream");
+            assertThat(cluster.kinesis().put("stream", MARKER)).isTrue();
+            try (KafkaProducer<String, String> producer = cluster.kafka().producer(Map.of())) {
                 producer.send(new ProducerRecord<>("topic", MARKER, MARKER)).get();
             }
             String queue = "\"QueueUrl\": \"http://localhost/000000000000/jobs.fifo\"";
-            cluster.call(
-                    "AmazonSQS.CreateQueue",
-                    "{\"QueueName\": \"jobs.fifo\", \"Attributes\": {\"FifoQueue\": \"true\"}}");
-            cluster.call(
-                    "AmazonSQS.SetQueueAttributes", "{" + queue + ", \"Attributes\": {\"VisibilityTimeout\": \"5\"}}");
-            cluster.call(
-                    "AmazonSQS.SendMessage",
-                    "{%1$s, \"MessageBody\": \"%2$s\", \"MessageGroupId\": \"%2$s\", \"MessageDeduplicationId\": \"%2$s\"}"
-                            .formatted(queue, MARKER));
-            assertThat(cluster.call("AmazonSQS.ReceiveMessage", "{" + queue + "}"))
+            cluster.kinesis()
+                    .call(
+                            "AmazonSQS.CreateQueue",
+                            "{\"QueueName\": \"jobs.fifo\", \"Attributes\": {\"FifoQueue\": \"true\"}}");
+            cluster.kinesis()
+                    .call(
+                            "AmazonSQS.SetQueueAttributes",
+                            "{" + queue + ", \"Attributes\": {\"VisibilityTimeout\": \"5\"}}");
+            cluster.kinesis()
+                    .call(
+                            "AmazonSQS.SendMessage",
+                            "{%1$s, \"MessageBody\": \"%2$s\", \"MessageGroupId\": \"%2$s\", \"MessageDeduplicationId\": \"%2$s\"}"
+                                    .formatted(queue, MARKER));
+            assertThat(cluster.kinesis().call("AmazonSQS.ReceiveMessage", "{" + queue + "}"))
                     .contains(MARKER);
-            assertThat(cluster.client.encryption().status().streams())
+            assertThat(cluster.client().encryption().status().streams())
                     .hasSize(3)
                     .allMatch(EncryptionStatus.Stream::encrypted);
         }
@@ -180,13 +203,13 @@ class EncryptionIT {
 
     @Test
     void firehoseEncryptsDirectPuts() {
-        try (EncryptedCluster cluster = new EncryptedCluster(1, directory, Map.of())) {
+        try (TestCluster cluster = TestCluster.builder(directory).unlimited().start()) {
             String name = "{\"DeliveryStreamName\": \"logs\"";
             String put = name + ", \"Record\": {\"Data\": \"YQ==\"}}";
             assertThat(firehose(cluster, "CreateDeliveryStream", name + """
                     , "DeliveryStreamEncryptionConfigurationInput": {"KeyType": "AWS_OWNED_CMK"},
                       "S3DestinationConfiguration": {"BucketARN": "arn:aws:s3:::logs", "RoleARN": "arn:aws:iam::000000000000:role/r"}}""")).contains("DeliveryStreamARN");
-            cluster.client.admin().awaitActive("firehose.logs", TIMEOUT);
+            cluster.client().admin().awaitActive("firehose.logs", Await.LIMIT);
             assertThat(firehose(cluster, "DescribeDeliveryStream", name + "}")).contains("ENABLED", "AWS_OWNED_CMK");
             assertThat(firehose(cluster, "PutRecord", put)).contains("\"Encrypted\":true");
 
@@ -208,20 +231,23 @@ class EncryptionIT {
 
     @Test
     void aClusterWithoutAPassphraseSaysSo() {
-        try (EncryptedCluster cluster = single("")) {
-            cluster.create("orders");
-            assertThatThrownBy(() -> cluster.start("orders", "alias/aws/kinesis"))
+        try (TestCluster cluster = single("")) {
+            cluster.streams().create("orders");
+            assertThatThrownBy(() -> cluster.kinesis().startEncryption("orders", "alias/aws/kinesis"))
                     .hasMessageContaining("Set encryption.keyring");
-            assertThat(cluster.put("orders", "plain")).isFalse();
+            assertThat(cluster.kinesis().put("orders", "plain")).isFalse();
         }
     }
 
-    private EncryptedCluster single(String keyring) {
-        return new EncryptedCluster(1, directory, Map.of("encryption.keyring", keyring));
+    private TestCluster single(String keyring) {
+        return TestCluster.builder(directory)
+                .unlimited()
+                .setting("encryption.keyring", keyring)
+                .start();
     }
 
-    private static String firehose(EncryptedCluster cluster, String operation, String body) {
-        return cluster.call("Firehose_20150804." + operation, body);
+    private static String firehose(TestCluster cluster, String operation, String body) {
+        return cluster.kinesis().call("Firehose_20150804." + operation, body);
     }
 
     private static List<String> marked(String protocol) {
@@ -230,9 +256,9 @@ class EncryptionIT {
                 .toList();
     }
 
-    private static List<String> putThroughTheSdk(EncryptedCluster cluster) {
+    private static List<String> putThroughTheSdk(TestCluster cluster) {
         List<String> texts = marked("sdk");
-        try (Producer producer = cluster.client.producer("orders")) {
+        try (Producer producer = cluster.client().producer("orders")) {
             texts.stream()
                     .map(text -> producer.send(text, text.getBytes(UTF_8)))
                     .toList()
@@ -241,7 +267,7 @@ class EncryptionIT {
         return texts;
     }
 
-    private static List<String> putThroughKinesis(EncryptedCluster cluster) {
+    private static List<String> putThroughKinesis(TestCluster cluster) {
         List<String> texts = marked("kinesis");
         for (int from = 0; from < RECORDS; from += 500) {
             List<PutRecordsRequestEntry> entries = texts.subList(from, from + 500).stream()
@@ -250,7 +276,8 @@ class EncryptionIT {
                             .data(SdkBytes.fromUtf8String(text))
                             .build())
                     .toList();
-            assertThat(cluster.kinesis
+            assertThat(cluster.kinesis()
+                            .sdk()
                             .putRecords(r -> r.streamName("orders").records(entries))
                             .failedRecordCount())
                     .isZero();
@@ -258,10 +285,10 @@ class EncryptionIT {
         return texts;
     }
 
-    private static List<String> consume(EncryptedCluster cluster, String topic) {
+    private static List<String> consume(TestCluster cluster, String topic) {
         TopicPartition partition = new TopicPartition(topic, 0);
         List<String> values = new ArrayList<>();
-        try (KafkaConsumer<String, String> consumer = cluster.kafka.consumer(Map.of())) {
+        try (KafkaConsumer<String, String> consumer = cluster.kafka().consumer(Map.of())) {
             consumer.assign(List.of(partition));
             long end = consumer.endOffsets(List.of(partition)).get(partition);
             Await.until("the partition is read", () -> {
@@ -273,9 +300,9 @@ class EncryptionIT {
     }
 
     /** The commands get no passphrase other than the cluster's secret, with which they authenticate. */
-    private void backUpAndRestore(EncryptedCluster cluster) throws IOException {
+    private void backUpAndRestore(TestCluster cluster) throws IOException {
         String backups = directory.resolve("backups").toString();
-        String controllers = cluster.kafka.config(0).cluster().controllers().stream()
+        String controllers = cluster.config(0).cluster().controllers().stream()
                 .map(Object::toString)
                 .collect(Collectors.joining(","));
         for (int server = 1; server <= 3; server++) {
@@ -286,10 +313,10 @@ class EncryptionIT {
                                             server, directory.resolve("restored/dev-" + server), SECRET, controllers))
                     .toString();
             if (server == 1) {
-                assertThat(EncryptedCluster.run("cluster", "backup", "--config", settings, "--to", backups))
+                assertThat(Commands.run("cluster", "backup", "--config", settings, "--to", backups))
                         .startsWith("0: ");
             }
-            assertThat(EncryptedCluster.run("cluster", "restore", "--config", settings, "--from", backups))
+            assertThat(Commands.run("cluster", "restore", "--config", settings, "--from", backups))
                     .startsWith("0: ");
         }
     }

@@ -1,5 +1,6 @@
 package io.millrace.kafkaclients.encryption;
 
+import static io.millrace.cli.Commands.millrace;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,6 +15,9 @@ import io.millrace.client.Producer;
 import io.millrace.client.StartPosition;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.FakeVault;
+import io.millrace.testkit.FileSearch;
+import io.millrace.testkit.cluster.KinesisRequests;
+import io.millrace.testkit.cluster.TestCluster;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -42,59 +46,65 @@ class KeyOutageIT {
     @Test
     void aRollingRestartStopsAtTheFirstServerWithoutKeys() throws Exception {
         try (FakeVault vault = new FakeVault("millrace");
-                EncryptedCluster cluster = new EncryptedCluster(
-                        3, directory.resolve("data"), vault.settings(directory.resolve("token")))) {
-            cluster.create("orders");
-            cluster.start("orders", "alias/aws/kinesis");
-            cluster.put("orders", "before");
+                TestCluster cluster = TestCluster.builder(directory.resolve("data"))
+                        .servers(3)
+                        .unlimited()
+                        .failover()
+                        .settings(vault.settings(directory.resolve("token")))
+                        .start()) {
+            cluster.streams().create("orders");
+            cluster.kinesis().startEncryption("orders", "alias/aws/kinesis");
+            cluster.kinesis().put("orders", "before");
 
             vault.sealed = true;
             restart(cluster, 0);
             Await.until(
                     "the status names the server",
-                    () -> cluster.millrace("cluster", "status").contains("Vault is sealed"),
-                    () -> cluster.millrace("cluster", "status"));
-            assertThat(cluster.millrace("cluster", "status"))
+                    () -> millrace(cluster, "cluster", "status").contains("Vault is sealed"),
+                    () -> millrace(cluster, "cluster", "status"));
+            assertThat(millrace(cluster, "cluster", "status"))
                     .startsWith("1: ")
                     .contains("Node dev-1 lacks data keys of stream orders");
             assertThat(cluster.readiness(0)).contains("not ready", "data keys of stream orders");
-            assertThat(cluster.millrace("cluster", "can-stop", "dev-2"))
+            assertThat(millrace(cluster, "cluster", "can-stop", "dev-2"))
                     .startsWith("1: ")
                     .contains("dev-1 lacks data keys of stream orders");
 
             restart(cluster, 1);
             Await.until("the last server with keys leads", () -> leaderPort(cluster) == kafkaPort(cluster, 2));
-            cluster.client.put("orders", "key", "during".getBytes(UTF_8));
+            cluster.client().put("orders", "key", "during".getBytes(UTF_8));
 
             restart(cluster, 2);
             // No server can do better, and the other streams need the servers to be ready.
-            cluster.kafka.servers().awaitReady();
-            assertThat(cluster.millrace("cluster", "status")).startsWith("1: ");
+            cluster.awaitReady();
+            assertThat(millrace(cluster, "cluster", "status")).startsWith("1: ");
 
             vault.sealed = false;
             Await.until(
                     "the cluster has recovered",
-                    () -> cluster.millrace("cluster", "status").startsWith("0: "));
-            assertThat(cluster.get("orders")).containsExactly("before*", "during*");
+                    () -> millrace(cluster, "cluster", "status").startsWith("0: "));
+            assertThat(cluster.kinesis().get("orders")).containsExactly("before*", "during*");
         }
     }
 
     @Test
     void kafkaProducersGetAStorageError() throws Exception {
         try (FakeVault vault = new FakeVault("millrace");
-                EncryptedCluster cluster = new EncryptedCluster(
-                        1, directory.resolve("data"), vault.settings(directory.resolve("token")))) {
-            cluster.create("orders");
-            cluster.start("orders", "alias/aws/kinesis");
-            try (KafkaProducer<String, String> producer = cluster.kafka.producer(Map.of())) {
+                TestCluster cluster = TestCluster.builder(directory.resolve("data"))
+                        .unlimited()
+                        .settings(vault.settings(directory.resolve("token")))
+                        .start()) {
+            cluster.streams().create("orders");
+            cluster.kinesis().startEncryption("orders", "alias/aws/kinesis");
+            try (KafkaProducer<String, String> producer = cluster.kafka().producer(Map.of())) {
                 producer.send(new ProducerRecord<>("orders", "before")).get();
             }
             vault.sealed = true;
             restart(cluster, 0);
-            cluster.kafka.servers().awaitReady();
+            cluster.awaitReady();
 
             try (KafkaProducer<String, String> producer =
-                    cluster.kafka.producer(Map.of("retries", "0", "enable.idempotence", "false"))) {
+                    cluster.kafka().producer(Map.of("retries", "0", "enable.idempotence", "false"))) {
                 assertThatThrownBy(() -> producer.send(new ProducerRecord<>("orders", "rejected"))
                                 .get())
                         .hasCauseInstanceOf(KafkaStorageException.class);
@@ -110,23 +120,26 @@ class KeyOutageIT {
             Map<String, String> settings = new HashMap<>(vault.settings(directory.resolve("token")));
             settings.putAll(
                     Map.of("tier.place", tier.toString(), "tier.local-retention", "1s", "retention.interval", "1s"));
-            try (EncryptedCluster cluster = new EncryptedCluster(1, directory.resolve("data"), settings);
-                    var producer = cluster.kafka.producer(
-                            Map.of("transactional.id", "billing", "transaction.timeout.ms", 600_000))) {
-                cluster.create("orders");
-                cluster.start("orders", "alias/aws/kinesis");
+            try (TestCluster cluster = TestCluster.builder(directory.resolve("data"))
+                            .unlimited()
+                            .settings(settings)
+                            .start();
+                    var producer = cluster.kafka()
+                            .producer(Map.of("transactional.id", "billing", "transaction.timeout.ms", 600_000))) {
+                cluster.streams().create("orders");
+                cluster.kinesis().startEncryption("orders", "alias/aws/kinesis");
                 producer.initTransactions();
                 producer.beginTransaction();
                 producer.send(new ProducerRecord<>("orders", "secret")).get();
                 vault.sealed = true;
                 restart(cluster, 0);
-                cluster.kafka.servers().awaitReady();
+                cluster.awaitReady();
 
                 producer.commitTransaction();
                 Await.until(
                         "the report of the upload",
-                        () -> cluster.millrace("cluster", "status").contains("upload of"));
-                assertThat(EncryptedCluster.errorOf(() -> cluster.get("orders")))
+                        () -> millrace(cluster, "cluster", "status").contains("upload of"));
+                assertThat(KinesisRequests.errorOf(() -> cluster.kinesis().get("orders")))
                         .isNotEqualTo("none");
 
                 vault.sealed = false;
@@ -137,12 +150,12 @@ class KeyOutageIT {
                                 .anyMatch(line -> line.matches("millrace_tier_uploaded_bytes_total [1-9].*")));
                 Await.until(
                         "the key",
-                        () -> EncryptedCluster.errorOf(() -> cluster.get("orders"))
+                        () -> KinesisRequests.errorOf(() -> cluster.kinesis().get("orders"))
                                 .equals("none"));
-                assertThat(cluster.get("orders")).containsExactly("secret*");
+                assertThat(cluster.kinesis().get("orders")).containsExactly("secret*");
             }
         }
-        assertThat(EncryptedCluster.filesWith(tier, "secret")).isEmpty();
+        assertThat(FileSearch.filesWith(tier, "secret")).isEmpty();
     }
 
     @Test
@@ -150,33 +163,36 @@ class KeyOutageIT {
         try (FakeVault vault = new FakeVault("millrace")) {
             Map<String, String> settings = new HashMap<>(vault.settings(directory.resolve("token")));
             settings.put("cluster.groups-per-three-nodes", "2");
-            try (EncryptedCluster cluster = new EncryptedCluster(1, directory.resolve("data"), settings)) {
-                cluster.create("orders");
-                cluster.start("orders", "alias/aws/kinesis");
-                cluster.put("orders", "before");
-                IntSupplier group =
-                        () -> cluster.client.admin().listShards("orders").get(0).group();
+            try (TestCluster cluster = TestCluster.builder(directory.resolve("data"))
+                    .unlimited()
+                    .settings(settings)
+                    .start()) {
+                cluster.streams().create("orders");
+                cluster.kinesis().startEncryption("orders", "alias/aws/kinesis");
+                cluster.kinesis().put("orders", "before");
+                IntSupplier group = () ->
+                        cluster.client().admin().listShards("orders").get(0).group();
                 int other = 3 - group.getAsInt();
                 vault.sealed = true;
                 restart(cluster, 0);
-                cluster.kafka.servers().awaitReady();
+                cluster.awaitReady();
 
                 Await.until(
                         "the move begins",
-                        () -> cluster.millrace("cluster", "move", "orders", "0", "--to-group", "" + other)
+                        () -> millrace(cluster, "cluster", "move", "orders", "0", "--to-group", "" + other)
                                 .startsWith("0:"));
                 Await.until(
                         "the move ends",
-                        () -> cluster.client.operations().balance().moves().isEmpty(),
-                        () -> cluster.millrace("cluster", "balance"));
+                        () -> cluster.client().operations().balance().moves().isEmpty(),
+                        () -> millrace(cluster, "cluster", "balance"));
                 assertThat(group.getAsInt()).isEqualTo(other);
 
                 vault.sealed = false;
                 Await.until(
                         "the key",
-                        () -> EncryptedCluster.errorOf(() -> cluster.get("orders"))
+                        () -> KinesisRequests.errorOf(() -> cluster.kinesis().get("orders"))
                                 .equals("none"));
-                assertThat(cluster.get("orders")).containsExactly("before*");
+                assertThat(cluster.kinesis().get("orders")).containsExactly("before*");
             }
         }
     }
@@ -184,22 +200,24 @@ class KeyOutageIT {
     @Test
     void aMasterKeyCanBeDeletedAfterItsStreamsHaveMoved() throws Exception {
         try (FakeVault vault = new FakeVault("old", "new");
-                EncryptedCluster cluster = new EncryptedCluster(
-                        1, directory.resolve("data"), vault.settings(directory.resolve("token")))) {
-            cluster.create("orders");
-            cluster.start("orders", "old");
-            cluster.put("orders", "first");
-            cluster.start("orders", "new");
-            cluster.put("orders", "second");
+                TestCluster cluster = TestCluster.builder(directory.resolve("data"))
+                        .unlimited()
+                        .settings(vault.settings(directory.resolve("token")))
+                        .start()) {
+            cluster.streams().create("orders");
+            cluster.kinesis().startEncryption("orders", "old");
+            cluster.kinesis().put("orders", "first");
+            cluster.kinesis().startEncryption("orders", "new");
+            cluster.kinesis().put("orders", "second");
 
-            assertThat(cluster.millrace("encryption", "rotate", "--rewrap-only"))
+            assertThat(millrace(cluster, "encryption", "rotate", "--rewrap-only"))
                     .contains("vault:new@")
                     .doesNotContain("vault:old@");
             vault.keys.remove("old");
             restart(cluster, 0);
-            cluster.kafka.servers().awaitReady();
+            cluster.awaitReady();
 
-            assertThat(cluster.get("orders")).containsExactly("first*", "second*");
+            assertThat(cluster.kinesis().get("orders")).containsExactly("first*", "second*");
         }
     }
 
@@ -217,19 +235,22 @@ class KeyOutageIT {
         try (FakeVault vault = new FakeVault("millrace")) {
             Map<String, String> settings = new HashMap<>(vault.settings(directory.resolve("token")));
             settings.put("delivery.allowed-hosts", url);
-            try (EncryptedCluster cluster = new EncryptedCluster(1, directory.resolve("data"), settings)) {
-                cluster.create("orders");
-                cluster.start("orders", "alias/aws/kinesis");
-                try (Producer producer = cluster.client.producer("orders")) {
+            try (TestCluster cluster = TestCluster.builder(directory.resolve("data"))
+                    .unlimited()
+                    .settings(settings)
+                    .start()) {
+                cluster.streams().create("orders");
+                cluster.kinesis().startEncryption("orders", "alias/aws/kinesis");
+                try (Producer producer = cluster.client().producer("orders")) {
                     producer.send("key", "secret".getBytes(UTF_8)).get();
                 }
                 vault.sealed = true;
                 restart(cluster, 0);
-                cluster.kafka.servers().awaitReady();
+                cluster.awaitReady();
 
                 ObjectDestination bucket =
                         new ObjectDestination("archive", "", "", ObjectCompression.NONE, Duration.ofSeconds(1));
-                cluster.client
+                cluster.client()
                         .deliveries()
                         .create(new NewDelivery(
                                 "archive",
@@ -238,7 +259,7 @@ class KeyOutageIT {
                                 DeliveryFormat.TEXT,
                                 bucket,
                                 Map.of()));
-                cluster.client
+                cluster.client()
                         .functions()
                         .create(
                                 "handler",
@@ -249,9 +270,9 @@ class KeyOutageIT {
                                         .build());
                 Await.until(
                         "both have the shard",
-                        () -> cluster.client.groups().listGroups().stream()
+                        () -> cluster.client().groups().listGroups().stream()
                                         .flatMap(group ->
-                                                cluster.client.groups().groupLag(group.name()).shards().stream())
+                                                cluster.client().groups().groupLag(group.name()).shards().stream())
                                         .filter(shard -> shard.worker().isPresent() && shard.records() == 1)
                                         .count()
                                 == 2);
@@ -261,14 +282,14 @@ class KeyOutageIT {
                 Await.until("the function's call", () -> !events.isEmpty());
                 Await.until(
                         "both have caught up",
-                        () -> cluster.client.groups().listGroups().stream()
-                                .allMatch(group -> cluster.client
+                        () -> cluster.client().groups().listGroups().stream()
+                                .allMatch(group -> cluster.client()
                                                 .groups()
                                                 .groupLag(group.name())
                                                 .records()
                                         == 0));
                 assertThat(events.get(0)).contains(Base64.getEncoder().encodeToString("secret".getBytes(UTF_8)));
-                assertThat(EncryptedCluster.filesWith(directory.resolve("data/delivered/archive"), "secret"))
+                assertThat(FileSearch.filesWith(directory.resolve("data/delivered/archive"), "secret"))
                         .hasSize(1);
             }
         } finally {
@@ -276,17 +297,17 @@ class KeyOutageIT {
         }
     }
 
-    private static void restart(EncryptedCluster cluster, int server) {
-        cluster.kafka.servers().stop(server);
-        cluster.kafka.servers().restart(server);
+    private static void restart(TestCluster cluster, int server) {
+        cluster.stop(server);
+        cluster.restart(server);
     }
 
-    private static int kafkaPort(EncryptedCluster cluster, int server) {
-        return Integer.parseInt(cluster.kafka.bootstrap().split(",", -1)[server].replaceFirst(".*:", ""));
+    private static int kafkaPort(TestCluster cluster, int server) {
+        return Integer.parseInt(cluster.bootstrap().split(",", -1)[server].replaceFirst(".*:", ""));
     }
 
-    private static int leaderPort(EncryptedCluster cluster) {
-        try (Admin admin = cluster.kafka.admin(Map.of())) {
+    private static int leaderPort(TestCluster cluster) {
+        try (Admin admin = cluster.kafka().admin(Map.of())) {
             var leader = admin.describeTopics(List.of("orders"))
                     .allTopicNames()
                     .get()

@@ -1,8 +1,8 @@
 package io.millrace.kafkaclients.encryption;
 
-import static io.millrace.kafkaclients.encryption.EncryptedCluster.TIMEOUT;
-import static io.millrace.kafkaclients.encryption.EncryptedCluster.errorOf;
-import static io.millrace.kafkaclients.encryption.EncryptedCluster.send;
+import static io.millrace.cli.Commands.millrace;
+import static io.millrace.testkit.cluster.Http.send;
+import static io.millrace.testkit.cluster.KinesisRequests.errorOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +12,7 @@ import io.millrace.testkit.Needs;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.TestPorts;
 import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -71,9 +72,14 @@ class KeyServicesIT {
                     "encryption.vault.token-file",
                     tokenFile.toString());
 
-            try (EncryptedCluster cluster = new EncryptedCluster(3, directory.resolve("data"), settings)) {
+            try (TestCluster cluster = TestCluster.builder(directory.resolve("data"))
+                    .servers(3)
+                    .unlimited()
+                    .failover()
+                    .settings(settings)
+                    .start()) {
                 rotateUnderLoad(cluster);
-                assertThat(cluster.millrace("encryption", "status"))
+                assertThat(millrace(cluster, "encryption", "status"))
                         .contains("vault:millrace@v2")
                         .doesNotContain("@v1");
                 vault(
@@ -83,7 +89,8 @@ class KeyServicesIT {
                 restartDuringAnOutage(cluster);
 
                 Files.writeString(tokenFile, "expired");
-                assertThat(errorOf(() -> cluster.start("plain", KEY))).isEqualTo("KMSAccessDeniedException");
+                assertThat(errorOf(() -> cluster.kinesis().startEncryption("plain", KEY)))
+                        .isEqualTo("KMSAccessDeniedException");
                 Files.writeString(tokenFile, token);
 
                 vault("DELETE", "transit/keys/" + KEY, "");
@@ -105,21 +112,31 @@ class KeyServicesIT {
                     "encryption.aws-kms.endpoint", url,
                     "encryption.aws-kms.access-key-id", "dummy",
                     "encryption.aws-kms.secret-access-key", "dummy"));
-            try (EncryptedCluster cluster = new EncryptedCluster(3, directory.resolve("data"), settings)) {
-                cluster.create("moved");
-                cluster.start("moved", "alias/aws/kinesis");
-                cluster.put("moved", "from the keyring");
+            try (TestCluster cluster = TestCluster.builder(directory.resolve("data"))
+                    .servers(3)
+                    .unlimited()
+                    .failover()
+                    .settings(settings)
+                    .start()) {
+                cluster.streams().create("moved");
+                cluster.kinesis().startEncryption("moved", "alias/aws/kinesis");
+                cluster.kinesis().put("moved", "from the keyring");
             }
 
             settings.put("encryption.key-service", "aws-kms");
-            try (EncryptedCluster cluster = new EncryptedCluster(3, directory.resolve("data"), settings)) {
+            try (TestCluster cluster = TestCluster.builder(directory.resolve("data"))
+                    .servers(3)
+                    .unlimited()
+                    .failover()
+                    .settings(settings)
+                    .start()) {
                 rotateUnderLoad(cluster);
-                assertThat(cluster.millrace("encryption", "status"))
+                assertThat(millrace(cluster, "encryption", "status"))
                         .contains("aws-kms:arn:")
                         .doesNotContain("keyring:");
                 createKmsKey("UpdateAlias");
                 restartDuringAnOutage(cluster);
-                assertThat(cluster.get("moved")).containsExactly("from the keyring*");
+                assertThat(cluster.kinesis().get("moved")).containsExactly("from the keyring*");
 
                 send(HttpRequest.newBuilder(URI.create(url + "/moto-api/reset"))
                         .POST(HttpRequest.BodyPublishers.noBody()));
@@ -129,26 +146,27 @@ class KeyServicesIT {
         }
     }
 
-    private void rotateUnderLoad(EncryptedCluster cluster) {
-        cluster.create("plain");
-        cluster.create("orders");
-        assertThat(errorOf(() -> cluster.start("orders", "alias/mistyped"))).isEqualTo("KMSNotFoundException");
-        cluster.start("orders", "alias/aws/kinesis");
+    private void rotateUnderLoad(TestCluster cluster) {
+        cluster.streams().create("plain");
+        cluster.streams().create("orders");
+        assertThat(errorOf(() -> cluster.kinesis().startEncryption("orders", "alias/mistyped")))
+                .isEqualTo("KMSNotFoundException");
+        cluster.kinesis().startEncryption("orders", "alias/aws/kinesis");
         List<String> written = new CopyOnWriteArrayList<>();
         AtomicBoolean rotated = new AtomicBoolean();
         CompletableFuture<Void> load = CompletableFuture.runAsync(
                 () -> {
                     while (!rotated.get()) {
                         String text = String.valueOf(written.size());
-                        assertThat(cluster.put("orders", text)).isTrue();
+                        assertThat(cluster.kinesis().put("orders", text)).isTrue();
                         written.add(text + "*");
-                        assertThat(cluster.get("orders")).isEqualTo(written);
+                        assertThat(cluster.kinesis().get("orders")).isEqualTo(written);
                     }
                 },
                 task -> new Thread(task, "load").start());
         try {
             Await.until("the load runs", () -> load.isDone() || written.size() > 10);
-            assertThat(cluster.millrace("encryption", "rotate"))
+            assertThat(millrace(cluster, "encryption", "rotate"))
                     .startsWith("0: ")
                     .contains("rotated the master key");
             int before = written.size();
@@ -159,43 +177,45 @@ class KeyServicesIT {
         load.join();
     }
 
-    private void restartDuringAnOutage(EncryptedCluster cluster) throws IOException {
-        List<String> records = new ArrayList<>(cluster.get("orders"));
+    private void restartDuringAnOutage(TestCluster cluster) throws IOException {
+        List<String> records = new ArrayList<>(cluster.kinesis().get("orders"));
         signal("STOP");
         try {
-            assertThat(cluster.put("orders", "during the outage")).isTrue();
+            assertThat(cluster.kinesis().put("orders", "during the outage")).isTrue();
             records.add("during the outage*");
-            assertThat(cluster.get("orders")).isEqualTo(records);
-            assertThat(errorOf(() -> cluster.start("plain", KEY))).isEqualTo("KMSInvalidStateException");
+            assertThat(cluster.kinesis().get("orders")).isEqualTo(records);
+            assertThat(errorOf(() -> cluster.kinesis().startEncryption("plain", KEY)))
+                    .isEqualTo("KMSInvalidStateException");
             restartAndExpect(cluster, "KMSInvalidStateException");
         } finally {
             signal("CONT");
         }
         Await.until(
                 "the server has its keys again",
-                () -> errorOf(() -> cluster.get("orders")).equals("none")
+                () -> errorOf(() -> cluster.kinesis().get("orders")).equals("none")
                         && cluster.metrics(0).contains("millrace_streams_without_data_key 0.0"));
-        assertThat(cluster.get("orders")).isEqualTo(records);
+        assertThat(cluster.kinesis().get("orders")).isEqualTo(records);
     }
 
     /** The Kinesis client calls the first server, which reads from its own replica. */
-    private static void restartAndExpect(EncryptedCluster cluster, String error) {
-        cluster.kafka.servers().stop(0);
-        cluster.kafka.servers().restart(0);
+    private static void restartAndExpect(TestCluster cluster, String error) {
+        cluster.stop(0);
+        cluster.restart(0);
         Await.until(
                 "reads fail with " + error,
-                () -> responds(() -> errorOf(() -> cluster.get("orders")).startsWith(error)));
+                () -> responds(
+                        () -> errorOf(() -> cluster.kinesis().get("orders")).startsWith(error)));
         // Until it has registered with a controller, the server gives that reason alone.
         Await.until("the server reports its missing keys", () -> {
             String readiness = cluster.readiness(0);
             return readiness.contains("not ready") && readiness.contains("data keys of");
         });
         assertThat(cluster.metrics(0)).containsPattern("millrace_streams_without_data_key [1-9]");
-        cluster.client.put("plain", "key", error.getBytes(UTF_8));
+        cluster.client().put("plain", "key", error.getBytes(UTF_8));
         Await.until(
                 "the server serves the other stream",
-                () -> errorOf(() -> cluster.get("plain")).equals("none")
-                        && cluster.get("plain").contains(error));
+                () -> errorOf(() -> cluster.kinesis().get("plain")).equals("none")
+                        && cluster.kinesis().get("plain").contains(error));
     }
 
     private Program start(String command) {
@@ -207,7 +227,7 @@ class KeyServicesIT {
         String pid = Files.readString(directory.resolve("pid")).strip();
         try (Program kill = Program.start(
                 directory.resolve("kill.log"), directory, List.of("sh", "-c", "kill -" + name + " " + pid))) {
-            assertThat(kill.exitCode(TIMEOUT)).isZero();
+            assertThat(kill.exitCode(Await.LIMIT)).isZero();
         }
     }
 

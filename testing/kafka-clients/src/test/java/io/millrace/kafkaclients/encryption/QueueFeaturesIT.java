@@ -1,7 +1,7 @@
 package io.millrace.kafkaclients.encryption;
 
-import static io.millrace.kafkaclients.encryption.EncryptedCluster.SECRET;
-import static io.millrace.kafkaclients.encryption.EncryptedCluster.filesWith;
+import static io.millrace.testkit.FileSearch.filesWith;
+import static io.millrace.testkit.cluster.TestCluster.SECRET;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -13,6 +13,7 @@ import io.millrace.client.QueueSettings;
 import io.millrace.client.ReceiveOptions;
 import io.millrace.client.StartPosition;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -43,11 +44,14 @@ class QueueFeaturesIT {
 
     @Test
     void deadLettersAndMovedMessagesOfAnEncryptedQueueAreInNoFile() throws Exception {
-        try (EncryptedCluster cluster = new EncryptedCluster(1, directory, Map.of("cluster.secret", SECRET))) {
-            QueueClient queues = cluster.client.queues();
+        try (TestCluster cluster = TestCluster.builder(directory)
+                .unlimited()
+                .setting("cluster.secret", SECRET)
+                .start()) {
+            QueueClient queues = cluster.client().queues();
             List.of("failed", "other", "plain").forEach(name -> queues.create(name, ORDERED));
             queues.create("work", ORDERED.withMaxReceiveCount(1).withDeadLetterQueue("failed"));
-            cluster.call("AmazonSQS.SetQueueAttributes", """
+            cluster.kinesis().call("AmazonSQS.SetQueueAttributes", """
                     {"QueueUrl": "work", "Attributes": {"SqsManagedSseEnabled": "true"}}""");
             queues.send("plain", NewMessage.of(VISIBLE).withGroupId("g").withDeduplicationId("d"));
             queues.send("work", NewMessage.of(MARKER).withGroupId(MARKER).withDeduplicationId(MARKER));
@@ -64,8 +68,8 @@ class QueueFeaturesIT {
 
     @Test
     void aReceiveWhoseThreadIsInterruptedTakesNoLaterMessage() throws Exception {
-        try (EncryptedCluster cluster = new EncryptedCluster(1, directory, Map.of())) {
-            QueueClient queues = cluster.client.queues();
+        try (TestCluster cluster = TestCluster.builder(directory).unlimited().start()) {
+            QueueClient queues = cluster.client().queues();
             queues.create("work", QueueSettings.defaults().withVisibilityTimeout(Duration.ofHours(1)));
             Thread worker = new Thread(new FutureTask<>(() -> queues.receive("work", WAITING)));
             worker.start();
@@ -92,8 +96,9 @@ class QueueFeaturesIT {
                 "raft.keep-log", "1MiB",
                 "raft.flush-interval", "1s",
                 "retention.reclaim-interval", "1s");
-        try (EncryptedCluster cluster = new EncryptedCluster(1, directory, settings)) {
-            QueueClient queues = cluster.client.queues();
+        try (TestCluster cluster =
+                TestCluster.builder(directory).unlimited().settings(settings).start()) {
+            QueueClient queues = cluster.client().queues();
             queues.create("work", QueueSettings.defaults().withVisibilityTimeout(Duration.ofHours(1)));
             Await.until(
                     "the queue has its data key",
@@ -136,11 +141,11 @@ class QueueFeaturesIT {
 
     @Test
     void headersBecomeAttributesAndRecordsWithoutAKeyHaveNoOrder() throws Exception {
-        try (EncryptedCluster cluster = new EncryptedCluster(1, directory, Map.of())) {
-            cluster.create("topic");
-            QueueClient queues = cluster.client.queues();
+        try (TestCluster cluster = TestCluster.builder(directory).unlimited().start()) {
+            cluster.streams().create("topic");
+            QueueClient queues = cluster.client().queues();
             queues.createOverStream("ordered", "topic", StartPosition.trimHorizon(), ORDERED);
-            try (KafkaProducer<String, String> producer = cluster.kafka.producer(Map.of())) {
+            try (KafkaProducer<String, String> producer = cluster.kafka().producer(Map.of())) {
                 ProducerRecord<String, String> first = new ProducerRecord<>("topic", "key", "keyed 1");
                 first.headers()
                         .add("größe", "replaced".getBytes(UTF_8))

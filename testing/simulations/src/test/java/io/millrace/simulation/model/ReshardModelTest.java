@@ -3,6 +3,7 @@ package io.millrace.simulation.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,6 +36,7 @@ class ReshardModelTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @Tag("planted-bugs")
     void mistakeIsFound(Mistake mistake) {
         assertThat(new Search(new Rules(mistake)).harm(mistake.shownBy()))
                 .as("harm by %s", mistake)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.common.file.FileTree;
+import io.millrace.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
@@ -33,6 +34,7 @@ class MoveSimTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @Tag("planted-bugs")
     void aPlantedBugIsFound(MoveBug bug) {
         assertThatThrownBy(() -> run(bug, 30))
                 .isInstanceOf(AssertionError.class)
@@ -41,7 +43,7 @@ class MoveSimTest {
 
     private Set<String> run(MoveBug bug, int seeds) throws IOException {
         Set<String> seen = new TreeSet<>();
-        for (int seed = 1; seed <= seeds; seed++) {
+        for (int seed = Seeds.shifted(1); seed <= Seeds.shifted(seeds); seed++) {
             Path files = directory.resolve("seed-" + seed);
             try (MoveWorld world = new MoveWorld(seed, bug, files)) {
                 world.run();

@@ -3,12 +3,14 @@ package io.millrace.simulation.reshard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testkit.SeedSearch;
+import io.millrace.testkit.Seeds;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -29,8 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class ReshardSimTest {
 
-    private static final long FIRST = Long.getLong("reshard.first", 1);
-    private static final long SEEDS = Long.getLong("reshard.seeds", 500);
+    private static final long FIRST = Long.getLong("reshard.first", Seeds.shifted(1));
+    private static final long SEEDS = Seeds.count("reshard.seeds", 20, 500);
     private static final long SEEDS_TO_FIND_A_BUG = 2_000;
 
     /**
@@ -88,6 +90,7 @@ class ReshardSimTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @Tag("planted-bugs")
     void plantedBugIsFound(PlantedBug bug) {
         Optional<Failure> found = SeedSearch.firstFailure(
                 RARE.getOrDefault(bug, 1L),
@@ -108,6 +111,7 @@ class ReshardSimTest {
     }
 
     @Test
+    @Tag("planted-bugs")
     void aFailingSeedIsMadeShorter() {
         PlantedBug bug = PlantedBug.RANGE_GAP_AFTER_MERGE;
         long seed = 1;

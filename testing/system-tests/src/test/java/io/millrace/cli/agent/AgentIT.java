@@ -12,6 +12,8 @@ import io.millrace.client.ReadRecord;
 import io.millrace.client.StreamReader;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestPorts;
+import io.millrace.testkit.cluster.SharedCluster;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,6 +45,9 @@ class AgentIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
+    @SharedCluster
+    private static TestCluster cluster;
+
     @TempDir
     private Path directory;
 
@@ -65,8 +70,7 @@ class AgentIT {
                 Path.of(URI.create(directory.toUri() + "m%C3%BCnchen.txt")),
                 "05:06 ERROR boom" + frames + "\n05:07 INFO fine\n");
         int port = TestPorts.next();
-        try (AgentCluster cluster = new AgentCluster(directory.resolve("data"));
-                AgentProcess agent = new AgentProcess(directory, """
+        try (AgentProcess agent = new AgentProcess(directory, """
                         {"endpoint": "%s", "checkpointFile": "%2$s/positions", "metrics.port": %3$d,
                          "flows": [{"filePattern": "%2$s/*.txt", "kinesisStream": "late", "initialPosition": "START_OF_FILE",
                            "multiLineStartPattern": "[0-9]", "maxBufferAgeMillis": 1000,
@@ -85,7 +89,7 @@ class AgentIT {
                         .contains("reason=\"file\"} 0\n");
             }
 
-            cluster.create("late", 1);
+            cluster.streams().create("late", 1);
             List<ReadRecord> records = new ArrayList<>();
             try (StreamReader reader = cluster.client().reader("late")) {
                 Await.until(
@@ -118,10 +122,9 @@ class AgentIT {
                 out.write(order.apply(i));
             }
         }
-        try (AgentCluster cluster = new AgentCluster(directory.resolve("data"));
-                AgentProcess agent = new AgentProcess(directory, config(cluster.endpoint(), file))) {
-            cluster.create("json", 2);
-            cluster.create("lines", 2);
+        try (AgentProcess agent = new AgentProcess(directory, config(cluster.endpoint(), file))) {
+            cluster.streams().create("json", 2);
+            cluster.streams().create("lines", 2);
             agent.start();
             Arrived asTheyAre = new Arrived(lines, order, text -> text);
             asTheyAre.await(cluster.client(), "lines", agent);

@@ -13,6 +13,8 @@ import io.millrace.testkit.Needs;
 import io.millrace.testkit.TestAuthority;
 import io.millrace.testkit.TestPorts;
 import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.SharedCluster;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -30,8 +32,6 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,23 +44,14 @@ class AgentMqttIT {
     private static final int TOPICS = 50;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    private static AgentCluster cluster;
+    @SharedCluster
+    private static TestCluster cluster;
 
     @TempDir
     private Path directory;
 
     private final int metricsPort = TestPorts.next();
     private final List<ReadRecord> records = new ArrayList<>();
-
-    @BeforeAll
-    static void startCluster(@TempDir Path data) {
-        cluster = new AgentCluster(data);
-    }
-
-    @AfterAll
-    static void stopCluster() {
-        cluster.close();
-    }
 
     @Test
     void messagesSurviveKillsOfTheAgentAndTheBroker() throws IOException {
@@ -75,7 +66,7 @@ class AgentMqttIT {
 
     /** In each round, the agent and then the broker are killed while the agent works through a backlog. */
     private void survivesKills(String stream, int... backlogs) throws IOException {
-        cluster.create(stream, 4);
+        cluster.streams().create(stream, 4);
         try (Mosquitto broker = new Mosquitto(directory, "");
                 StreamReader reader = cluster.client().reader(stream);
                 AgentProcess agent = new AgentProcess(
@@ -138,7 +129,7 @@ class AgentMqttIT {
     @Test
     @Tag("long")
     void aBacklogLargerThanTheHeapIsStored() throws IOException {
-        cluster.create("images", 1);
+        cluster.streams().create("images", 1);
         try (Mosquitto broker = new Mosquitto(directory, "");
                 AgentProcess agent = new AgentProcess(directory, config(flow(broker, "#", "images", "")))) {
             agent.start();
@@ -162,7 +153,7 @@ class AgentMqttIT {
     /** Mosquitto 2.0.11 exceeds a limit on unacknowledged messages, after which the client library would disconnect. */
     @Test
     void aBurstAndABacklogAreStoredOnce() throws IOException {
-        cluster.create("burst", 1);
+        cluster.streams().create("burst", 1);
         try (Mosquitto broker = new Mosquitto(directory, "")) {
             for (int round = 0; round < 2; round++) {
                 try (Agent agent = start(flow(broker, "sensors/#", "burst", ""))) {
@@ -181,7 +172,7 @@ class AgentMqttIT {
 
     @Test
     void badMessagesDoNotStopTheOthers() throws IOException {
-        cluster.create("odd", 1);
+        cluster.streams().create("odd", 1);
         try (Mosquitto broker = new Mosquitto(directory, "");
                 Agent agent = start(flow(broker, "#", "odd", ""))) {
             awaitStatus("subscribed as odd");
@@ -219,7 +210,7 @@ class AgentMqttIT {
 
     @Test
     void aChangedFilterReplacesTheOldOneAndKeepsItsQueue() throws IOException {
-        cluster.create("moved", 1);
+        cluster.streams().create("moved", 1);
         try (Mosquitto broker = new Mosquitto(directory, "")) {
             try (MqttDevice device = new MqttDevice(broker.port())) {
                 device.publishRetained("old/state", "retained");
@@ -247,7 +238,7 @@ class AgentMqttIT {
 
     @Test
     void tlsPasswordsAndClientCertificatesWorkAndTheirFailuresAreExplained() throws IOException {
-        cluster.create("secure", 1);
+        cluster.streams().create("secure", 1);
         TestAuthority authority = new TestAuthority("devices");
         Instant until = Instant.parse("2099-01-01T00:00:00Z");
         Files.writeString(directory.resolve("ca.pem"), authority.certificate());

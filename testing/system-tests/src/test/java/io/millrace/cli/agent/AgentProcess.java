@@ -1,10 +1,12 @@
 package io.millrace.cli.agent;
 
 import io.millrace.testkit.Program;
+import io.millrace.testkit.cluster.ProductJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** An agent in a JVM of its own, which can be stopped, killed and started again. */
@@ -24,21 +26,10 @@ final class AgentProcess implements AutoCloseable {
     }
 
     void start() {
-        process = Program.start(
-                directory.resolve("agent-" + ++starts + ".log"),
-                directory,
-                List.of(
-                        "env",
-                        "LC_ALL=C", // as in a container or a service without LANG
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx256m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1", // it starts often and lives for seconds
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "io.millrace.agent.AgentMain",
-                        "--config",
-                        config.toString()));
+        // The locale is that of a container, or of a service without LANG.
+        List<String> command = new ArrayList<>(List.of("env", "LC_ALL=C"));
+        command.addAll(ProductJvm.command("-Xmx256m", "io.millrace.agent.AgentMain", "--config", config.toString()));
+        process = Program.start(directory.resolve("agent-" + ++starts + ".log"), directory, command);
     }
 
     /** SIGKILL. */

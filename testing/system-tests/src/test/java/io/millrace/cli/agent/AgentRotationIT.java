@@ -9,6 +9,8 @@ import io.millrace.client.StreamReader;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.SharedCluster;
+import io.millrace.testkit.cluster.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,8 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -34,7 +34,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Needs(Tool.LOGROTATE)
 class AgentRotationIT {
 
-    private static AgentCluster cluster;
+    @SharedCluster
+    private static TestCluster cluster;
 
     @TempDir
     private Path directory;
@@ -46,16 +47,6 @@ class AgentRotationIT {
         WRITING,
         AGENT_STOPPED,
         AGENT_KILLED
-    }
-
-    @BeforeAll
-    static void start(@TempDir Path data) {
-        cluster = new AgentCluster(data);
-    }
-
-    @AfterAll
-    static void end() {
-        cluster.close();
     }
 
     @ParameterizedTest
@@ -88,7 +79,7 @@ class AgentRotationIT {
     }
 
     private void run(String stream, Rotation rotation, Meanwhile meanwhile) throws Exception {
-        cluster.create(stream, 1);
+        cluster.streams().create(stream, 1);
         try (RotatedLog log = new RotatedLog(directory.resolve("logs"), rotation);
                 StreamReader reader = cluster.client().reader(stream);
                 AgentProcess agent = new AgentProcess(directory.resolve("agent"), """

@@ -8,12 +8,9 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.millrace.cli.ClientCommands;
 import io.millrace.cli.connection.CommandContext;
-import io.millrace.cli.dev.DevCluster;
-import io.millrace.cli.dev.DevSettings;
 import io.millrace.cli.terminal.Terminal;
 import io.millrace.cli.terminal.TerminalTraits;
 import io.millrace.client.MillraceClient;
-import io.millrace.common.env.SystemEnvironment;
 import io.millrace.node.store.BlockCursor.RawBlock;
 import io.millrace.node.store.GroupStore;
 import io.millrace.node.store.RocksShared;
@@ -26,7 +23,7 @@ import io.millrace.proto.internal.v1.NodeServiceGrpc;
 import io.millrace.server.config.ControllerAddress;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.ForgedBlock;
-import io.millrace.testkit.TestPorts;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -58,23 +55,17 @@ class AuditIT {
     @TempDir
     Path directory;
 
-    private final SystemEnvironment environment = new SystemEnvironment();
-    private DevCluster cluster;
+    private TestCluster cluster;
     private Path config;
 
     @BeforeEach
     void start() throws IOException {
-        cluster = new DevCluster(
-                new DevSettings(
-                        SERVERS,
-                        TestPorts.row(DevSettings.PORTS),
-                        directory,
-                        Map.of("limits.profile", "unlimited", "audit.read-rate", "64MiB")),
-                environment,
-                (message, cause) -> {
-                    throw new AssertionError(message, cause);
-                });
-        cluster.start();
+        cluster = TestCluster.builder(directory)
+                .servers(SERVERS)
+                .failover()
+                .unlimited()
+                .setting("audit.read-rate", "64MiB")
+                .start();
         config = Files.writeString(directory.resolve("millrace.yaml"), """
                 node: {id: %s}
                 cluster: {controllers: [%s]}
@@ -84,7 +75,7 @@ class AuditIT {
                                 .map(ControllerAddress::toString)
                                 .collect(Collectors.joining(","))));
         try (MillraceClient client =
-                MillraceClient.builder().endpoint(cluster.endpoints().get(0)).build()) {
+                MillraceClient.builder().endpoint(cluster.endpoint()).build()) {
             client.admin().createStream(STREAM, 6);
             client.admin().awaitActive(STREAM, Duration.ofSeconds(60));
             for (int i = 0; i < RECORDS; i++) {
@@ -96,7 +87,6 @@ class AuditIT {
     @AfterEach
     void stop() {
         cluster.close();
-        environment.close();
     }
 
     @Test
@@ -154,7 +144,7 @@ class AuditIT {
                 new PrintStream(out, true, StandardCharsets.UTF_8),
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 TerminalTraits.NONE);
-        CommandContext context = new CommandContext(terminal, environment, connection -> {
+        CommandContext context = new CommandContext(terminal, cluster.environment(), connection -> {
             throw new AssertionError("it is no client");
         });
         CommandLine command = new CommandLine(new AuditCommand(context));
@@ -172,7 +162,7 @@ class AuditIT {
     /** Changes the first block of a shard on the disk of a server that is stopped. */
     private void forge(int server, Shard shard, int variant) {
         Path store = cluster.config(server).data().dir().resolve("groups").resolve("group-" + shard.getGroup());
-        try (RocksShared shared = new RocksShared(StoreConfig.DEFAULT, environment);
+        try (RocksShared shared = new RocksShared(StoreConfig.DEFAULT, cluster.environment());
                 GroupStore group = new GroupStore(store, shared)) {
             group.open();
             RawBlock block =

@@ -3,8 +3,6 @@ package io.millrace.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.MillraceCommand;
-import io.millrace.cli.dev.DevCluster;
-import io.millrace.cli.dev.DevSettings;
 import io.millrace.client.DeliveryFormat;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewDelivery;
@@ -19,13 +17,12 @@ import io.millrace.client.StartPosition;
 import io.millrace.client.registry.SchemaFormat;
 import io.millrace.client.registry.SchemaSource;
 import io.millrace.client.registry.SchemaVersion;
-import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.hash.HashKey;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.LocalPostgres;
 import io.millrace.testkit.Needs;
-import io.millrace.testkit.TestPorts;
 import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -56,8 +53,7 @@ class RestoreIT {
     @TempDir
     Path directory;
 
-    private final SystemEnvironment environment = new SystemEnvironment();
-    private DevCluster cluster;
+    private TestCluster cluster;
     private MillraceClient client;
     private int clusters;
 
@@ -68,7 +64,6 @@ class RestoreIT {
     @AfterEach
     void stop() {
         lose();
-        environment.close();
     }
 
     @Test
@@ -237,20 +232,9 @@ class RestoreIT {
     }
 
     private void start(boolean restored) throws IOException {
-        int port = TestPorts.row(DevSettings.PORTS);
-        cluster = new DevCluster(
-                new DevSettings(
-                        1,
-                        port,
-                        port + 3,
-                        0,
-                        port + 6,
-                        directory.resolve("cluster-" + ++clusters),
-                        Map.of("cluster.groups-per-three-nodes", "3")),
-                environment,
-                (message, cause) -> {
-                    throw new AssertionError(message, cause);
-                });
+        cluster = TestCluster.builder(directory.resolve("cluster-" + ++clusters))
+                .setting("cluster.groups-per-three-nodes", "3")
+                .prepare();
         if (restored) {
             run("restore", "--from");
         }

@@ -4,12 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.MillraceCommand;
-import io.millrace.cli.dev.DevCluster;
-import io.millrace.cli.dev.DevSettings;
 import io.millrace.client.MillraceClient;
-import io.millrace.common.env.SystemEnvironment;
 import io.millrace.testkit.Await;
-import io.millrace.testkit.TestPorts;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,17 +38,15 @@ class TierRestoreIT {
     @TempDir
     Path directory;
 
-    private final SystemEnvironment environment = new SystemEnvironment();
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
 
-    private record Running(DevCluster cluster, MillraceClient client, String settings) {}
+    private record Running(TestCluster cluster, MillraceClient client, String settings) {}
 
     @AfterEach
     void stop() throws Exception {
         while (!open.isEmpty()) {
             open.pop().close();
         }
-        environment.close();
     }
 
     @Test
@@ -109,26 +104,14 @@ class TierRestoreIT {
     }
 
     private Running start(String name, Path tier, String backup) throws IOException {
-        int port = TestPorts.row(DevSettings.PORTS);
-        DevCluster cluster = new DevCluster(
-                new DevSettings(
-                        1,
-                        port,
-                        port + 3,
-                        0,
-                        port + 6,
-                        directory.resolve(name),
-                        Map.of(
-                                "tier.place", tier.toString(),
-                                "tier.local-retention", "1s",
-                                "tier.delete-after", "0s",
-                                "retention.interval", "1s",
-                                "encryption.keyring", "a passphrase for this test",
-                                "encryption.encrypt-new-streams", "true")),
-                environment,
-                (message, cause) -> {
-                    throw new AssertionError(message, cause);
-                });
+        TestCluster cluster = TestCluster.builder(directory.resolve(name))
+                .setting("tier.place", tier.toString())
+                .setting("tier.local-retention", "1s")
+                .setting("tier.delete-after", "0s")
+                .setting("retention.interval", "1s")
+                .setting("encryption.keyring", "a passphrase for this test")
+                .setting("encryption.encrypt-new-streams", "true")
+                .prepare();
         String settings = Files.writeString(
                         directory.resolve(name + ".yaml"),
                         "{node: {id: dev-1}, data: {dir: %s}, tier: {place: %s}, cluster: {name: dev, replication-factor: 1, controllers: [%s]}}"

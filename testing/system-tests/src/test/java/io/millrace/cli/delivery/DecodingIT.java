@@ -6,14 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.millrace.cli.CommandLineHarness;
-import io.millrace.cli.dev.DevCluster;
-import io.millrace.cli.dev.DevSettings;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewRecord;
 import io.millrace.client.Producer;
 import io.millrace.client.registry.SchemaFormat;
 import io.millrace.client.registry.SchemaSource;
-import io.millrace.common.env.SystemEnvironment;
 import io.millrace.formats.record.BadRecordException;
 import io.millrace.formats.record.RecordEncoder;
 import io.millrace.formats.schema.SchemaParser;
@@ -22,8 +19,8 @@ import io.millrace.testkit.Await;
 import io.millrace.testkit.FileSearch;
 import io.millrace.testkit.LocalPostgres;
 import io.millrace.testkit.Needs;
-import io.millrace.testkit.TestPorts;
 import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -50,8 +47,7 @@ class DecodingIT {
             + "{'name':'total','type':{'type':'bytes','logicalType':'decimal','precision':8,'scale':2}}%s]}";
 
     private static Path directory;
-    private static SystemEnvironment environment;
-    private static DevCluster cluster;
+    private static TestCluster cluster;
     private static MillraceClient client;
 
     /** Another registry, and the handler of a function. */
@@ -77,20 +73,14 @@ class DecodingIT {
             respond(exchange, 200, "{}");
         });
         outside.start();
-        environment = new SystemEnvironment();
         Map<String, String> settings = Map.of(
                 "roles", "controller, node, delivery",
                 "delivery.allowed-hosts", "http://127.0.0.1:*",
                 "delivery.places", "lake=" + Files.createDirectory(directory.resolve("lake")));
-        cluster = new DevCluster(
-                new DevSettings(1, TestPorts.row(DevSettings.PORTS), directory.resolve("data"), settings),
-                environment,
-                (message, cause) -> {
-                    throw new AssertionError(message, cause);
-                });
-        cluster.start();
-        cluster.awaitReady();
-        client = MillraceClient.builder().endpoint(cluster.endpoints().get(0)).build();
+        cluster = TestCluster.builder(directory.resolve("data"))
+                .settings(settings)
+                .start();
+        client = MillraceClient.builder().endpoint(cluster.endpoint()).build();
     }
 
     private static void respond(HttpExchange exchange, int status, String body) throws IOException {
@@ -103,7 +93,6 @@ class DecodingIT {
     static void stop() {
         client.close();
         cluster.close();
-        environment.close();
         outside.stop(0);
     }
 
@@ -114,7 +103,7 @@ class DecodingIT {
     private static String run(int status, String command) {
         List<String> arguments =
                 new ArrayList<>(List.of(command.replace('\'', '"').split(" ")));
-        arguments.addAll(List.of("--endpoint", cluster.endpoints().get(0)));
+        arguments.addAll(List.of("--endpoint", cluster.endpoint()));
         try (CommandLineHarness cli = CommandLineHarness.connected()) {
             assertThat(cli.run(arguments.toArray(String[]::new)))
                     .as(() -> cli.out + cli.err)

@@ -5,13 +5,10 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.millrace.cli.dev.DevCluster;
-import io.millrace.cli.dev.DevSettings;
 import io.millrace.client.GroupDescription;
 import io.millrace.client.GroupLag;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.MillraceClientBuilder;
-import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.record.SequenceNumber;
@@ -37,7 +34,7 @@ import io.millrace.proto.api.v1.ShardExplanation;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StartingPosition;
 import io.millrace.testkit.Await;
-import io.millrace.testkit.TestPorts;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,20 +62,14 @@ class GroupCoordinationIT {
     private static final String GROUP = "counter";
     private static final int FAILOVER_MILLIS = 20_000;
 
-    private final SystemEnvironment environment = new SystemEnvironment();
-    private DevCluster cluster;
+    private TestCluster cluster;
     private RawWorker ann;
     private RawWorker bob;
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
-        cluster = new DevCluster(
-                new DevSettings(3, TestPorts.row(DevSettings.PORTS), directory, Map.of("limits.profile", "unlimited")),
-                environment,
-                (message, cause) -> {
-                    throw new AssertionError(message, cause);
-                });
-        cluster.start();
+        cluster =
+                TestCluster.builder(directory).servers(3).failover().unlimited().start();
         try (MillraceClient client = client()) {
             client.admin().createStream(STREAM, 4);
             client.admin().awaitActive(STREAM, Duration.ofSeconds(60));
@@ -92,7 +83,6 @@ class GroupCoordinationIT {
         ann.close();
         bob.close();
         cluster.close();
-        environment.close();
     }
 
     @Test

@@ -22,6 +22,8 @@ import io.millrace.proto.api.v1.RecordFormat;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StartingPosition;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.ProductJvm;
+import io.millrace.testkit.cluster.ServerProcesses;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -47,11 +49,10 @@ class JournalDestinationIT {
                 JournalDestination.class.getName());
         Path errors = Files.createDirectory(directory.resolve("errors"));
         Path journal = Files.createFile(directory.resolve("journal"));
-        try (LocalCluster cluster = LocalCluster.builder()
+        try (LocalCluster cluster = ServerProcesses.builder(directory.resolve("data"))
                         .servers(1)
                         .shortLived()
-                        .dataDir(directory.resolve("data"))
-                        .classPath(System.getProperty("java.class.path") + File.pathSeparator + plugIn)
+                        .classPath(ProductJvm.classPathWithTests() + File.pathSeparator + plugIn)
                         .setting("roles", "[controller, node, delivery]")
                         .setting("delivery.places", "errors=" + errors)
                         .start();

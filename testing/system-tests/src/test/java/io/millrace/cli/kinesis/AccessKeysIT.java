@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewAccessKey;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
-import java.util.Map;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -31,16 +31,17 @@ import software.amazon.awssdk.services.kinesis.model.KinesisException;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AccessKeysIT {
 
-    private KinesisCluster cluster;
+    private TestCluster cluster;
     private Path directory;
 
     @BeforeAll
     void start(@TempDir Path data) throws IOException {
         directory = data;
-        cluster = KinesisCluster.start(
-                1,
-                data,
-                Map.of("gateway.authentication", "required", "gateway.access-keys", "configured:in-the-file,x:y"));
+        cluster = TestCluster.builder(data)
+                .unlimited()
+                .setting("gateway.authentication", "required")
+                .setting("gateway.access-keys", "configured:in-the-file,x:y")
+                .start();
     }
 
     @AfterAll
@@ -49,7 +50,7 @@ class AccessKeysIT {
     }
 
     private void refused(String keyId, String secret, String code) {
-        try (KinesisClient kinesis = cluster.client(0, keyId, secret)) {
+        try (KinesisClient kinesis = KinesisConnections.sync(cluster.gateway(0), keyId, secret)) {
             assertThatThrownBy(kinesis::listStreams)
                     .isInstanceOfSatisfying(
                             KinesisException.class,
@@ -58,7 +59,7 @@ class AccessKeysIT {
     }
 
     private boolean served(String keyId, String secret) {
-        try (KinesisClient kinesis = cluster.client(0, keyId, secret)) {
+        try (KinesisClient kinesis = KinesisConnections.sync(cluster.gateway(0), keyId, secret)) {
             return kinesis.listStreams().hasStreamNames();
         } catch (KinesisException refused) {
             return false;
@@ -74,9 +75,8 @@ class AccessKeysIT {
 
     @Test
     void createdKeysSignUntilTheyAreDeleted() {
-        try (MillraceClient client = MillraceClient.builder()
-                .endpoint(cluster.servers.endpoints().get(0))
-                .build()) {
+        try (MillraceClient client =
+                MillraceClient.builder().endpoint(cluster.endpoints().get(0)).build()) {
             NewAccessKey key = client.admin().createAccessKey("for a test");
             assertThat(key.key().id()).matches("MRAK[A-Z2-7]{16}");
             assertThat(client.admin().listAccessKeys()).contains(key.key());
@@ -99,8 +99,8 @@ class AccessKeysIT {
         trust.init(trusted);
         TrustManager[] managers = trust.getTrustManagers();
         try (KinesisClient kinesis = KinesisClient.builder()
-                .endpointOverride(URI.create("https://localhost:"
-                        + cluster.servers.config(0).gateway().tlsPort()))
+                .endpointOverride(URI.create(
+                        "https://localhost:" + cluster.config(0).gateway().tlsPort()))
                 .region(Region.EU_CENTRAL_1)
                 .credentialsProvider(
                         StaticCredentialsProvider.create(AwsBasicCredentials.create("configured", "in-the-file")))

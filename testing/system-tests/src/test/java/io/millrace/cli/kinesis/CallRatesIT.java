@@ -3,10 +3,10 @@ package io.millrace.cli.kinesis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.services.kinesis.KinesisAsyncClient;
@@ -36,20 +37,20 @@ class CallRatesIT {
     private static final String OF_SHARD =
             "Rate exceeded for shard " + SHARD + " in stream " + STREAM + " under account 000000000000.";
 
-    private KinesisCluster cluster;
+    private TestCluster cluster;
     private KinesisClient kinesis;
     private KinesisAsyncClient impatient;
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
-        cluster = KinesisCluster.start(
-                1,
-                directory,
-                Map.of("limits.profile", "aws-2026", "limits.call-rates", "DescribeStreamSummary:0,ListStreams:3"));
-        kinesis = cluster.client(0);
-        impatient = cluster.withoutRetries(0);
+        cluster = TestCluster.builder(directory)
+                .setting("limits.profile", "aws-2026")
+                .setting("limits.call-rates", "DescribeStreamSummary:0,ListStreams:3")
+                .start();
+        kinesis = KinesisConnections.sync(cluster.gateway(0));
+        impatient = KinesisConnections.async(cluster.gateway(0), AwsRetryStrategy.doNotRetry());
         kinesis.createStream(r -> r.streamName(STREAM).shardCount(1));
-        KinesisCluster.awaitActive(kinesis, STREAM);
+        KinesisStreams.awaitActive(kinesis, STREAM);
     }
 
     @AfterAll
@@ -152,7 +153,7 @@ class CallRatesIT {
                 .build();
         // A shard that does not exist, so that every call that is not above the rate ends at once.
         String refusal = "";
-        try (KinesisAsyncClient own = cluster.withoutRetries(0)) {
+        try (KinesisAsyncClient own = KinesisConnections.async(cluster.gateway(0), AwsRetryStrategy.doNotRetry())) {
             while (!refusal.startsWith("LimitExceeded")) {
                 refusal = refusal(
                         own,

@@ -6,6 +6,7 @@ import io.millrace.client.NewAccessKey;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,15 +50,17 @@ class ClientScriptsIT {
     private static final Path SCRIPTS = Path.of("../..", "endpoints/gateway", "src", "it", "clients");
     private static final int TIMEOUT_MINUTES = 10;
 
-    private KinesisCluster cluster;
+    private TestCluster cluster;
     private Path delivered;
     private NewAccessKey mighty;
     private NewAccessKey powerless;
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
-        cluster = KinesisCluster.start(
-                1, directory, Map.of("limits.profile", "aws-2026", "gateway.authentication", "required"));
+        cluster = TestCluster.builder(directory)
+                .setting("limits.profile", "aws-2026")
+                .setting("gateway.authentication", "required")
+                .start();
         delivered = directory.resolve("delivered");
         mighty = cluster.key("mighty", "Administrator");
         powerless = cluster.key("powerless");
@@ -75,7 +78,7 @@ class ClientScriptsIT {
         ProcessBuilder command = new ProcessBuilder(
                         "bash",
                         SCRIPTS.resolve(script).toString(),
-                        cluster.endpoint(0).toString())
+                        cluster.gateway(0).toString())
                 .redirectErrorStream(true)
                 .redirectOutput(output);
         command.environment()
@@ -99,7 +102,7 @@ class ClientScriptsIT {
                 .mapToObj(i -> i + " ".repeat(1_000) + "end")
                 .toList();
         try (FirehoseClient firehose =
-                KinesisConnections.firehose(cluster.endpoint(0), mighty.key().id(), mighty.secret())) {
+                KinesisConnections.firehose(cluster.gateway(0), mighty.key().id(), mighty.secret())) {
             firehose.createDeliveryStream(r -> r.deliveryStreamName("java")
                     .extendedS3DestinationConfiguration(s3 -> s3.roleARN("arn:aws:iam::000000000000:role/any")
                             .bucketARN("arn:aws:s3:::java-bucket")

@@ -8,6 +8,7 @@ import io.millrace.client.DeliveryDescription;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewAccessKey;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -54,7 +54,7 @@ class DeliveryStreamsIT {
 
     private static final String ROLE = "arn:aws:iam::000000000000:role/any";
 
-    private KinesisCluster cluster;
+    private TestCluster cluster;
     private Path delivered;
     private NewAccessKey admin;
     private NewAccessKey reader;
@@ -64,16 +64,11 @@ class DeliveryStreamsIT {
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
         // So few records a second that a burst exceeds them however slow this machine is.
-        cluster = KinesisCluster.start(
-                1,
-                directory,
-                Map.of(
-                        "limits.profile",
-                        "aws-2026",
-                        "limits.shard-write-records",
-                        "10",
-                        "gateway.authentication",
-                        "required"));
+        cluster = TestCluster.builder(directory)
+                .setting("limits.profile", "aws-2026")
+                .setting("limits.shard-write-records", "10")
+                .setting("gateway.authentication", "required")
+                .start();
         delivered = directory.resolve("delivered");
         admin = cluster.key("ann", "Administrator");
         reader = cluster.key("bob", "ReadOnly");
@@ -89,12 +84,12 @@ class DeliveryStreamsIT {
     }
 
     private FirehoseClient firehose(NewAccessKey key) {
-        return KinesisConnections.firehose(cluster.endpoint(0), key.key().id(), key.secret());
+        return KinesisConnections.firehose(cluster.gateway(0), key.key().id(), key.secret());
     }
 
     private MillraceClient client(NewAccessKey key) {
         return MillraceClient.builder()
-                .endpoints(cluster.servers.endpoints())
+                .endpoints(cluster.endpoints())
                 .accessKey(key.key().id(), key.secret())
                 .build();
     }
@@ -151,8 +146,7 @@ class DeliveryStreamsIT {
     }
 
     private String metrics() {
-        URI page = URI.create(
-                "http://127.0.0.1:" + cluster.servers.config(0).listen().adminPort() + "/metrics");
+        URI page = URI.create("http://127.0.0.1:" + cluster.config(0).listen().adminPort() + "/metrics");
         try (InputStream in = page.toURL().openStream()) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
@@ -316,7 +310,7 @@ class DeliveryStreamsIT {
 
     private StsClient sts(String secret) {
         return StsClient.builder()
-                .endpointOverride(cluster.endpoint(0))
+                .endpointOverride(cluster.gateway(0))
                 .region(Region.US_EAST_1)
                 .credentialsProvider(StaticCredentialsProvider.create(
                         AwsBasicCredentials.create(reader.key().id(), secret)))

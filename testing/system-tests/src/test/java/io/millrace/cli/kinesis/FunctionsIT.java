@@ -43,6 +43,7 @@ import io.millrace.testkit.Program;
 import io.millrace.testkit.TestHandlers;
 import io.millrace.testkit.TestHandlers.Reply;
 import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -90,7 +91,7 @@ class FunctionsIT {
     private final List<String> named = new CopyOnWriteArrayList<>();
     private Path directory;
     private TestHandlers handlers;
-    private KinesisCluster cluster;
+    private TestCluster cluster;
     private MillraceClient client;
 
     @BeforeAll
@@ -98,19 +99,14 @@ class FunctionsIT {
         directory = temporary;
         handlers = new TestHandlers();
         String url = handlers.serve("named", (event, attempt) -> accept(event, named));
-        cluster = KinesisCluster.start(
-                3,
-                directory,
-                Map.of(
-                        "limits.profile",
-                        "unlimited",
-                        "gateway.authentication",
-                        "required",
-                        "delivery.allowed-hosts",
-                        "http://127.0.0.1:*",
-                        "delivery.functions",
-                        "billing=" + url));
-        client = MillraceClient.builder().endpoints(cluster.servers.endpoints()).build();
+        cluster = TestCluster.builder(directory)
+                .servers(3)
+                .unlimited()
+                .setting("gateway.authentication", "required")
+                .setting("delivery.allowed-hosts", "http://127.0.0.1:*")
+                .setting("delivery.functions", "billing=" + url)
+                .start();
+        client = MillraceClient.builder().endpoints(cluster.endpoints()).build();
     }
 
     @AfterAll
@@ -766,7 +762,7 @@ class FunctionsIT {
             String[] line = Stream.of(
                             Stream.of("function"),
                             Stream.of(arguments),
-                            Stream.of("--endpoint", cluster.servers.endpoints().get(1)))
+                            Stream.of("--endpoint", cluster.endpoints().get(1)))
                     .flatMap(words -> words)
                     .toArray(String[]::new);
             assertThat(commands.run(line)).as(() -> commands.out + commands.err).isEqualTo(exitCode);
@@ -849,7 +845,7 @@ class FunctionsIT {
                 "--output",
                 "json",
                 "--endpoint-url",
-                cluster.endpoint(2).toString(),
+                cluster.gateway(2).toString(),
                 "lambda"));
         line.addAll(List.of(arguments));
         try (Program program = Program.start(directory.resolve("aws.log"), directory, line)) {

@@ -11,6 +11,7 @@ import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.retries.api.RetryStrategy;
 import software.amazon.awssdk.services.firehose.FirehoseClient;
+import software.amazon.awssdk.services.firehose.FirehoseClientBuilder;
 import software.amazon.awssdk.services.kinesis.KinesisAsyncClient;
 import software.amazon.awssdk.services.kinesis.KinesisClient;
 
@@ -25,9 +26,11 @@ record KinesisConnections(KinesisClient sync, KinesisAsyncClient async) implemen
     private static final String ANY = "any";
 
     static KinesisConnections to(String url) {
-        return new KinesisConnections(
-                sync(URI.create(url), ANY, ANY),
-                async(URI.create(url), AwsRetryStrategy.forRetryMode(RetryMode.STANDARD)));
+        return new KinesisConnections(sync(URI.create(url)), async(URI.create(url)));
+    }
+
+    static KinesisClient sync(URI endpoint) {
+        return sync(endpoint, ANY, ANY);
     }
 
     static KinesisClient sync(URI endpoint, String keyId, String secret) {
@@ -41,12 +44,19 @@ record KinesisConnections(KinesisClient sync, KinesisAsyncClient async) implemen
     }
 
     static FirehoseClient firehose(URI endpoint, String keyId, String secret) {
+        return firehoseBuilder(endpoint, keyId, secret).build();
+    }
+
+    static FirehoseClientBuilder firehoseBuilder(URI endpoint, String keyId, String secret) {
         return FirehoseClient.builder()
                 .endpointOverride(endpoint)
                 .region(Region.US_EAST_1)
                 .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(keyId, secret)))
-                .httpClient(UrlConnectionHttpClient.create())
-                .build();
+                .httpClientBuilder(UrlConnectionHttpClient.builder());
+    }
+
+    static KinesisAsyncClient async(URI endpoint) {
+        return async(endpoint, AwsRetryStrategy.forRetryMode(RetryMode.STANDARD));
     }
 
     static KinesisAsyncClient async(URI endpoint, RetryStrategy retries) {

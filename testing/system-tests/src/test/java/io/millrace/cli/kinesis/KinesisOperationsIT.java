@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.SharedCluster;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -18,7 +19,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import software.amazon.awssdk.core.SdkBytes;
@@ -53,16 +53,17 @@ class KinesisOperationsIT {
     private static final String ARN = "arn:aws:kinesis:us-east-1:000000000000:stream/";
     private static final String HALF = "170141183460469231731687303715884105728";
 
-    private KinesisCluster cluster;
+    @SharedCluster
+    private static TestCluster cluster;
+
     private KinesisClient sync;
     private KinesisAsyncClient async;
     private KinesisClient kinesis;
 
     @BeforeAll
-    void start(@TempDir Path directory) throws IOException {
-        cluster = KinesisCluster.start(1, directory, Map.of());
-        sync = cluster.client(0);
-        async = cluster.async(0);
+    void start() throws IOException {
+        sync = KinesisConnections.sync(cluster.gateway(0));
+        async = KinesisConnections.async(cluster.gateway(0));
     }
 
     @AfterAll
@@ -70,13 +71,12 @@ class KinesisOperationsIT {
         Flavor.reset();
         sync.close();
         async.close();
-        cluster.close();
     }
 
     /** The name of a stream for the test; from here on the flavor's client makes the calls. */
     private String name(String what, Flavor flavor) {
         kinesis = flavor.choose(sync, async);
-        return flavor.name(what);
+        return cluster.name(flavor.name(what));
     }
 
     private void refused(ThrowingCallable call, Class<? extends KinesisException> type, String words) {
@@ -101,7 +101,7 @@ class KinesisOperationsIT {
                 () -> kinesis.createStream(r -> r.streamName(stream).shardCount(1)),
                 ResourceInUseException.class,
                 "Stream " + stream + " under account 000000000000 already exists.");
-        KinesisCluster.awaitCreated(kinesis, stream);
+        KinesisStreams.awaitCreated(kinesis, stream);
         var description = kinesis.describeStream(r -> r.streamName(stream)).streamDescription();
         assertThat(description.streamARN()).isEqualTo(ARN + stream);
         assertThat(description.streamStatus()).isEqualTo(StreamStatus.ACTIVE);
@@ -135,7 +135,7 @@ class KinesisOperationsIT {
                         .shardIteratorType(ShardIteratorType.TRIM_HORIZON))
                 .shardIterator();
         kinesis.deleteStream(r -> r.streamARN(ARN + stream));
-        KinesisCluster.awaitGone(kinesis, stream);
+        KinesisStreams.awaitGone(kinesis, stream);
         refused(
                 () -> kinesis.getRecords(r -> r.shardIterator(iterator)),
                 ResourceNotFoundException.class,
@@ -154,7 +154,7 @@ class KinesisOperationsIT {
     @EnumSource
     void namesAndArnsMustAgreeAndBeOurs(Flavor flavor) {
         String stream = name("arn", flavor);
-        KinesisCluster.create(kinesis, stream, 1);
+        KinesisStreams.create(kinesis, stream, 1);
         assertThat(kinesis.describeStreamSummary(r -> r.streamName(stream).streamARN(ARN + stream))
                         .streamDescriptionSummary()
                         .streamName())
@@ -181,7 +181,7 @@ class KinesisOperationsIT {
     @EnumSource
     void recordsComeBackByteForByte(Flavor flavor) {
         String stream = name("records", flavor);
-        KinesisCluster.create(kinesis, stream, 1);
+        KinesisStreams.create(kinesis, stream, 1);
         byte[] aggregated = {(byte) 0xF3, (byte) 0x89, (byte) 0x9A, (byte) 0xC2, 0, -1, 1, 127, -128};
         var first = kinesis.putRecord(r ->
                 r.streamName(stream).partitionKey("a").explicitHashKey("0").data(SdkBytes.fromByteArray(aggregated)));
@@ -234,7 +234,7 @@ class KinesisOperationsIT {
     @EnumSource
     void badReadsAndWritesAreRefusedAsAwsDoes(Flavor flavor) {
         String stream = name("refusals", flavor);
-        KinesisCluster.create(kinesis, stream, 1);
+        KinesisStreams.create(kinesis, stream, 1);
         SdkBytes data = SdkBytes.fromUtf8String("x");
         refused(
                 () -> kinesis.putRecord(
@@ -297,7 +297,7 @@ class KinesisOperationsIT {
     @EnumSource
     void shardsSplitMergeAndAreListed(Flavor flavor) {
         String stream = name("shards", flavor);
-        KinesisCluster.create(kinesis, stream, 1);
+        KinesisStreams.create(kinesis, stream, 1);
         refused(
                 () -> kinesis.splitShard(r -> r.streamName(stream)
                         .shardToSplit("shardId-000000000000")
@@ -306,7 +306,7 @@ class KinesisOperationsIT {
                 "NewStartingHashKey 1 used in SplitShard() on shard shardId-000000000000");
         kinesis.splitShard(
                 r -> r.streamName(stream).shardToSplit("shardId-000000000000").newStartingHashKey(HALF));
-        KinesisCluster.awaitActive(kinesis, stream);
+        KinesisStreams.awaitActive(kinesis, stream);
         GetRecordsResponse end = drained(stream);
         assertThat(end.nextShardIterator()).isNull();
         assertThat(end.childShards()).hasSize(2);
@@ -320,7 +320,7 @@ class KinesisOperationsIT {
                 "are not an adjacent pair of shards eligible for merging");
         kinesis.mergeShards(r ->
                 r.streamName(stream).shardToMerge("shardId-000000000001").adjacentShardToMerge("shardId-000000000002"));
-        KinesisCluster.awaitActive(kinesis, stream);
+        KinesisStreams.awaitActive(kinesis, stream);
         List<Shard> all = kinesis.listShards(r -> r.streamName(stream)).shards();
         assertThat(all).hasSize(4);
         assertThat(all.get(3).parentShardId()).isEqualTo("shardId-000000000001");
@@ -359,7 +359,7 @@ class KinesisOperationsIT {
                 r -> r.streamName(stream).targetShardCount(2).scalingType(ScalingType.UNIFORM_SCALING));
         assertThat(counts.currentShardCount()).isEqualTo(1);
         assertThat(counts.targetShardCount()).isEqualTo(2);
-        KinesisCluster.awaitActive(kinesis, stream);
+        KinesisStreams.awaitActive(kinesis, stream);
         assertThat(summary(stream).openShardCount()).isEqualTo(2);
     }
 
@@ -381,7 +381,7 @@ class KinesisOperationsIT {
     @EnumSource
     void settingsAreKeptAndShown(Flavor flavor) {
         String stream = name("settings", flavor);
-        KinesisCluster.create(kinesis, stream, 1);
+        KinesisStreams.create(kinesis, stream, 1);
         kinesis.increaseStreamRetentionPeriod(r -> r.streamName(stream).retentionPeriodHours(48));
         kinesis.decreaseStreamRetentionPeriod(r -> r.streamARN(ARN + stream).retentionPeriodHours(30));
         refused(
@@ -436,7 +436,7 @@ class KinesisOperationsIT {
     void onDemandStreamsHaveTheirOwnRules(Flavor flavor) {
         String stream = name("on-demand", flavor);
         kinesis.createStream(r -> r.streamName(stream).streamModeDetails(m -> m.streamMode(StreamMode.ON_DEMAND)));
-        KinesisCluster.awaitCreated(kinesis, stream);
+        KinesisStreams.awaitCreated(kinesis, stream);
         assertThat(summary(stream).openShardCount()).isEqualTo(4);
         invalid(
                 () -> kinesis.splitShard(r -> r.streamName(stream)
@@ -473,7 +473,7 @@ class KinesisOperationsIT {
     @EnumSource
     void tagsOfStreamsAndConsumers(Flavor flavor) {
         String stream = name("tags", flavor);
-        KinesisCluster.create(kinesis, stream, 1);
+        KinesisStreams.create(kinesis, stream, 1);
         kinesis.addTagsToStream(r -> r.streamName(stream).tags(Map.of("b", "2", "a", "1", "c", "")));
         kinesis.removeTagsFromStream(r -> r.streamName(stream).tagKeys("c", "unknown"));
         var page = kinesis.listTagsForStream(r -> r.streamName(stream).limit(1));
@@ -503,7 +503,7 @@ class KinesisOperationsIT {
     @EnumSource
     void policiesAreCheckedAndKept(Flavor flavor) {
         String stream = name("policies", flavor);
-        KinesisCluster.create(kinesis, stream, 1);
+        KinesisStreams.create(kinesis, stream, 1);
         String arn = ARN + stream;
         String policy = "{\"Version\":\"2012-10-17\",\"Statement\":[{\"Effect\":\"Allow\",\"Principal\":\"*\","
                 + "\"Action\":\"kinesis:*\",\"Resource\":\"" + arn + "\"}]}";
@@ -526,7 +526,7 @@ class KinesisOperationsIT {
     @EnumSource
     void consumersAreRegisteredAndListed(Flavor flavor) {
         String stream = name("consumers", flavor);
-        KinesisCluster.create(kinesis, stream, 1);
+        KinesisStreams.create(kinesis, stream, 1);
         for (String consumer : List.of("one", "three", "two")) {
             kinesis.registerStreamConsumer(r -> r.streamARN(ARN + stream).consumerName(consumer));
         }
@@ -560,7 +560,7 @@ class KinesisOperationsIT {
                 ResourceNotFoundException.class,
                 "not found");
         kinesis.deleteStream(r -> r.streamName(stream).enforceConsumerDeletion(true));
-        KinesisCluster.awaitGone(kinesis, stream);
+        KinesisStreams.awaitGone(kinesis, stream);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.millrace.cli.kinesis;
 
+import static io.millrace.testkit.cluster.SharedCluster.Kind.SECURED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -8,6 +9,8 @@ import io.millrace.client.NewAccessKey;
 import io.millrace.client.QueueSettings;
 import io.millrace.client.StartPosition;
 import io.millrace.gateway.model.ServiceModel;
+import io.millrace.testkit.cluster.SharedCluster;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,7 +18,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,11 +28,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.http.SdkHttpMethod;
 import software.amazon.awssdk.http.SdkHttpRequest;
@@ -42,40 +42,32 @@ import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KinesisPermissionTableIT {
 
-    private static final AwsCredentialsIdentity ADMIN = AwsBasicCredentials.create("admin", "secret");
+    private static final AwsCredentialsIdentity ADMIN =
+            AwsBasicCredentials.create(TestCluster.OPERATOR, TestCluster.OPERATOR_SECRET);
     private static final String OFFERED_TO_NOBODY = "# Not offered to anybody: ";
 
     private final HttpClient http = HttpClient.newHttpClient();
-    private KinesisCluster cluster;
+
+    @SharedCluster(SECURED)
+    private static TestCluster cluster;
+
     private AwsCredentialsIdentity nobody;
     private String consumer;
     private String queue;
 
     @BeforeAll
-    void start(@TempDir Path directory) throws IOException {
-        cluster = KinesisCluster.start(
-                1, directory, Map.of("gateway.authentication", "required", "gateway.access-keys", "admin:secret"));
-        try (MillraceClient client =
-                MillraceClient.builder().endpoints(cluster.servers.endpoints()).build()) {
-            client.admin().createStream("doors", 2);
-            client.admin().awaitActive("doors", Duration.ofSeconds(60));
-            consumer = "arn:aws:kinesis:us-east-1:000000000000:stream/doors/consumer/reader:"
-                    + client.admin()
-                            .registerConsumer("doors", "reader")
-                            .created()
-                            .getEpochSecond();
-            queue = "arn:aws:kinesis:us-east-1:000000000000:queue/"
-                    + client.queues()
-                            .createOverStream("work", "doors", StartPosition.latest(), QueueSettings.defaults())
-                            .id();
-        }
+    void start() throws IOException {
+        MillraceClient client = cluster.client();
+        client.admin().createStream("doors", 2);
+        client.admin().awaitActive("doors", Duration.ofSeconds(60));
+        consumer = "arn:aws:kinesis:us-east-1:000000000000:stream/doors/consumer/reader:"
+                + client.admin().registerConsumer("doors", "reader").created().getEpochSecond();
+        queue = "arn:aws:kinesis:us-east-1:000000000000:queue/"
+                + client.queues()
+                        .createOverStream("work", "doors", StartPosition.latest(), QueueSettings.defaults())
+                        .id();
         NewAccessKey key = cluster.key("nobody");
         nobody = AwsBasicCredentials.create(key.key().id(), key.secret());
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
     }
 
     /** Who adds an operation says here what a request of it looks like. */
@@ -91,7 +83,7 @@ class KinesisPermissionTableIT {
 
     @Test
     void everyOperationAsksWhoIsThere() {
-        AwsCredentialsIdentity wrong = AwsBasicCredentials.create("admin", "wrong");
+        AwsCredentialsIdentity wrong = AwsBasicCredentials.create(TestCluster.OPERATOR, "wrong");
         String iterator = iterator();
         requests().forEach((operation, request) -> {
             String body = request.replace("$ARN", "arn:aws:kinesis:us-east-1:000000000000:stream/doors")
@@ -117,7 +109,8 @@ class KinesisPermissionTableIT {
     }
 
     private String iterator() {
-        try (var kinesis = cluster.client(0, "admin", "secret")) {
+        try (var kinesis =
+                KinesisConnections.sync(cluster.gateway(0), TestCluster.OPERATOR, TestCluster.OPERATOR_SECRET)) {
             return kinesis.getShardIterator(r -> r.streamName("doors")
                             .shardId("shardId-000000000000")
                             .shardIteratorType("LATEST"))
@@ -140,7 +133,7 @@ class KinesisPermissionTableIT {
                     .request();
         }
         HttpRequest.Builder sent =
-                HttpRequest.newBuilder(cluster.endpoint(0)).POST(HttpRequest.BodyPublishers.ofByteArray(bytes));
+                HttpRequest.newBuilder(cluster.gateway(0)).POST(HttpRequest.BodyPublishers.ofByteArray(bytes));
         request.forEachHeader((name, values) -> {
             if (!name.equalsIgnoreCase("host")) {
                 values.forEach(value -> sent.header(name, value));
@@ -164,7 +157,7 @@ class KinesisPermissionTableIT {
     private SdkHttpRequest request(String operation) {
         return SdkHttpRequest.builder()
                 .method(SdkHttpMethod.POST)
-                .uri(cluster.endpoint(0))
+                .uri(cluster.gateway(0))
                 .putHeader("Content-Type", "application/x-amz-json-1.1")
                 .putHeader("X-Amz-Target", "Kinesis_20131202." + operation)
                 .build();

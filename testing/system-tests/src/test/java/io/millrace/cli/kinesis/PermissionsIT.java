@@ -38,6 +38,7 @@ import io.millrace.proto.api.v1.StartingPosition;
 import io.millrace.proto.api.v1.WorkerMessage;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestPorts;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -86,7 +87,7 @@ class PermissionsIT {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final int consolePort = TestPorts.next();
-    private KinesisCluster cluster;
+    private TestCluster cluster;
     private MillraceClient operator;
     private ManagedChannel anonymous;
     private NewAccessKey adminKey;
@@ -94,14 +95,13 @@ class PermissionsIT {
 
     @BeforeAll
     void start(@TempDir Path data) throws IOException {
-        cluster = KinesisCluster.start(
-                1,
-                data,
-                Map.of(
-                        "gateway.authentication", "anonymous",
-                        "console.port", String.valueOf(consolePort),
-                        "console.url", "https://streams.example.com"));
-        String endpoint = cluster.servers.endpoints().get(0);
+        cluster = TestCluster.builder(data)
+                .unlimited()
+                .setting("gateway.authentication", "anonymous")
+                .setting("console.port", String.valueOf(consolePort))
+                .setting("console.url", "https://streams.example.com")
+                .start();
+        String endpoint = cluster.endpoints().get(0);
         operator = MillraceClient.builder().endpoint(endpoint).build();
         anonymous = Grpc.newChannelBuilder(endpoint, InsecureChannelCredentials.create())
                 .build();
@@ -119,8 +119,8 @@ class PermissionsIT {
 
     @Test
     void aResourceTagDeniesAStreamAndItsConsumers() {
-        KinesisCluster.create(admin, "patients", 1);
-        KinesisCluster.create(admin, "weather", 1);
+        KinesisStreams.create(admin, "patients", 1);
+        KinesisStreams.create(admin, "weather", 1);
         admin.addTagsToStream(r -> r.streamName("patients").tags(Map.of("pii", "true", "PII", "false")));
         String consumer = consumer("patients");
         NewAccessKey key = user(
@@ -185,7 +185,7 @@ class PermissionsIT {
                         "CreateStream");
             }
             tagger.createStream(r -> r.streamName("owned").shardCount(1).tags(Map.of("owner", "tagger", "note", "x")));
-            KinesisCluster.awaitCreated(admin, "owned");
+            KinesisStreams.awaitCreated(admin, "owned");
             tagger.removeTagsFromStream(r -> r.streamName("owned").tagKeys("note"));
             denied(() -> tagger.removeTagsFromStream(r -> r.streamName("owned").tagKeys("owner")), "RemoveTags");
         }
@@ -193,7 +193,7 @@ class PermissionsIT {
 
     @Test
     void aNewPolicyWithAKeyThatServersDoNotSupplyIsRejected() {
-        KinesisCluster.create(admin, "guarded", 1);
+        KinesisStreams.create(admin, "guarded", 1);
         String denial = "'Effect':'Deny','Action':'*','Resource':'*',"
                 + "'Condition':{'Bool':{'aws:MultiFactorAuthPresent':'false'}}}";
 
@@ -212,7 +212,7 @@ class PermissionsIT {
 
     @Test
     void aDeliveryNeedsReadPermissionOnItsSource() throws Exception {
-        KinesisCluster.create(admin, "payroll", 1);
+        KinesisStreams.create(admin, "payroll", 1);
         NewAccessKey key = user(
                 "clerk",
                 ALLOW_ALL,
@@ -249,7 +249,7 @@ class PermissionsIT {
 
     @Test
     void onlyServersWorkInTheGroupOfADelivery() {
-        KinesisCluster.create(admin, "clicks", 1);
+        KinesisStreams.create(admin, "clicks", 1);
         DeliveryServiceGrpc.newBlockingStub(anonymous).createDelivery(delivery("lake", "clicks"));
         String group = "delivery.lake";
         Await.until("a server works in the group", () -> hasWorkers(group));
@@ -281,7 +281,7 @@ class PermissionsIT {
         try (FirehoseClient owner = firehose(adminKey)) {
             createDirectPut(owner, "logs");
         }
-        KinesisCluster.awaitCreated(admin, "firehose.logs");
+        KinesisStreams.awaitCreated(admin, "firehose.logs");
 
         try (KinesisClient other = kinesis(user("streamer", "{'Effect':'Allow','Action':'kinesis:*','Resource':'*'}"));
                 KinesisClient producer = kinesis(cluster.key("agent", "Producer"))) {
@@ -315,12 +315,12 @@ class PermissionsIT {
 
     @Test
     void aSubscriptionOnTheKinesisPortEndsWithItsKey() {
-        KinesisCluster.create(admin, "ticks", 1);
+        KinesisStreams.create(admin, "ticks", 1);
         String consumer = consumer("ticks");
         NewAccessKey key = cluster.key("subscriber", "Consumer");
         CompletableFuture<Void> started = new CompletableFuture<>();
 
-        try (KinesisAsyncClient client = KinesisConnections.async(cluster.endpoint(0), AwsRetryStrategy.doNotRetry())) {
+        try (KinesisAsyncClient client = KinesisConnections.async(cluster.gateway(0), AwsRetryStrategy.doNotRetry())) {
             CompletableFuture<Void> subscription = client.subscribeToShard(
                     r -> r.consumerARN(consumer)
                             .shardId(SHARD)
@@ -348,9 +348,9 @@ class PermissionsIT {
         assertThat(console("sign-out", "{}", cookie).statusCode()).isEqualTo(200);
 
         assertThat(whoAmI(cookie).statusCode()).isEqualTo(401);
-        cluster.servers.stop(0);
-        cluster.servers.restart(0);
-        cluster.servers.awaitReady();
+        cluster.stop(0);
+        cluster.restart(0);
+        cluster.awaitReady();
         assertThat(whoAmI(cookie).body()).contains("signed out");
         assertThat(whoAmI(otherBrowser).body()).contains("user/root");
     }
@@ -398,10 +398,10 @@ class PermissionsIT {
 
     @Test
     void aWebPageCannotCallAPortThatNeedsNoSignature() throws Exception {
-        KinesisCluster.create(admin, "precious", 1);
+        KinesisStreams.create(admin, "precious", 1);
 
         HttpResponse<String> answer = http.send(
-                HttpRequest.newBuilder(cluster.endpoint(0))
+                HttpRequest.newBuilder(cluster.gateway(0))
                         .header("Origin", "https://page.example")
                         .header("Content-Type", "application/x-amz-json-1.1")
                         .header("X-Amz-Target", "Kinesis_20131202.DeleteStream")
@@ -432,11 +432,12 @@ class PermissionsIT {
     }
 
     private KinesisClient kinesis(NewAccessKey key) {
-        return cluster.client(0, key.key().id(), key.secret());
+        return KinesisConnections.sync(cluster.gateway(0), key.key().id(), key.secret());
     }
 
     private FirehoseClient firehose(NewAccessKey key) {
-        return cluster.firehose(key).build();
+        return KinesisConnections.firehoseBuilder(cluster.gateway(0), key.key().id(), key.secret())
+                .build();
     }
 
     private static StaticCredentialsProvider credentials(NewAccessKey key) {

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.gateway.model.OperationModel;
 import io.millrace.gateway.model.ServiceModel;
+import io.millrace.testkit.cluster.SharedCluster;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,7 +17,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import software.amazon.awssdk.services.kinesis.KinesisAsyncClient;
@@ -44,23 +43,24 @@ class RefusalsIT {
     /** The Java SDK does not know these; the one for JavaScript makes these calls in {@link ClientScriptsIT}. */
     private static final Set<String> NEWER_THAN_THE_SDK = Set.of("UpdateStreamRecordDistributionStrategy");
 
-    private KinesisCluster cluster;
+    @SharedCluster
+    private static TestCluster cluster;
+
     private KinesisClient sync;
     private KinesisAsyncClient async;
 
     @BeforeAll
-    void start(@TempDir Path directory) throws IOException {
-        cluster = KinesisCluster.start(1, directory, Map.of());
-        sync = cluster.client(0);
-        async = cluster.async(0);
-        KinesisCluster.create(sync, STREAM, 2);
+    void start() throws IOException {
+        sync = KinesisConnections.sync(cluster.gateway(0));
+        async = KinesisConnections.async(cluster.gateway(0));
+        KinesisStreams.create(sync, STREAM, 2);
         sync.increaseStreamRetentionPeriod(r -> r.streamName(STREAM).retentionPeriodHours(48));
         String arn = sync.describeStreamSummary(r -> r.streamName(STREAM))
                 .streamDescriptionSummary()
                 .streamARN();
         sync.registerStreamConsumer(r -> r.streamARN(arn).consumerName("reader"));
         sync.createStream(r -> r.streamName(ON_DEMAND).streamModeDetails(m -> m.streamMode(StreamMode.ON_DEMAND)));
-        KinesisCluster.awaitCreated(sync, ON_DEMAND);
+        KinesisStreams.awaitCreated(sync, ON_DEMAND);
     }
 
     @AfterAll
@@ -68,7 +68,6 @@ class RefusalsIT {
         Flavor.reset();
         sync.close();
         async.close();
-        cluster.close();
     }
 
     @ParameterizedTest

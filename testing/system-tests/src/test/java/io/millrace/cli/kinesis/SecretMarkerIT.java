@@ -39,6 +39,7 @@ import io.millrace.proto.api.v1.RetryErrorsRequest;
 import io.millrace.proto.api.v1.UpdateDeliveryRequest;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestPorts;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -109,7 +110,7 @@ class SecretMarkerIT {
     Path directory;
 
     private HttpServer endpoint;
-    private KinesisCluster cluster;
+    private TestCluster cluster;
     private ManagedChannel network;
 
     @BeforeEach
@@ -127,23 +128,16 @@ class SecretMarkerIT {
             exchange.close();
         });
         endpoint.start();
-        cluster = KinesisCluster.start(
-                1,
-                directory,
-                Map.of(
-                        "gateway.authentication",
-                        "anonymous",
-                        "gateway.access-keys",
-                        "configured:" + MARKER,
-                        "security.sealing-keys",
-                        MARKER.repeat(3),
-                        "cluster.secret",
-                        MARKER.repeat(4),
-                        "access-log.data",
-                        "true",
-                        "console.port",
-                        String.valueOf(consolePort)));
-        network = Grpc.newChannelBuilder(cluster.servers.endpoints().get(0), InsecureChannelCredentials.create())
+        cluster = TestCluster.builder(directory)
+                .unlimited()
+                .setting("gateway.authentication", "anonymous")
+                .setting("gateway.access-keys", "configured:" + MARKER)
+                .setting("security.sealing-keys", MARKER.repeat(3))
+                .setting("cluster.secret", MARKER.repeat(4))
+                .setting("access-log.data", "true")
+                .setting("console.port", String.valueOf(consolePort))
+                .start();
+        network = Grpc.newChannelBuilder(cluster.endpoints().get(0), InsecureChannelCredentials.create())
                 .build();
     }
 
@@ -161,8 +155,8 @@ class SecretMarkerIT {
     void noSecretIsShownAnywhere() throws Exception {
         NewAccessKey reader = cluster.key("reader", "ReadOnly");
         NewAccessKey nobody = cluster.key("nobody");
-        try (KinesisClient kinesis = cluster.client(0, "configured", MARKER)) {
-            KinesisCluster.create(kinesis, "orders", 1);
+        try (KinesisClient kinesis = KinesisConnections.sync(cluster.gateway(0), "configured", MARKER)) {
+            KinesisStreams.create(kinesis, "orders", 1);
             kinesis.putRecord(r -> r.streamName("orders").partitionKey("k").data(SdkBytes.fromUtf8String("{}")));
         }
 
@@ -181,8 +175,8 @@ class SecretMarkerIT {
             errorObjects(name).forEach(seen::add);
         }
         describeAs(reader, deliveries);
-        seen.add(get(cluster.servers.config(0).listen().adminPort(), "/metrics", ""));
-        cluster.servers.stop(0);
+        seen.add(get(cluster.config(0).listen().adminPort(), "/metrics", ""));
+        cluster.stop(0);
         List<String> accessLog = Files.readAllLines(directory.resolve("dev-1/access-log/access.log"));
         seen.addAll(accessLog);
 
@@ -277,7 +271,7 @@ class SecretMarkerIT {
         for (int i = 0; i < destinations.size(); i++) {
             String body = "{'DeliveryStreamName':'hose-" + i + "'," + destinations.get(i) + "}";
             seen.add(http.send(
-                            HttpRequest.newBuilder(cluster.endpoint(0))
+                            HttpRequest.newBuilder(cluster.gateway(0))
                                     .header("Content-Type", "application/x-amz-json-1.1")
                                     .header("X-Amz-Target", "Firehose_20150804.CreateDeliveryStream")
                                     .POST(BodyPublishers.ofString(body.replace('\'', '"')))
@@ -325,7 +319,8 @@ class SecretMarkerIT {
                     DeliveryErrorServiceGrpc.getListErrorsMethod(),
                     ListErrorsRequest.newBuilder().setName(name).build()));
         }
-        try (var firehose = cluster.firehose(reader)
+        try (var firehose = KinesisConnections.firehoseBuilder(
+                        cluster.gateway(0), reader.key().id(), reader.secret())
                 .overrideConfiguration(c -> c.addExecutionInterceptor(new BodyRecorder()))
                 .build()) {
             List<String> names = firehose.listDeliveryStreams(r -> r.limit(100)).deliveryStreamNames();

@@ -15,6 +15,7 @@ import io.millrace.testkit.Needs;
 import io.millrace.testkit.NpmPackage;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -65,7 +66,7 @@ class SqsIT {
     private static final String DENIED = "AccessDenied";
 
     private Path data;
-    private KinesisCluster cluster;
+    private TestCluster cluster;
     private MillraceClient operator;
     private NewAccessKey admin;
     private SqsClient sqs;
@@ -73,9 +74,12 @@ class SqsIT {
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
         data = directory;
-        cluster = KinesisCluster.start(3, directory, Map.of("gateway.authentication", "required"));
-        operator =
-                MillraceClient.builder().endpoints(cluster.servers.endpoints()).build();
+        cluster = TestCluster.builder(directory)
+                .servers(3)
+                .unlimited()
+                .setting("gateway.authentication", "required")
+                .start();
+        operator = MillraceClient.builder().endpoints(cluster.endpoints()).build();
         admin = cluster.key("root", "Administrator");
         sqs = client(0, admin.key().id(), admin.secret());
     }
@@ -112,7 +116,7 @@ class SqsIT {
 
         try (SqsClient other = client(2, admin.key().id(), admin.secret())) {
             assertThat(other.getQueueUrl(r -> r.queueName("plain")).queueUrl())
-                    .isEqualTo(cluster.endpoint(2) + "/000000000000/plain");
+                    .isEqualTo(cluster.gateway(2) + "/000000000000/plain");
             Message message = other.receiveMessage(r -> r.queueUrl(url)
                             .waitTimeSeconds(20)
                             .maxNumberOfMessages(10)
@@ -371,7 +375,8 @@ class SqsIT {
     @Test
     void theStreamOfAQueueIsInternal() {
         create("hidden", Map.of());
-        try (KinesisClient kinesis = cluster.client(0, admin.key().id(), admin.secret())) {
+        try (KinesisClient kinesis =
+                KinesisConnections.sync(cluster.gateway(0), admin.key().id(), admin.secret())) {
             assertThat(kinesis.listStreams().streamNames()).doesNotContain("queue.hidden");
             assertThatThrownBy(() -> kinesis.putRecord(
                             r -> r.streamName("queue.hidden").partitionKey("k").data(SdkBytes.fromUtf8String("x"))))
@@ -425,10 +430,10 @@ class SqsIT {
                 "AWS_DEFAULT_REGION=us-east-1",
                 "AWS_CONFIG_FILE=/dev/null",
                 "AWS_EC2_METADATA_DISABLED=true",
-                "AWS_ENDPOINT_URL=" + cluster.endpoint(1),
+                "AWS_ENDPOINT_URL=" + cluster.gateway(1),
                 interpreter,
                 script.toString(),
-                cluster.endpoint(1).toString());
+                cluster.gateway(1).toString());
         try (Program program =
                 Program.start(Path.of("target", script.getFileName() + ".log"), Path.of("target"), command)) {
             assertThat(program.exitCode(Duration.ofMinutes(3)))
@@ -440,7 +445,7 @@ class SqsIT {
 
     private SqsClient client(int server, String keyId, String secret) {
         return SqsClient.builder()
-                .endpointOverride(cluster.endpoint(server))
+                .endpointOverride(cluster.gateway(server))
                 .region(Region.US_EAST_1)
                 .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(keyId, secret)))
                 .httpClientBuilder(UrlConnectionHttpClient.builder())

@@ -1,15 +1,16 @@
 package io.millrace.cli.kinesis;
 
+import static io.millrace.testkit.cluster.SharedCluster.Kind.REPLICATED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.SharedCluster;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -17,7 +18,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.services.kinesis.KinesisAsyncClient;
 import software.amazon.awssdk.services.kinesis.KinesisClient;
@@ -38,22 +38,25 @@ class SubscribeToShardIT {
     private static final StartingPosition HORIZON =
             StartingPosition.builder().type(ShardIteratorType.TRIM_HORIZON).build();
 
-    private KinesisCluster cluster;
+    @SharedCluster(REPLICATED)
+    private static TestCluster cluster;
+
     private KinesisClient kinesis;
     private List<KinesisAsyncClient> async;
 
     @BeforeAll
-    void start(@TempDir Path directory) throws IOException {
-        cluster = KinesisCluster.start(3, directory, Map.of());
-        kinesis = cluster.client(0);
-        async = IntStream.range(0, 3).mapToObj(cluster::async).toList();
+    void start() throws IOException {
+        kinesis = KinesisConnections.sync(cluster.gateway(0));
+        async = IntStream.range(0, 3)
+                .mapToObj(cluster::gateway)
+                .map(KinesisConnections::async)
+                .toList();
     }
 
     @AfterAll
     void stop() {
         async.forEach(KinesisAsyncClient::close);
         kinesis.close();
-        cluster.close();
     }
 
     /** What one subscription has got. */
@@ -109,7 +112,7 @@ class SubscribeToShardIT {
     @Test
     void threeConsumersFollowAShardThroughASplitAndAMerge() {
         String stream = "followed";
-        KinesisCluster.create(kinesis, stream, 1);
+        KinesisStreams.create(kinesis, stream, 1);
         List<String> consumers =
                 IntStream.range(0, 3).mapToObj(i -> register(stream, "c" + i)).toList();
         put(stream, "0", "before");
@@ -131,7 +134,7 @@ class SubscribeToShardIT {
                     .extracting(ChildShard::shardId)
                     .containsExactly("shardId-000000000001", "shardId-000000000002");
         }
-        KinesisCluster.awaitActive(kinesis, stream);
+        KinesisStreams.awaitActive(kinesis, stream);
         put(stream, "0", "left");
         put(stream, HALF, "right");
         Received left = subscribe(0, consumers.get(0), "shardId-000000000001", HORIZON);
@@ -150,7 +153,7 @@ class SubscribeToShardIT {
     @Test
     void goesOnWhereThePositionOfTheLastEventSays() {
         String stream = "continued";
-        KinesisCluster.create(kinesis, stream, 1);
+        KinesisStreams.create(kinesis, stream, 1);
         String consumer = register(stream, "c");
         String first = put(stream, "0", "one");
         put(stream, "0", "two");
@@ -171,7 +174,7 @@ class SubscribeToShardIT {
     @Test
     void aSecondCallSoonAfterTheFirstIsRefusedWhereverItComesTo() {
         String stream = "contended";
-        KinesisCluster.create(kinesis, stream, 1);
+        KinesisStreams.create(kinesis, stream, 1);
         String consumer = register(stream, "c");
         Received first = subscribe(0, consumer, "shardId-000000000000", HORIZON);
         Await.until("the first event", () -> !first.events.isEmpty());
@@ -191,7 +194,7 @@ class SubscribeToShardIT {
     @Test
     void unknownConsumersAndShardsAreRefused() {
         String stream = "unknown";
-        KinesisCluster.create(kinesis, stream, 1);
+        KinesisStreams.create(kinesis, stream, 1);
         String consumer = register(stream, "c");
         for (Received refused : List.of(
                 subscribe(0, ARN + stream + "/consumer/nobody:1", "shardId-000000000000", HORIZON),

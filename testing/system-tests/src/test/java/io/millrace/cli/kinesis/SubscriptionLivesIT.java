@@ -3,12 +3,12 @@ package io.millrace.cli.kinesis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -34,17 +34,24 @@ class SubscriptionLivesIT {
     private static final int LIVES = Integer.getInteger("subscription.lives", 2);
     private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
-    private KinesisCluster cluster;
+    private TestCluster cluster;
     private KinesisClient kinesis;
     private List<KinesisAsyncClient> async;
     private List<StreamFollower> followers;
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
-        cluster = KinesisCluster.start(3, directory, Map.of("gateway.subscription-life", LIFE));
-        kinesis = cluster.client(0);
-        async = IntStream.range(0, 3).mapToObj(cluster::async).toList();
-        KinesisCluster.create(kinesis, STREAM, 1);
+        cluster = TestCluster.builder(directory)
+                .servers(3)
+                .unlimited()
+                .setting("gateway.subscription-life", LIFE)
+                .start();
+        kinesis = KinesisConnections.sync(cluster.gateway(0));
+        async = IntStream.range(0, 3)
+                .mapToObj(cluster::gateway)
+                .map(KinesisConnections::async)
+                .toList();
+        KinesisStreams.create(kinesis, STREAM, 1);
         followers = IntStream.range(0, 3)
                 .mapToObj(i -> new StreamFollower(async.get(i), register("c" + i)))
                 .toList();
@@ -72,7 +79,7 @@ class SubscriptionLivesIT {
         kinesis.splitShard(r -> r.streamName(STREAM).shardToSplit(shard(0)).newStartingHashKey(HALF));
         awaitOnAll(
                 "the end of the parent", follower -> follower.values(shard(0)).equals(whole));
-        KinesisCluster.awaitActive(kinesis, STREAM);
+        KinesisStreams.awaitActive(kinesis, STREAM);
 
         List<String> low = putUntil("0", follower -> follower.calls(shard(1)) >= LIVES);
         List<String> high = putUntil(HALF, follower -> follower.calls(shard(2)) >= LIVES);
@@ -81,7 +88,7 @@ class SubscriptionLivesIT {
                 "the end of the children",
                 follower -> follower.values(shard(1)).equals(low)
                         && follower.values(shard(2)).equals(high));
-        KinesisCluster.awaitActive(kinesis, STREAM);
+        KinesisStreams.awaitActive(kinesis, STREAM);
 
         List<String> merged = putUntil("0", follower -> follower.calls(shard(3)) >= LIVES);
         awaitOnAll("the last records", follower -> follower.values(shard(3)).equals(merged));

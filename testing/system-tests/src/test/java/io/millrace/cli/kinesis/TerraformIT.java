@@ -13,6 +13,7 @@ import io.millrace.testkit.Needs;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.TestHandlers;
 import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -22,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,18 +51,18 @@ class TerraformIT {
         });
         receiver.start();
         String receiverUrl = "http://127.0.0.1:" + receiver.getAddress().getPort();
-        try (KinesisCluster cluster = KinesisCluster.start(
-                        1,
-                        directory.resolve("data"),
-                        Map.of("gateway.authentication", "required", "delivery.functions", "clean=" + receiverUrl));
-                MillraceClient client = MillraceClient.builder()
-                        .endpoints(cluster.servers.endpoints())
-                        .build()) {
+        try (TestCluster cluster = TestCluster.builder(directory.resolve("data"))
+                        .unlimited()
+                        .setting("gateway.authentication", "required")
+                        .setting("delivery.functions", "clean=" + receiverUrl)
+                        .start();
+                MillraceClient client =
+                        MillraceClient.builder().endpoints(cluster.endpoints()).build()) {
             client.schemas().put("shop.orders", "id bigint");
             prepare(
                     "everything.tf",
                     provider,
-                    cluster.endpoint(0).toString(),
+                    cluster.gateway(0).toString(),
                     receiverUrl,
                     cluster.key("terraform", "Administrator"));
 
@@ -86,12 +86,14 @@ class TerraformIT {
     @Test
     void managesQueues() throws IOException {
         Path provider = provider();
-        try (KinesisCluster cluster =
-                KinesisCluster.start(1, directory.resolve("data"), Map.of("gateway.authentication", "required"))) {
+        try (TestCluster cluster = TestCluster.builder(directory.resolve("data"))
+                .unlimited()
+                .setting("gateway.authentication", "required")
+                .start()) {
             prepare(
                     "queues.tf",
                     provider,
-                    cluster.endpoint(0).toString(),
+                    cluster.gateway(0).toString(),
                     "",
                     cluster.key("terraform", "Administrator"));
 
@@ -106,18 +108,17 @@ class TerraformIT {
     void managesEventSourceMappings() throws IOException {
         Path provider = provider();
         try (TestHandlers handlers = new TestHandlers();
-                KinesisCluster cluster = KinesisCluster.start(
-                        1,
-                        directory.resolve("data"),
-                        Map.of(
-                                "gateway.authentication",
-                                "required",
+                TestCluster cluster = TestCluster.builder(directory.resolve("data"))
+                        .unlimited()
+                        .setting("gateway.authentication", "required")
+                        .setting(
                                 "delivery.functions",
-                                "billing=" + handlers.serve("billing", (event, attempt) -> TestHandlers.Reply.OK)))) {
+                                "billing=" + handlers.serve("billing", (event, attempt) -> TestHandlers.Reply.OK))
+                        .start()) {
             prepare(
                     "mappings.tf",
                     provider,
-                    cluster.endpoint(0).toString(),
+                    cluster.gateway(0).toString(),
                     "",
                     cluster.key("terraform", "Administrator"));
 

@@ -9,6 +9,7 @@ import io.millrace.client.StartPosition;
 import io.millrace.client.StreamReader;
 import io.millrace.local.LocalCluster;
 import io.millrace.local.LocalServer;
+import io.millrace.testkit.cluster.ServerProcesses;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +54,7 @@ class WireThroughputIT {
 
     @BeforeAll
     void start() {
-        cluster = LocalCluster.builder()
+        cluster = ServerProcesses.builder("wire-throughput")
                 .profile("unlimited")
                 .setting("roles", "[controller, node, gateway]")
                 .setting("gateway.authentication", "none")
@@ -63,7 +64,7 @@ class WireThroughputIT {
         connections = cluster.servers().stream()
                 .map(server -> KinesisConnections.to(server.kinesisUrl()))
                 .toList();
-        KinesisCluster.create(connections.get(0).sync(), STREAM, SHARDS);
+        KinesisStreams.create(connections.get(0).sync(), STREAM, SHARDS);
     }
 
     @AfterAll

@@ -17,6 +17,7 @@ import io.millrace.delivery.format.TestRecords;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.LocalPostgres;
 import io.millrace.testkit.Needs;
+import io.millrace.testkit.Seeds;
 import io.millrace.testkit.Tool;
 import io.millrace.workers.http.AllowedHost;
 import io.millrace.workers.http.AllowedHosts;
@@ -482,7 +483,7 @@ class PostgresRecipientIT {
     void randomChangesEndAsIfAppliedOneByOne() {
         postgres.sql("CREATE TABLE model (shop uuid, id int, v int CHECK (v >= 0), big text, PRIMARY KEY (shop, id))");
         PostgresRecipient recipient = checked("model", "shop text, id int, v int, big text", "shop", "id");
-        Random random = new Random(Long.getLong("fuzz.seed", 1));
+        Random random = new Random(Long.getLong("fuzz.seed", Seeds.shifted(1)));
         Map<Integer, String> bigs = new TreeMap<>();
         Map<Integer, Integer> values = new TreeMap<>();
         List<String[]> batches = new ArrayList<>();

@@ -2,6 +2,7 @@ package io.millrace.kafkaclients;
 
 import io.millrace.testkit.Await;
 import io.millrace.testkit.Program;
+import io.millrace.testkit.cluster.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,27 +18,28 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Copies one topic from a real Kafka with {@code millrace migrate} and with MirrorMaker 2, each into a new server, and prints the
  * rates. {@code -Dmigration.megabytes=N} sets the size.
+ *
+ * <p>It runs in the directory of this module. The argument is a new directory for the data and the logs.
  */
-@Tag("external-tools")
-class MigrationSpeedIT {
+public final class MigrationBenchmark {
     private static final int RECORDS = 1000 * Integer.getInteger("migration.megabytes", 300);
     private static final List<TopicPartition> PARTITIONS = IntStream.range(0, 8)
             .mapToObj(number -> new TopicPartition("orders", number))
             .toList();
 
-    @Test
-    void printsBothRates(@TempDir Path directory) throws Exception {
+    private MigrationBenchmark() {}
+
+    public static void main(String[] arguments) throws Exception {
+        Path directory = Files.createDirectory(Path.of(arguments[0]).toAbsolutePath());
         try (RealKafka kafka = RealKafka.start(directory)) {
             fill(kafka);
             // The migration goes first, so MirrorMaker has the benefit of a warm broker and server.
-            try (KafkaCluster cluster = KafkaCluster.start(1, directory.resolve("first"), Map.of())) {
+            try (TestCluster cluster =
+                    TestCluster.builder(directory.resolve("first")).start()) {
                 measure(
                         "millrace migrate",
                         cluster,
@@ -51,7 +53,8 @@ class MigrationSpeedIT {
                                         "--endpoint",
                                         cluster.endpoint())));
             }
-            try (KafkaCluster cluster = KafkaCluster.start(1, directory.resolve("second"), Map.of())) {
+            try (TestCluster cluster =
+                    TestCluster.builder(directory.resolve("second")).start()) {
                 create(cluster.bootstrap());
                 Path settings = Files.writeString(
                         directory.resolve("mirror.properties"), """
@@ -104,10 +107,10 @@ class MigrationSpeedIT {
         }
     }
 
-    private static void measure(String name, KafkaCluster cluster, Program copier) {
+    private static void measure(String name, TestCluster cluster, Program copier) {
         long started = System.nanoTime();
         try (copier;
-                var consumer = cluster.consumer(Map.of("allow.auto.create.topics", false))) {
+                var consumer = cluster.kafka().consumer(Map.of("allow.auto.create.topics", false))) {
             LongSupplier copied = () -> consumer.partitionsFor("orders").isEmpty()
                     ? 0
                     : consumer.endOffsets(PARTITIONS).values().stream()
