@@ -9,10 +9,26 @@ permissions:
   contents: read
 
 jobs:
-  chaos:
+  parts:
     runs-on: ubuntu-24.04
-    # GitHub cancels a job after six hours, so the fault histories get one hour instead of the default four.
-    timeout-minutes: 350
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - id: list
+        run: echo "names=$(.ci/long --list | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+
+  long:
+    needs: parts
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.parts.outputs.names) }}
+    runs-on: ubuntu-24.04
+    # An hour for the tests, and the rest for the installation and the build.
+    timeout-minutes: 75
     steps:
       - uses: actions/checkout@v4
         with:
@@ -24,11 +40,14 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
-      - run: .ci/run --fail-at-end -Pchaos -Dchaos.minutes=60
+      # Small disks and network namespaces need root privileges.
+      - run: sudo --preserve-env env "PATH=$PATH" .ci/long ${{ matrix.part }}
+      - if: ${{ !success() }}
+        run: sudo chown -R "$USER" .
       - if: ${{ !success() }}
         uses: actions/upload-artifact@v4
         with:
-          name: chaos-reports
+          name: reports-${{ matrix.part }}
           path: |
             **/target/*-reports
             chaos-tests/target/histories
