@@ -12,7 +12,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -26,8 +25,7 @@ class KinesisBenchIT {
     private static String url;
 
     @BeforeAll
-    static void start() throws IOException {
-        Map<String, String> settings = Map.of("limits.profile", "unlimited", "gateway.authentication", "none");
+    static void start() {
         url = "http://127.0.0.1:" + cluster.config(0).gateway().port();
     }
 
