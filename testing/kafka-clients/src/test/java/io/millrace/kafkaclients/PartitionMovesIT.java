@@ -305,7 +305,11 @@ class PartitionMovesIT {
                 what,
                 TIMEOUT,
                 () -> {
-                    meanwhile.run();
+                    try {
+                        meanwhile.run();
+                    } catch (RuntimeException e) {
+                        throw new AssertionError("A client failed during the move.", e);
+                    }
                     return condition.getAsBoolean();
                 },
                 () -> "");
