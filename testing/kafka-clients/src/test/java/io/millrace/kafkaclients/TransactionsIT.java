@@ -102,7 +102,7 @@ class TransactionsIT {
             }
             producer.abortTransaction();
             producer.beginTransaction();
-            producer.send(new ProducerRecord<>("bulk", 0, "k", "last"));
+            producer.send(new ProducerRecord<>("bulk", 0, "k", "last")).get();
             producer.commitTransaction();
         }
 
