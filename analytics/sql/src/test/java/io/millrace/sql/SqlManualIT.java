@@ -24,7 +24,7 @@ class SqlManualIT {
     private static TestCluster server;
 
     @Test
-    void commandsWork(@TempDir Path work, @TempDir Path data) throws Exception {
+    void commandsWork(@TempDir Path work) throws Exception {
         Files.createSymbolicLink(work.resolve("tools"), ROOT.resolve("tools"));
         Path launcher = Files.writeString(work.resolve("millrace"), """
                 #!/bin/sh
