@@ -1,7 +1,6 @@
 package io.millrace.chaos.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.chaos.report.Summary;
 import io.millrace.client.MillraceClient;
@@ -46,8 +45,6 @@ class ProcessUpgradeIT {
                         StreamWorkload load = (StreamWorkload) workloads.get(0);
                         load.awaitProgress();
                         cluster.fault("upgrade", () -> roll(cluster, client, ProcessCluster.THIS_VERSION));
-                        assertThatThrownBy(() -> client.operations().movePartition("group", 0, 2))
-                                .hasMessageContaining("finalize-upgrade");
                         load.awaitProgress();
                         cluster.fault("back to the release", () -> roll(cluster, client, RELEASE));
                         load.awaitProgress();

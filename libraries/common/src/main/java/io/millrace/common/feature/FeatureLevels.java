@@ -174,7 +174,7 @@ public final class FeatureLevels {
     public static final int TRANSACTIONS = 7;
 
     /** Highest level that this version decides. */
-    public static final int KNOWN = 7;
+    public static final int KNOWN = 8;
 
     /** Up to here every version that may run beside this one knows the rules, and nobody waits for an operator. */
     public static final int UNGATED = RETURNED_LEASES;
