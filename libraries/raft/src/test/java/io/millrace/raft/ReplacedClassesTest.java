@@ -50,7 +50,8 @@ class ReplacedClassesTest {
 
     @Test
     void aFileOfTheLogHasItsEntriesAndNothingElse(@TempDir Path dir) throws IOException {
-        Path path = dir.resolve("log_inprogress_0");
+        // The mark of the last sync is written to the parent of the log's directory.
+        Path path = Files.createDirectory(dir.resolve("current")).resolve("log_inprogress_0");
         int bytes = 0;
         ByteBuffer buffer = ByteBuffer.allocateDirect(10_000);
         try (SegmentedRaftLogOutputStream log =
