@@ -1,6 +1,5 @@
 package io.millrace.kafkaclients;
 
-import static io.millrace.testkit.cluster.SharedCluster.Kind.SECURED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.AclBinding;
@@ -8,8 +7,8 @@ import io.millrace.client.IdentityDescription;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewAccessKey;
 import io.millrace.testkit.Await;
-import io.millrace.testkit.cluster.SharedCluster;
 import io.millrace.testkit.cluster.TestCluster;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -41,8 +40,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The table of who may send which Kafka request. The policy changes while one connection stays open. */
 class RequestPermissionsIT {
@@ -135,13 +136,19 @@ class RequestPermissionsIT {
             new Row(Requests.createPartitions(TOPIC, 2), 3, "kinesis:UpdateShardCount"),
             new Row(Requests.deleteTopic("new"), 5, "kinesis:ListShards kinesis:DeleteStream"));
 
-    @SharedCluster(SECURED)
     private static TestCluster cluster;
 
     private static MillraceClient operator;
 
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    /** The Kafka port must not depend on the gateway's setting. */
     @BeforeAll
-    static void start() {
+    static void start(@TempDir Path directory) {
+        cluster = TestCluster.builder(directory).securedWithoutGatewaySetting().start();
         operator = cluster.client();
         try (RawClient client = connect(TestCluster.OPERATOR, TestCluster.OPERATOR_SECRET)) {
             for (String topic : List.of(TOPIC, "hidden")) {

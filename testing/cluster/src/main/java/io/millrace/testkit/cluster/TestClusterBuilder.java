@@ -97,16 +97,20 @@ public final class TestClusterBuilder {
     }
 
     /** Configures the access key {@link TestCluster#OPERATOR}. */
-    TestClusterBuilder operatorKey() {
+    public TestClusterBuilder operatorKey() {
         return setting("gateway.access-keys", TestCluster.OPERATOR + ":" + TestCluster.OPERATOR_SECRET);
     }
 
     /** Requires authentication in every protocol, and configures the access key {@link TestCluster#OPERATOR}. */
     public TestClusterBuilder secured() {
+        return securedWithoutGatewaySetting().setting("gateway.authentication", "required");
+    }
+
+    /** Like {@link #secured}, but leaves {@code gateway.authentication} as it is. */
+    public TestClusterBuilder securedWithoutGatewaySetting() {
         credentials = client -> client.accessKey(TestCluster.OPERATOR, TestCluster.OPERATOR_SECRET);
         return operatorKey()
                 .setting("security.authentication", "required")
-                .setting("gateway.authentication", "required")
                 .setting("cluster.secret", TestCluster.SECRET);
     }
 

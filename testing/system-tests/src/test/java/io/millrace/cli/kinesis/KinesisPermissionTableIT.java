@@ -1,6 +1,5 @@
 package io.millrace.cli.kinesis;
 
-import static io.millrace.testkit.cluster.SharedCluster.Kind.SECURED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -9,7 +8,6 @@ import io.millrace.client.NewAccessKey;
 import io.millrace.client.QueueSettings;
 import io.millrace.client.StartPosition;
 import io.millrace.gateway.model.ServiceModel;
-import io.millrace.testkit.cluster.SharedCluster;
 import io.millrace.testkit.cluster.TestCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -18,6 +16,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,9 +27,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.http.SdkHttpMethod;
 import software.amazon.awssdk.http.SdkHttpRequest;
@@ -48,15 +49,24 @@ class KinesisPermissionTableIT {
 
     private final HttpClient http = HttpClient.newHttpClient();
 
-    @SharedCluster(SECURED)
-    private static TestCluster cluster;
+    private TestCluster cluster;
 
     private AwsCredentialsIdentity nobody;
     private String consumer;
     private String queue;
 
+    @AfterAll
+    void stop() {
+        cluster.close();
+    }
+
+    /** The gateway's own setting must be enough, so the other ports let everybody in. */
     @BeforeAll
-    void start() throws IOException {
+    void start(@TempDir Path directory) throws IOException {
+        cluster = TestCluster.builder(directory)
+                .setting("gateway.authentication", "required")
+                .operatorKey()
+                .start();
         MillraceClient client = cluster.client();
         client.admin().createStream("doors", 2);
         client.admin().awaitActive("doors", Duration.ofSeconds(60));
