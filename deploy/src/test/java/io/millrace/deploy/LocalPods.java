@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testkit.Await;
+import io.millrace.testkit.BackgroundFailures;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.TestAuthority;
 import io.millrace.testkit.TestPorts;
@@ -39,6 +40,7 @@ final class LocalPods implements AutoCloseable {
     LocalPods(Path directory, List<Manifest> objects) throws IOException {
         this.directory = directory;
         this.objects = objects;
+        BackgroundFailures.watchLogs(directory);
         Path bin = Files.createDirectories(directory.resolve("bin"));
         Path options = Files.writeString(
                 directory.resolve("java-options"),

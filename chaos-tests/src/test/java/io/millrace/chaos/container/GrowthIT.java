@@ -2,6 +2,7 @@ package io.millrace.chaos.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testkit.BackgroundFailures;
 import io.millrace.testkit.Program;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,6 +36,7 @@ class GrowthIT {
 
     private static void run(String name, Class<?> main) {
         Path directory = HistoryDirectory.emptied(name).toAbsolutePath();
+        BackgroundFailures.watchLogs(directory);
         Namespaces namespaces =
                 new Namespaces("millrace-" + ProcessHandle.current().pid());
         try {

@@ -39,7 +39,8 @@ final class NightRounds {
     }
 
     private List<RunPlan> plans() {
-        Layout layout = (seed + set) % 2 == 0 ? Layout.SEPARATE : Layout.COMBINED;
+        // The first seeds of all nights are odd, so the second bit must count too.
+        Layout layout = ((seed + 1) / 2 + set) % 2 == 0 ? Layout.SEPARATE : Layout.COMBINED;
         return WORKLOADS.stream()
                 .map(workloads -> new RunPlan(layout, sets.get(set), workloads, seed, seconds))
                 .toList();

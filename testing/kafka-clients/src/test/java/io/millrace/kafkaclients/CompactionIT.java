@@ -91,7 +91,6 @@ class CompactionIT {
         cluster = TestCluster.builder(directory.resolve("data"))
                 .servers(3)
                 .unlimited()
-                .failover()
                 .settings(settings)
                 .start();
         client = cluster.client();

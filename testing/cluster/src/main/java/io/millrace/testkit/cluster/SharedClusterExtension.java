@@ -1,6 +1,7 @@
 package io.millrace.testkit.cluster;
 
 import io.millrace.common.file.FileTree;
+import io.millrace.testkit.BackgroundFailures;
 import io.millrace.testkit.cluster.SharedCluster.Kind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -62,6 +63,7 @@ final class SharedClusterExtension implements BeforeAllCallback {
             running.cluster().awaitReady();
             Leftovers.delete(running.cluster());
             running.cluster().closeClients();
+            BackgroundFailures.assertNone();
             isKept = IDLE.putIfAbsent(kind, running) == null;
         } finally {
             if (!isKept) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.cli.dev.DevSettings;
 import io.millrace.server.MillraceMain;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.BackgroundFailures;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.TestPorts;
 import java.io.IOException;
@@ -26,6 +27,7 @@ class DevCommandIT {
 
     @Test
     void saysNothingBeforeItIsReadyAndThenWhatToType() throws Exception {
+        BackgroundFailures.watchLogs(directory);
         Path program = launcher();
         int port = TestPorts.row(DevSettings.PORTS);
         List<String> command = List.of(
