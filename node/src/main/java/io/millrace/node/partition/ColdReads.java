@@ -1,8 +1,10 @@
 package io.millrace.node.partition;
 
 import io.millrace.node.reader.Page;
+import io.millrace.node.reader.RemoteBlocks;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -30,5 +32,12 @@ final class ColdReads {
             }
         }
         return read;
+    }
+
+    /** Returns the state of a read that an earlier attempt had to leave running, if there is one. */
+    synchronized Optional<RemoteBlocks.Download> state(long shardUid, long offset) {
+        return Optional.ofNullable(started.get(new Position(shardUid, offset)))
+                .map(read ->
+                        read.isCompletedExceptionally() ? RemoteBlocks.Download.FAILED : RemoteBlocks.Download.BEGUN);
     }
 }

@@ -31,6 +31,7 @@ final class FetchAttempt {
     private final ZoneReads zones;
     private final List<Lookup> lookups;
     private final ColdReads cold;
+    private final DownloadWindow window;
     private final List<CompletableFuture<PartitionRead>> reads;
     /** The numbers of the partitions whose evicted blocks cannot be read. */
     private final BitSet failedDownloads = new BitSet();
@@ -53,6 +54,25 @@ final class FetchAttempt {
         reads = new ArrayList<>(lookups.size());
         room = Math.min(request.getMaxBytes(), MAX_BYTES);
         overrun = Math.max(0, Math.min(request.getOverrunBytes(), MAX_BYTES - room));
+        List<DownloadWindow.Position> evicted = new ArrayList<>();
+        for (int i = 0; i < lookups.size(); i++) {
+            long offset = request.getPartitions(i).getOffset();
+            lookups.get(i)
+                    .found()
+                    .flatMap(partition -> evicted(partition, offset))
+                    .ifPresent(evicted::add);
+        }
+        window = new DownloadWindow(reader.remote(), cold, evicted);
+    }
+
+    private static Optional<DownloadWindow.Position> evicted(LedPartition partition, long offset) {
+        return partition
+                .info()
+                .linkAt(offset)
+                .flatMap(link -> partition.stream()
+                        .shard(link.shard())
+                        .flatMap(shard -> DownloadWindow.Position.ifEvicted(
+                                partition.replica(), shard.uid(), offset - link.baseOffset())));
     }
 
     /** Reads the partitions. It waits for another replica, but leaves out a partition whose blocks are being downloaded. */
@@ -97,7 +117,13 @@ final class FetchAttempt {
         int limit = (int) Math.max(0, Math.min(room, wanted.getMaxBytes()));
         Supplier<CompletableFuture<Page>> reading =
                 () -> reader.read(partition.replica(), shard.uid(), from, limit(limit));
-        boolean evicted = isEvicted(partition.replica(), shard.uid(), from);
+        Optional<DownloadWindow.Position> position =
+                DownloadWindow.Position.ifEvicted(partition.replica(), shard.uid(), from);
+        boolean evicted = position.isPresent();
+        // A read that has passed an emptied shard keeps its place, or it would never get further.
+        if (evicted && shards == MAX_READS && !window.admit(position.get())) {
+            return CompletableFuture.completedFuture(PartitionRead.nothing(partition, Duration.ZERO));
+        }
         CompletableFuture<Page> begun = evicted ? cold.read(shard.uid(), from, reading) : reading.get();
         if (evicted && !begun.isDone()) {
             downloading = true;
@@ -127,15 +153,8 @@ final class FetchAttempt {
                 });
     }
 
-    private static boolean isEvicted(GroupReplica replica, long shardUid, long offset) {
-        return replica.shard(shardUid)
-                .filter(view ->
-                        view.offsets().startOfRead(offset) < view.offsets().local())
-                .isPresent();
-    }
-
     private ReadLimit limit(int bytes) {
-        return new ReadLimit(Integer.MAX_VALUE, bytes, request.getReadUncommitted());
+        return new ReadLimit(Integer.MAX_VALUE, bytes, request.getReadUncommitted(), window.readsAhead());
     }
 
     private PartitionRead fitted(PartitionRead read) {
@@ -162,8 +181,12 @@ final class FetchAttempt {
                         .isEmpty()) {
             return CompletableFuture.completedFuture(page);
         }
+        Optional<DownloadWindow.Position> evicted = DownloadWindow.Position.ifEvicted(replica, shardUid, page.next());
+        if (evicted.isPresent() && !window.admitsMore(evicted.get())) {
+            return CompletableFuture.completedFuture(page);
+        }
         CompletableFuture<Page> next = reader.read(replica, shardUid, page.next(), limit((int) (limit - size)));
-        if (!next.isDone() && isEvicted(replica, shardUid, page.next())) {
+        if (!next.isDone() && evicted.isPresent()) {
             return CompletableFuture.completedFuture(page);
         }
         // The next fetch begins at a block that cannot be read, and reports it.

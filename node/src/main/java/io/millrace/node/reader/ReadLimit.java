@@ -9,12 +9,13 @@ import java.util.Optional;
  * @param bytes the uncompressed size of the blocks
  * @param uncommitted whether the read also returns the records of open and aborted transactions, which only Kafka's
  *     {@code read_uncommitted} does
+ * @param readAhead whether tiered blocks beyond the limit may be downloaded, because the reader is going to ask for them soon
  */
-public record ReadLimit(int records, int bytes, boolean uncommitted) {
+public record ReadLimit(int records, int bytes, boolean uncommitted, boolean readAhead) {
 
     /** Creates the limit of a read that returns only committed records. */
     public ReadLimit(int records, int bytes) {
-        this(records, bytes, false);
+        this(records, bytes, false, true);
     }
 
     /** Returns a limit on bytes alone, with which a read never ends within a block. */
@@ -27,7 +28,7 @@ public record ReadLimit(int records, int bytes, boolean uncommitted) {
         long moreRecords = records - page.records();
         long moreBytes = bytes - page.rawBytes();
         return moreRecords > 0 && moreBytes > 0
-                ? Optional.of(new ReadLimit((int) moreRecords, (int) moreBytes, uncommitted))
+                ? Optional.of(new ReadLimit((int) moreRecords, (int) moreBytes, uncommitted, readAhead))
                 : Optional.empty();
     }
 }

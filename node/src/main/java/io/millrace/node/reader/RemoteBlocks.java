@@ -44,4 +44,23 @@ public interface RemoteBlocks {
     default CompletableFuture<Long> skipOlder(ShardView shard, long fromOffset, long timestampMillis) {
         return CompletableFuture.completedFuture(fromOffset);
     }
+
+    /** Returns whether a read at an offset would start a download. Asking counts as an interest in the blocks. */
+    default Download download(ShardView shard, long offset) {
+        return Download.NEEDED;
+    }
+
+    /** Returns how many more shards a reader may download from without displacing unread blocks. */
+    default int spareDownloads() {
+        return Integer.MAX_VALUE;
+    }
+
+    /** The state of the download that a read needs. */
+    enum Download {
+        NEEDED,
+        /** It is running, or its blocks are in memory. */
+        BEGUN,
+        /** It has just failed, which the read reports at once. */
+        FAILED
+    }
 }

@@ -32,6 +32,7 @@ public final class ShardReader {
 
     private final ClusterView view;
     private final DataKeys keys;
+    private final RemoteBlocks remote;
     private final ReplicaBlocks blocks;
     private final PeerBlocks peers;
     private final ShardPositions positions;
@@ -44,6 +45,7 @@ public final class ShardReader {
      */
     public ShardReader(ServingContext context, DataKeys keys, RemoteBlocks remote, Executor repairs) {
         this.keys = keys;
+        this.remote = remote;
         view = context.view();
         FrozenShards frozen = new FrozenPeers(view, context.peers());
         blocks = new ReplicaBlocks(remote, frozen);
@@ -140,6 +142,11 @@ public final class ShardReader {
      */
     public AutoCloseable await(GroupReplica replica, long shardUid, Runnable changed) {
         return replica.records().listen(shardUid, shard -> changed.run());
+    }
+
+    /** Returns the storage below the local offsets, for readers that plan their downloads. */
+    public RemoteBlocks remote() {
+        return remote;
     }
 
     public ShardPositions positions() {

@@ -24,9 +24,18 @@ final class DownloadCache<K, V> {
     /** Bounds the number of entries, and with it the queue of downloads. */
     private static final long MIN_WEIGHT = 16 << 10;
 
+    /** Reading ahead ends when unread values take this share of the memory, so that they need not be displaced. */
+    private static final double READ_AHEAD_SHARE = 0.5;
+
+    /** Readers that can choose start no more downloads at this share. The rest is for those that cannot. */
+    private static final double SPARE_SHARE = 0.8;
+
     private final LongSupplier limit;
     private final TimeSource time;
-    private final Map<K, Download> downloads = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** The one that was used least recently comes first. */
+    private final Map<K, Download> downloads = new LinkedHashMap<>();
+
     private long weight;
 
     DownloadCache(LongSupplier limit, TimeSource time) {
@@ -34,8 +43,20 @@ final class DownloadCache<K, V> {
         this.time = time;
     }
 
-    /** Returns the result of a download that is running, has succeeded, or has just failed. */
+    /** Like {@link #peek}, for a reader that wants the value. */
     synchronized Optional<CompletableFuture<V>> find(K key) {
+        Download download = downloads.get(key);
+        if (download != null && !download.failed) {
+            download.nanos = time.monotonicNanos();
+            download.consumed = false;
+            downloads.remove(key);
+            downloads.put(key, download);
+        }
+        return peek(key);
+    }
+
+    /** Returns the result of a download that is running, has succeeded, or has just failed. */
+    synchronized Optional<CompletableFuture<V>> peek(K key) {
         Download download = downloads.get(key);
         if (download == null) {
             return Optional.empty();
@@ -45,9 +66,7 @@ final class DownloadCache<K, V> {
             weight -= download.weight;
             return Optional.empty();
         }
-        if (!download.failed) {
-            download.nanos = time.monotonicNanos();
-        }
+
         return Optional.of(download.result);
     }
 
@@ -60,7 +79,11 @@ final class DownloadCache<K, V> {
     synchronized Optional<Download> begin(K key, long bytes, boolean needed) {
         long more = Math.max(MIN_WEIGHT, bytes);
         long max = limit.getAsLong();
-        evict(max - more, download -> download.failed || download.consumed || isOlder(download, IN_USE));
+        if (!needed && !mayReadAhead(more)) {
+            return Optional.empty();
+        }
+        evict(max - more, download -> download.failed || download.consumed);
+        evict(max - more, download -> isOlder(download, IN_USE));
         if (needed) {
             evict(max - more, download -> true);
         }
@@ -89,6 +112,28 @@ final class DownloadCache<K, V> {
 
     synchronized long weight() {
         return weight;
+    }
+
+    synchronized boolean mayReadAhead(long bytes) {
+        return unread() + bytes <= READ_AHEAD_SHARE * (double) limit.getAsLong();
+    }
+
+    /** Returns how much more can be downloaded before values that a reader wants are at risk. */
+    synchronized long spare() {
+        return (long) (SPARE_SHARE * (double) limit.getAsLong()) - unread();
+    }
+
+    synchronized long running() {
+        return downloads.values().stream().filter(download -> download.running).count();
+    }
+
+    private long unread() {
+        long since = time.monotonicNanos() - IN_USE.toNanos();
+        return downloads.values().stream()
+                .filter(download ->
+                        download.running || (!download.failed && !download.consumed && download.nanos - since > 0))
+                .mapToLong(download -> download.weight)
+                .sum();
     }
 
     private void evict(long downTo, Predicate<Download> allowed) {

@@ -4,6 +4,7 @@ import io.millrace.common.env.Environment;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.node.reader.RemoteBlocks;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.StoredBlock;
 import io.millrace.objectstore.ObjectStoreException;
@@ -70,15 +71,40 @@ final class ObjectDownloads {
         return download.future();
     }
 
-    /** Returns the blocks of a chunk. If they have to be downloaded, so is the rest of their range. */
-    CompletableFuture<List<StoredBlock>> chunk(GroupReplica replica, ObjectRow object, List<Chunk> index, int number) {
+    /** See {@link RemoteBlocks#download}. */
+    RemoteBlocks.Download state(ObjectRow object, long offset) {
+        Key indexKey = new Key(object, -1);
+        Optional<CompletableFuture<List<Chunk>>> index = indexes.peek(indexKey);
+        Optional<? extends CompletableFuture<?>> awaited = index;
+        if (index.isPresent() && index.get().isDone() && !index.get().isCompletedExceptionally()) {
+            awaited = index.get().join().stream()
+                    .filter(chunk -> chunk.to() > offset)
+                    .findFirst()
+                    .flatMap(chunk -> chunks.find(new Key(object, chunk.number())));
+        }
+        if (awaited.isEmpty()) {
+            return RemoteBlocks.Download.NEEDED;
+        }
+        // The index must stay as long as its chunk is wanted.
+        var unused = indexes.find(indexKey);
+        return awaited.get().isCompletedExceptionally() ? RemoteBlocks.Download.FAILED : RemoteBlocks.Download.BEGUN;
+    }
+
+    /** See {@link RemoteBlocks#spareDownloads}. The download of an index is followed by that of a chunk. */
+    int spareChunks() {
+        return (int) Math.max(0, chunks.spare() / Uploader.MAX_CHUNK_BYTES - indexes.running());
+    }
+
+    /** Returns the blocks of a chunk. If they have to be downloaded, so is the rest of their range for a reader that reads ahead. */
+    CompletableFuture<List<StoredBlock>> chunk(
+            GroupReplica replica, ObjectRow object, List<Chunk> index, int number, boolean readAhead) {
         Range range;
         synchronized (chunks) {
             Optional<CompletableFuture<List<StoredBlock>>> known = chunks.find(new Key(object, number));
             if (known.isPresent()) {
                 return known.get();
             }
-            range = reserve(object, index, number, true);
+            range = reserve(object, readAhead ? index : index.subList(0, number + 1), number, true);
         }
         if (range.parts.isEmpty()) {
             return CompletableFuture.failedFuture(overloaded());
@@ -105,7 +131,10 @@ final class ObjectDownloads {
             Range range = null;
             synchronized (chunks) {
                 if (chunks.find(new Key(object, next)).isEmpty()) {
-                    range = reserve(object, index, next, false);
+                    // Waiting until a whole range fits saves requests.
+                    range = chunks.mayReadAhead(weightOfRange(index, next))
+                            ? reserve(object, index, next, false)
+                            : new Range();
                 }
             }
             if (range == null) {
@@ -138,6 +167,13 @@ final class ObjectDownloads {
 
     private static boolean inOneRange(Chunk one, Chunk other) {
         return one.position() / RANGE_BYTES == other.position() / RANGE_BYTES;
+    }
+
+    private static long weightOfRange(List<Chunk> index, int from) {
+        return index.subList(from, index.size()).stream()
+                .takeWhile(chunk -> inOneRange(index.get(from), chunk))
+                .mapToLong(Chunk::weight)
+                .sum();
     }
 
     private Range reserve(ObjectRow object, List<Chunk> index, int number, boolean needed) {

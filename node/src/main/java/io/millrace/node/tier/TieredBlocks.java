@@ -58,10 +58,23 @@ final class TieredBlocks implements RemoteBlocks {
         return downloads.index(replica.orElseThrow(), object).thenCompose(index -> {
             Chunk chunk = first(index, it -> it.to() > fromOffset).orElseThrow();
             return downloads
-                    .chunk(replica.orElseThrow(), object, index, chunk.number())
+                    .chunk(replica.orElseThrow(), object, index, chunk.number(), limit.readAhead())
                     .thenApply(blocks -> new Reading(replica.orElseThrow(), shard, object, index, limit)
                             .from(chunk.number(), blocks, fromOffset));
         });
+    }
+
+    @Override
+    public Download download(ShardView shard, long offset) {
+        return replicaOf(shard)
+                .flatMap(replica -> replica.tier().objectAt(shard.uid(), offset))
+                .map(object -> downloads.state(object, offset))
+                .orElse(Download.NEEDED);
+    }
+
+    @Override
+    public int spareDownloads() {
+        return downloads.spareChunks();
     }
 
     @Override
@@ -100,7 +113,7 @@ final class TieredBlocks implements RemoteBlocks {
             return CompletableFuture.completedFuture(chunk.from());
         }
         return downloads
-                .chunk(replica, object, index, chunk.number())
+                .chunk(replica, object, index, chunk.number(), false)
                 .thenApply(blocks -> first(
                                 blocks,
                                 block -> arrived.test(
@@ -178,6 +191,7 @@ final class TieredBlocks implements RemoteBlocks {
                 more = next < index.size() ? downloads.cached(object, next) : Optional.empty();
             }
             if (next > number
+                    && limit.readAhead()
                     && taken.get(taken.size() - 1).endOffset() < shard.offsets().local()) {
                 prefetchAfter(object, downloads.prefetch(replica, object, index, next, RANGES_AHEAD));
             }

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Uploader {
     private static final Logger LOG = LoggerFactory.getLogger(Uploader.class);
-    private static final int MAX_CHUNK_BYTES = 1 << 20;
+    static final int MAX_CHUNK_BYTES = 1 << 20;
     private static final int MIN_CHUNKS = 4;
     /** A shard takes its objects along when it moves, and the logs of two groups have the same indexes. */
     private static final long IDS_PER_GROUP = 10_000_000_000_000L;
