@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Until an upgrade is finalized, placement writes nothing that the earlier version would decide differently. */
@@ -62,8 +64,10 @@ class PlacementUpgradeTest {
 
     @Test
     void surplusGroupsAreEmptiedOnlyAfterTheUpgradeIsFinalized() {
-        BalanceRounds rounds =
-                new BalanceRounds(new PlacementSettings(3, 1, PlacementSettings.ZoneRule.ONE_REPLICA_PER_ZONE), 0);
+        BalanceRounds rounds = new BalanceRounds(
+                new PlacementSettings(3, 1, PlacementSettings.ZoneRule.ONE_REPLICA_PER_ZONE),
+                () -> CompletableFuture.completedFuture((group, shard) -> OptionalLong.of(0)),
+                0);
         assertThat(firstCommand(rounds)).isEmpty();
 
         world.accept(MetadataCommands.raiseLevel(FeatureLevels.PARTITION_MOVES));

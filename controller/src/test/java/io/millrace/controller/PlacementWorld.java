@@ -40,9 +40,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
@@ -114,7 +116,7 @@ final class PlacementWorld {
                 SETTINGS.groupPerLargeNode(),
                 bug == Bug.NEVER_REPLACES ? Duration.ZERO : SETTINGS.replaceAfter());
         balancing = new Balancing(settings, now());
-        rounds = new BalanceRounds(settings, now());
+        rounds = new BalanceRounds(settings, () -> CompletableFuture.completedFuture(this::shardBytes), now());
         stamps = new LoadStamps(this::image, liveness, env.time());
         commit(MetadataCommands.createCluster("cluster", "00".repeat(32), FeatureLevels.KNOWN));
     }
@@ -221,6 +223,12 @@ final class PlacementWorld {
         }
         plan();
         check();
+    }
+
+    /** In this model, a shard's share of its group's bytes is its share of the writes. */
+    private OptionalLong shardBytes(GroupId id, long shardUid) {
+        GroupModel group = group(id);
+        return OptionalLong.of((long) (group.bytes * shardRates.getOrDefault(shardUid, 0.0) / Math.max(1, group.rate)));
     }
 
     private void plan() {

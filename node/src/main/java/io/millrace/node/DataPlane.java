@@ -216,6 +216,7 @@ public final class DataPlane implements AutoCloseable {
                 view,
                 new MoveSteps(new FrozenPeers(view, peers), disks::hasSpareSpace, env.time(), threads.retries()),
                 new FrozenReads(tier.blocks()),
+                env.time(),
                 threads.frozenReads());
         erasures = new ErasureApi(
                 context, freshness, rewriter, purges, tier.erasure(), settings.cleaner(), threads.erasures(), registry);

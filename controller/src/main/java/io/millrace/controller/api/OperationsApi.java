@@ -173,11 +173,12 @@ public final class OperationsApi extends OperationsServiceGrpc.OperationsService
 
     @Override
     public void movePartition(MovePartitionRequest request, StreamObserver<MovePartitionResponse> caller) {
-        calls.write(
-                OperationsServiceGrpc.getMovePartitionMethod(),
-                request,
-                caller,
-                new Change<>(this::move, response -> MovePartitionResponse.getDefaultInstance()));
+        calls.later(OperationsServiceGrpc.getMovePartitionMethod(), request, caller, it -> {
+            MetadataEntry command = move(it);
+            return balancer.checkSpace(command.getBalance().getBegin().getMoves(0))
+                    .thenCompose(fits -> backend.propose(command))
+                    .thenApply(done -> MovePartitionResponse.getDefaultInstance());
+        });
     }
 
     private MetadataEntry pause(PauseBalancerRequest request) {

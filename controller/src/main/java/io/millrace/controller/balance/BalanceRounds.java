@@ -12,6 +12,7 @@ import io.millrace.controller.liveness.HeardUsage;
 import io.millrace.controller.liveness.Liveness;
 import io.millrace.controller.placement.GroupPlanner;
 import io.millrace.controller.placement.MoveObstacles;
+import io.millrace.controller.placement.MoveSpace;
 import io.millrace.controller.placement.PlacementSettings;
 import io.millrace.controller.placement.ShardBalancer;
 import io.millrace.controller.placement.Usage;
@@ -24,7 +25,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when partitions move and which groups are emptied (ADR 0102). It remembers how long an imbalance has lasted, and otherwise
@@ -43,14 +47,20 @@ public final class BalanceRounds {
     private static final Duration SETTLING = Duration.ofSeconds(15);
 
     private final PlacementSettings settings;
+    private final Supplier<CompletableFuture<MoveSpace.Sizes>> measure;
     private final WriteHistory history = new WriteHistory();
+    private @Nullable CompletableFuture<MoveSpace.Sizes> sizes;
+    private long measuredNanos;
     private long lookedNanos;
     private long plannedNanos;
     private long movedNanos;
     private long withoutSurplusNanos;
     private volatile ShardBalancer.Plan plan = ShardBalancer.Plan.NONE;
 
-    public BalanceRounds(PlacementSettings settings, long nowNanos) {
+    /** @param measure begins to measure the shards for a plan; its future does not fail */
+    public BalanceRounds(
+            PlacementSettings settings, Supplier<CompletableFuture<MoveSpace.Sizes>> measure, long nowNanos) {
+        this.measure = measure;
         this.settings = settings;
         lookedNanos = nowNanos;
         plannedNanos = nowNanos;
@@ -92,11 +102,21 @@ public final class BalanceRounds {
         if (nowNanos - plannedNanos < SETTLING.toNanos()) {
             return Optional.empty();
         }
+        if (sizes == null || nowNanos - measuredNanos > MAX_GAP.toNanos()) {
+            sizes = measure.get();
+            measuredNanos = nowNanos;
+        }
+        if (!sizes.isDone()) {
+            return Optional.empty();
+        }
+        MoveSpace.Sizes measured = sizes.join();
+        sizes = null;
         plannedNanos = nowNanos;
         ShardBalancer.Plan made = new ShardBalancer(
                         image,
                         HeardHealth.of(heard, nowNanos),
                         imbalance.map(usage::withWriteRates).orElse(usage),
+                        measured,
                         shard -> heard.load(shard, nowNanos)
                                 .map(ShardLoad::bytesPerSecond)
                                 .orElse(0.0),

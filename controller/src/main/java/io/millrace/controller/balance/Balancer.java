@@ -5,17 +5,29 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.metadata.GroupInfo;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.PartitionInfo;
+import io.millrace.common.metadata.Partitions;
+import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.command.BalanceCommands;
+import io.millrace.controller.liveness.HeardUsage;
 import io.millrace.controller.liveness.Liveness;
 import io.millrace.controller.placement.MoveObstacles;
+import io.millrace.controller.placement.MoveSpace;
 import io.millrace.controller.placement.PlacementSettings;
 import io.millrace.proto.internal.v1.MoveStepRequest;
 import io.millrace.proto.storage.v1.MetadataEntry;
+import io.millrace.proto.storage.v1.PartitionMove;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -25,6 +37,9 @@ import org.slf4j.LoggerFactory;
 public final class Balancer {
     private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
     private static final Duration DELETION_INTERVAL = Duration.ofSeconds(5);
+
+    /** With the default watermarks, a copy stalls at this fill. */
+    private static final double MAX_FILL = 0.83;
 
     private final MovePorts ports;
     private final Supplier<Liveness> liveness;
@@ -42,7 +57,8 @@ public final class Balancer {
         this.ports = ports;
         this.liveness = liveness;
         deletedNanos = ports.env().time().monotonicNanos();
-        rounds = new BalanceRounds(settings, deletedNanos);
+        rounds = new BalanceRounds(
+                settings, () -> measure(ports.image().get().groups().keySet()), deletedNanos);
         runner = new MoveRunner(ports);
     }
 
@@ -72,6 +88,65 @@ public final class Balancer {
     public BalanceReport report() {
         return new BalanceReport(
                 ports.image().get(), liveness.get(), ports.env().time(), rounds, runner, undeleted);
+    }
+
+    /** Fails if a move that an operator asks for would stall. The command finds any other fault. Thread-safe. */
+    public CompletableFuture<Void> checkSpace(PartitionMove wanted) {
+        MetadataImage image = ports.image().get();
+        StreamInfo stream = image.stream(wanted.getStreamUid()).orElse(null);
+        PartitionInfo partition = stream == null
+                ? null
+                : Partitions.get(stream, wanted.getPartition()).orElse(null);
+        GroupInfo target = wanted.getToGroup() > 0 ? image.groups().get(new GroupId(wanted.getToGroup())) : null;
+        if (stream == null
+                || partition == null
+                || target == null
+                || partition.group().equals(target.id())
+                || image.balance().moveOf(stream.uid(), partition.number()).isPresent()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Set<GroupId> sources = new HashSet<>(Set.of(partition.group()));
+        image.balance().moves().values().forEach(move -> sources.add(new GroupId(move.getFromGroup())));
+        return measure(sources).thenAccept(sizes -> {
+            MoveSpace space = new MoveSpace(
+                    image,
+                    HeardUsage.of(image, liveness.get(), ports.env().time().monotonicNanos()),
+                    sizes);
+            long bytes = space.bytes(stream, partition);
+            double fill = space.fill(target, bytes);
+            if (bytes > 0 && fill > MAX_FILL) {
+                throw new MillraceException(
+                        ErrorCode.INVALID_ARGUMENT,
+                        String.format(
+                                Locale.ROOT,
+                                "Partition %d of stream %s takes about %d MB. With it and the copies in progress, a disk of group %d would be"
+                                        + " %.0f%% full, but a move must stay below %.0f%%. Choose another group, or enlarge the disk.",
+                                partition.number(),
+                                stream.name(),
+                                bytes / 1_000_000,
+                                wanted.getToGroup(),
+                                100 * fill,
+                                100 * MAX_FILL));
+            }
+        });
+    }
+
+    /** Asks the groups' leaders. The shards of a group that does not respond stay unknown. */
+    private CompletableFuture<MoveSpace.Sizes> measure(Set<GroupId> groups) {
+        Map<GroupId, Map<Long, Long>> sizes = new ConcurrentHashMap<>();
+        return CompletableFuture.allOf(groups.stream()
+                        .map(group -> ports.groups()
+                                .apply(MoveStepRequest.newBuilder()
+                                        .setGroup(group.value())
+                                        .setCheckEmpty(true)
+                                        .setMeasure(true)
+                                        .build())
+                                .thenAccept(response -> sizes.put(group, response.getStoredBytesMap())))
+                        .toArray(CompletableFuture<?>[]::new))
+                .handle((done, failure) -> (group, shardUid) -> {
+                    Long bytes = sizes.getOrDefault(group, Map.of()).get(shardUid);
+                    return bytes == null ? OptionalLong.empty() : OptionalLong.of(bytes);
+                });
     }
 
     private void propose(MetadataEntry command) {

@@ -3,6 +3,7 @@ package io.millrace.controller.balance;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.MetadataImage;
@@ -194,7 +195,8 @@ public final class MoveRunner {
             if (cancellation != null) {
                 return commit(BalanceCommands.cancel(move.getId(), cancellation));
             }
-            return call(move.getFromGroup(), command(Step.FREEZE), 0)
+            boolean keepTiering = ports.image().get().cluster().allows(FeatureLevels.TIERING_DURING_MOVES);
+            return call(move.getFromGroup(), command(Step.FREEZE).setKeepTiering(keepTiering), 0)
                     .thenCompose(frozen -> call(
                                     move.getToGroup(),
                                     command(Step.ADOPT).addAllHandovers(frozen.getHandoversList()),
@@ -236,10 +238,17 @@ public final class MoveRunner {
                     .isRunning(ports.env().time().wallMillis());
         }
 
-        private CompletableFuture<Void> ask(Step step, int maxBytes) {
-            return call(move.getToGroup(), command(step), maxBytes).thenAccept(response -> {
+        private CompletableFuture<MoveStepResponse> ask(Step step, int maxBytes) {
+            return call(move.getToGroup(), command(step), maxBytes).thenCompose(response -> {
                 target = response;
                 remaining = response.getRemainingOffsets();
+                long unsettled = response.getUnsettledShardUid();
+                return unsettled == 0
+                        ? CompletableFuture.completedFuture(response)
+                        : call(
+                                move.getFromGroup(),
+                                command(Step.SETTLE).clearShardUids().addShardUids(unsettled),
+                                0);
             });
         }
 

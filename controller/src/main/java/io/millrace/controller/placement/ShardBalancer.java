@@ -48,6 +48,7 @@ public final class ShardBalancer {
 
     private final MetadataImage image;
     private final Usage usage;
+    private final MoveSpace space;
     private final ToDoubleFunction<ShardInfo> shardRates;
     private final long nowMillis;
     private final Map<GroupId, Load> healthy = new TreeMap<>();
@@ -60,7 +61,6 @@ public final class ShardBalancer {
         public static final Plan NONE = new Plan(List.of(), List.of());
     }
 
-    /** @param bytes an estimate, from the partition's part of its group's writes or shards */
     private record Candidate(long streamUid, int partition, double rate, long bytes, boolean rested) {}
 
     /** A group as it will be after the moves so far. */
@@ -69,7 +69,6 @@ public final class ShardBalancer {
         private final List<Candidate> candidates = new ArrayList<>();
         private double rate;
         private int arriving;
-        private long addedBytes;
 
         Load(GroupInfo group, double rate) {
             this.group = group;
@@ -82,10 +81,12 @@ public final class ShardBalancer {
             MetadataImage image,
             ReplicaHealth health,
             Usage usage,
+            MoveSpace.Sizes sizes,
             ToDoubleFunction<ShardInfo> shardRates,
             long nowMillis) {
         this.image = image;
         this.usage = usage;
+        space = new MoveSpace(image, usage, sizes);
         this.shardRates = shardRates;
         this.nowMillis = nowMillis;
         mean = image.groups().keySet().stream()
@@ -151,10 +152,7 @@ public final class ShardBalancer {
                 || (!history.getCancellation().isEmpty() && rest < REST_AFTER_CANCELLATION.toMillis())) {
             return;
         }
-        double part = retires(source)
-                ? (double) partition.links().size() / Math.max(1, source.group.shardCount())
-                : rate / source.rate;
-        long bytes = (long) (part * (double) usage.bytes(source.group.id()));
+        long bytes = space.bytes(stream, partition);
         ofStream.or(() -> MoveObstacles.of(stream, partition))
                 .ifPresentOrElse(
                         obstacles::add,
@@ -210,8 +208,7 @@ public final class ShardBalancer {
     }
 
     private boolean hasSpace(Load target, Candidate candidate) {
-        boolean fits = target.group.replicas().stream()
-                .allMatch(node -> usage.fill(node, target.addedBytes + candidate.bytes()) <= Usage.HIGH_FILL);
+        boolean fits = space.fill(target.group, candidate.bytes()) <= Usage.HIGH_FILL;
         if (!fits) {
             obstacles.add("A disk of group " + target.group.id().value()
                     + " is too full for more partitions. Enlarge it, or shorten the retention of streams.");
@@ -223,7 +220,7 @@ public final class ShardBalancer {
         source.candidates.remove(candidate);
         source.rate -= candidate.rate();
         target.rate += candidate.rate();
-        target.addedBytes += candidate.bytes();
+        space.add(target.group, candidate.bytes());
         target.arriving++;
         moves.add(PartitionMove.newBuilder()
                 .setStreamUid(candidate.streamUid())

@@ -5,6 +5,7 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.metrics.TrafficMetrics;
 import io.millrace.node.replica.GroupReplica;
+import io.millrace.node.replica.ShardSizes;
 import io.millrace.proto.internal.v1.DescribeUsageResponse;
 import io.millrace.proto.internal.v1.ShardCounters;
 import io.millrace.proto.internal.v1.ShardSize;

@@ -1,6 +1,7 @@
 package io.millrace.node.move;
 
 import io.grpc.stub.StreamObserver;
+import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
@@ -9,24 +10,34 @@ import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.peer.Replies;
 import io.millrace.node.reader.FrozenReads;
 import io.millrace.node.replica.GroupReplica;
+import io.millrace.node.replica.ShardSizes;
 import io.millrace.proto.internal.v1.MoveServiceGrpc;
 import io.millrace.proto.internal.v1.MoveStepRequest;
 import io.millrace.proto.internal.v1.MoveStepResponse;
 import io.millrace.proto.internal.v1.ReadFrozenRequest;
 import io.millrace.proto.internal.v1.ReadFrozenResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /** MoveService, for servers of the cluster. Handlers do not block. */
 public final class MoveApi extends MoveServiceGrpc.MoveServiceImplBase {
+    private static final Duration MAX_MEASURING = Duration.ofSeconds(1);
+
+    private final Map<GroupId, ShardSizes> sizes = new ConcurrentHashMap<>();
+    private final TimeSource time;
     private final ClusterView view;
     private final MoveSteps steps;
     private final FrozenReads reads;
     private final Executor readers;
 
     /** @param readers reads frozen shards from disk; may throw OVERLOADED */
-    public MoveApi(ClusterView view, MoveSteps steps, FrozenReads reads, Executor readers) {
+    public MoveApi(ClusterView view, MoveSteps steps, FrozenReads reads, TimeSource time, Executor readers) {
+        this.time = time;
         this.view = view;
         this.steps = steps;
         this.reads = reads;
@@ -40,8 +51,20 @@ public final class MoveApi extends MoveServiceGrpc.MoveServiceImplBase {
             if (!replica.log().leadership().ready()) {
                 throw Refusals.notLeader(view, replica.group());
             }
-            return steps.run(replica, request);
+            return request.getMeasure()
+                    ? CompletableFuture.supplyAsync(() -> measure(replica), readers)
+                    : steps.run(replica, request);
         });
+    }
+
+    private MoveStepResponse measure(GroupReplica replica) {
+        sizes.keySet().removeIf(group -> view.replica(group).isEmpty());
+        MoveStepResponse.Builder response = MoveStepResponse.newBuilder();
+        sizes.computeIfAbsent(replica.group(), group -> new ShardSizes(time, MAX_MEASURING))
+                .of(List.of(replica))
+                .forEach(size -> size.bytes()
+                        .ifPresent(bytes -> response.putStoredBytes(size.shard().uid(), bytes)));
+        return response.build();
     }
 
     @Override

@@ -72,20 +72,29 @@ public final class MoveSteps {
             return CompletableFuture.completedFuture(progress(replica, command).build());
         }
         ShardView shard = next.get();
-        if (maxBytes > 0 && remaining(shard) > 0 && !hasSpace.test(replica.group())) {
-            return CompletableFuture.completedFuture(
-                    problem("A disk of group " + replica.group().value()
-                            + " is too full for the old records. Enlarge it, or shorten the retention of streams."));
-        }
+        // Without space, the move still ends once the source has tiered the rest.
+        boolean full = !hasSpace.test(replica.group());
         ReadFrozenRequest.Builder request = FrozenShards.about(shard);
         request.getBackfillBuilder()
                 .setFirstOffset(shard.offsets().first())
                 .setBelowOffset(shard.offsets().local())
                 .setHiddenCopiedTo(shard.move().hiddenCopiedTo())
-                .setMaxBytes(maxBytes);
+                .setMaxBytes(full ? Math.min(1, maxBytes) : maxBytes);
         return sources.read(request.build())
                 .thenCompose(response -> {
                     ShardBackfill part = response.getBackfill();
+                    if (full && part.getBlocksCount() > 0) {
+                        return CompletableFuture.completedFuture(
+                                problem(
+                                        "A disk of group " + replica.group().value()
+                                                + " is too full for the old records. If the stream is tiered, they are uploaded instead."
+                                                + " Otherwise, tier it, enlarge the disk, or shorten the retention of streams."));
+                    }
+                    if (part.getUnsettled()) {
+                        return CompletableFuture.completedFuture(progress(replica, command)
+                                .setUnsettledShardUid(shard.uid())
+                                .build());
+                    }
                     return shard.move().isHeld()
                                     && part.getStableOffset() == shard.move().sourceStable()
                             ? CompletableFuture.completedFuture(
@@ -108,7 +117,8 @@ public final class MoveSteps {
     private CompletableFuture<MoveStepResponse> commit(GroupReplica replica, MoveShards command) {
         GroupCommand entry = GroupCommand.newBuilder()
                 .setMoveShards(command.toBuilder().setNowMillis(time.wallMillis()))
-                .setFeatureLevel(FeatureLevels.PARTITION_MOVES)
+                .setFeatureLevel(
+                        command.getKeepTiering() ? FeatureLevels.TIERING_DURING_MOVES : FeatureLevels.PARTITION_MOVES)
                 .build();
         return replica.log()
                 .propose(ByteBuffer.wrap(entry.toByteArray()))

@@ -27,8 +27,6 @@ import java.util.stream.Stream;
 
 /** Applies the steps of moves to the shards of one group (ADR 0101). The thread that applies the log owns it. */
 final class GroupMoves {
-    /** The rows of a shard's objects are handed over in one log entry. */
-    private static final int MAX_OBJECTS = 20_000;
 
     private static final GroupResult DONE = new GroupResult.Done();
 
@@ -60,6 +58,15 @@ final class GroupMoves {
                 yield DONE;
             }
             case BACKFILL -> backfill(command.getMoveId(), command.getBackfill(), changes);
+            case SETTLE -> {
+                inRole(command, Role.TIERING)
+                        .forEach(shard -> set(
+                                shard,
+                                MoveState.leaving(
+                                        command.getMoveId(), shard.move().sourceGroup(), false),
+                                changes));
+                yield DONE;
+            }
             case RELEASE -> {
                 discard(inRole(command, Role.LEAVING), command.getNowMillis(), changes);
                 yield end(command.getMoveId(), command.getShardUidsList(), changes);
@@ -104,15 +111,19 @@ final class GroupMoves {
                     || (shard.move().isMoving() && !shard.move().is(id, Role.LEAVING))) {
                 return outOfDate(id, uid);
             }
-            if (tier.objects(uid) > MAX_OBJECTS) {
+            if (tier.objects(uid) > MoveState.MAX_OBJECTS) {
                 return new GroupResult.Refused(
                         ErrorCode.RESOURCE_IN_USE,
                         "Shard " + shard.spec().number() + " has " + tier.objects(uid) + " tiered objects, but at most "
-                                + MAX_OBJECTS + " can move. Move another partition instead.");
+                                + MoveState.MAX_OBJECTS + " can move. Move another partition instead.");
             }
             frozen.add(shard);
         }
-        frozen.forEach(shard -> set(shard, MoveState.leaving(id, command.getSourceGroup()), changes));
+        // A late repetition must not reopen a shard whose objects may have been handed over.
+        frozen.stream()
+                .filter(shard -> !shard.move().isMoving())
+                .forEach(shard ->
+                        set(shard, MoveState.leaving(id, command.getSourceGroup(), command.getKeepTiering()), changes));
         return new GroupResult.Frozen(frozen.stream().map(GroupMoves::handover).toList());
     }
 

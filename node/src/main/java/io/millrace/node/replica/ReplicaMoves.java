@@ -2,6 +2,8 @@ package io.millrace.node.replica;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.node.queuestate.Rows;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.ShardOffsets;
@@ -36,11 +38,12 @@ public final class ReplicaMoves {
 
     /**
      * Returns what the target of a frozen shard needs next: the end of its open transactions, then its blocks from the newest on,
-     * then the hidden ranges of its tiered records, and at last the rows of its objects.
+     * then the hidden ranges and transactions of its tiered records, and at last the rows of its objects. Those are final only once the shard is settled.
      */
     public ShardBackfill nextPart(long uid, ReadFrozenRequest.Backfill wanted) {
         BlockReader.Source source = sources.apply(uid);
-        ShardOffsets offsets = source.view().offsets();
+        ShardView shard = source.view();
+        ShardOffsets offsets = shard.offsets();
         long below = wanted.getBelowOffset();
         ShardBackfill.Builder part = ShardBackfill.newBuilder()
                 .setShardUid(uid)
@@ -54,11 +57,18 @@ public final class ReplicaMoves {
             long from = reader.startOfLast(source, new OffsetRange(floor, below), MAX_ITEMS, wanted.getMaxBytes());
             reader.scanStored(source, Math.max(from, floor), below, Integer.MAX_VALUE)
                     .forEach(block -> part.addBlocks(UnsafeByteOperations.unsafeWrap(block.bytes())));
-            return withRows(part, rows.ofBlocks(uid, new OffsetRange(from, below)));
+            ShardBackfill blocks = withRows(part, rows.ofBlocks(uid, new OffsetRange(from, below)));
+            if (sources.apply(uid).view().offsets().local() > Math.max(from, floor)) {
+                throw new MillraceException(ErrorCode.UNAVAILABLE, "The blocks were evicted while they were read.");
+            }
+            return blocks;
+        }
+        if (shard.move().allowsTiering()) {
+            return part.setUnsettled(true).build();
         }
         long copied = Math.max(wanted.getFirstOffset(), wanted.getHiddenCopiedTo());
         List<Rows.Row> hidden =
-                copied < below ? rows.hidden(uid, new OffsetRange(copied, below), MAX_ITEMS) : List.of();
+                copied < below ? rows.ofTieredBlocks(uid, new OffsetRange(copied, below), MAX_ITEMS) : List.of();
         return hidden.isEmpty()
                 ? part.setLast(true)
                         .addAllObjects(tier.storedAfter(uid, 0, Integer.MAX_VALUE))

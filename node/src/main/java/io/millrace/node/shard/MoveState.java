@@ -15,6 +15,9 @@ public record MoveState(long id, Role role, int sourceGroup, long sourceEnd, lon
     /** The state of a shard that does not move. */
     public static final MoveState NONE = new MoveState(0, Role.NONE, 0, 0, 0, 0);
 
+    /** The most tiered objects that a moving shard may have, because their rows are handed over in one log entry. */
+    public static final int MAX_OBJECTS = 20_000;
+
     /** The response of a frozen shard to a new block. */
     public static final AppendOutcome.Refused REJECTION =
             new AppendOutcome.Refused(ErrorCode.NO_LEADER, "The shard is moving to another replica group; try again.");
@@ -27,16 +30,24 @@ public record MoveState(long id, Role role, int sourceGroup, long sourceEnd, lon
         /** The target's copy, which takes no records until the metadata names the target. */
         ADOPTED,
         /** The target's copy, which takes records while the old ones are copied. */
-        ARRIVING
+        ARRIVING,
+        /** The source's copy before it becomes {@link #LEAVING}. Its blocks may still be uploaded and evicted. */
+        TIERING
     }
 
     /** Returns the state of a shard that its group has frozen. */
-    public static MoveState leaving(long id, int sourceGroup) {
-        return new MoveState(id, Role.LEAVING, sourceGroup, 0, 0, 0);
+    public static MoveState leaving(long id, int sourceGroup, boolean tiering) {
+        return new MoveState(id, tiering ? Role.TIERING : Role.LEAVING, sourceGroup, 0, 0, 0);
     }
 
+    /** A shard that is {@link Role#TIERING} counts as {@link Role#LEAVING} too. */
     public boolean is(long moveId, Role wanted) {
-        return id == moveId && role == wanted;
+        return id == moveId && (wanted == Role.LEAVING ? isLeaving() : role == wanted);
+    }
+
+    /** Returns whether this copy's blocks may be uploaded and evicted. */
+    public boolean allowsTiering() {
+        return role == Role.NONE || role == Role.TIERING;
     }
 
     public boolean isMoving() {
@@ -45,12 +56,12 @@ public record MoveState(long id, Role role, int sourceGroup, long sourceEnd, lon
 
     /** Returns whether the shard may have more records in another group. */
     public boolean isLeaving() {
-        return role == Role.LEAVING;
+        return role == Role.LEAVING || role == Role.TIERING;
     }
 
     /** Returns whether this copy rejects records. */
     public boolean isFrozen() {
-        return role == Role.LEAVING || role == Role.ADOPTED;
+        return isLeaving() || role == Role.ADOPTED;
     }
 
     /** Returns whether the records below the local offset must be read from the source. */

@@ -234,7 +234,7 @@ public final class Shard {
     /** Raises the local offset. Returns false if it is there already, or would pass the stable offset. */
     public boolean evict(long localOffset) {
         ShardOffsets offsets = offsets();
-        if (move.isMoving() || localOffset <= offsets.local() || localOffset > offsets.stable()) {
+        if (!move.allowsTiering() || localOffset <= offsets.local() || localOffset > offsets.stable()) {
             return false;
         }
         layout = new ShardLayout(localOffset, layout.generation(), layout.replacedBelow(), layout.hiddenBelow());

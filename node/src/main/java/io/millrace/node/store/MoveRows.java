@@ -4,6 +4,7 @@ import io.millrace.node.queuestate.Rows;
 import io.millrace.node.shard.OffsetRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /** The state rows that moves of shards read and write. As thread-safe as its rows. */
@@ -37,8 +38,23 @@ public final class MoveRows {
         return found;
     }
 
+    /**
+     * Returns the first rows of tiered blocks in a range, by their ends: the hidden ranges, and the transactions that a restore may have to
+     * abort. No row that ends with the last one or earlier is left out.
+     */
+    public List<Rows.Row> ofTieredBlocks(long shardUid, OffsetRange range, int limit) {
+        List<Rows.Row> found = new ArrayList<>(hidden(shardUid, range, limit));
+        found.addAll(rows.scan(
+                Keys.transactionalBlock(shardUid, range.from() + 1),
+                Keys.transactionalBlock(shardUid, range.to() + 1),
+                limit));
+        found.sort(Comparator.comparingLong(MoveRows::endOf));
+        long end = found.size() < limit ? range.to() : endOf(found.get(limit - 1));
+        return found.stream().filter(row -> endOf(row) <= end).toList();
+    }
+
     /** Returns the first rows of the hidden ranges that end within a range or at its end. */
-    public List<Rows.Row> hidden(long shardUid, OffsetRange range, int limit) {
+    private List<Rows.Row> hidden(long shardUid, OffsetRange range, int limit) {
         return rows.scan(
                 Keys.hiddenRange(shardUid, range.from() + 1), Keys.hiddenRange(shardUid, range.to() + 1), limit);
     }

@@ -5,6 +5,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.ShardView;
+import io.millrace.node.shard.OffsetRange;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.proto.storage.v1.RetireObjects;
 import io.millrace.proto.storage.v1.ShardRetirement;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +37,7 @@ final class Evictions {
     private final CorruptObjects corrupt;
     private final TierLog log;
     private final TimeSource time;
+    private final RangeSizes localSizes = new RangeSizes();
     private final Map<String, Long> seenNanos = new ConcurrentHashMap<>();
 
     /**
@@ -94,11 +97,14 @@ final class Evictions {
     }
 
     /** As in Kafka, a shard keeps at least its limit. */
-    private static long bySize(GroupReplica replica, ShardView shard, TierRules rules) {
+    private long bySize(GroupReplica replica, ShardView shard, TierRules rules) {
         long limit = rules.policy().localRetentionBytes();
         long offset = shard.offsets().local();
         if (limit >= 0) {
-            long bytes = replica.maintenance().storedBytes(shard.uid());
+            long bytes = localSizes
+                    .of(replica, shard, new OffsetRange(offset, shard.offsets().end()))
+                    .map(RangeSizes.Size::bytes)
+                    .orElse(0L);
             for (ObjectRow object : replica.tier().storedAfter(shard.uid(), offset, MAX_OBJECTS)) {
                 bytes = Math.max(0, bytes - object.getIndexPosition());
                 if (bytes < limit) {
@@ -145,7 +151,9 @@ final class Evictions {
         seenNanos.put(ObjectNames.key(object), time.monotonicNanos());
     }
 
-    void expire() {
+    /** @param shardUids the shards that this node still tiers */
+    void expire(Set<Long> shardUids) {
+        localSizes.retain(shardUids);
         seenNanos.values().removeIf(nanos -> !isRecent(nanos));
     }
 

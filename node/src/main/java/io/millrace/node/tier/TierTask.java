@@ -3,6 +3,7 @@ package io.millrace.node.tier;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.id.GroupId;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.GroupInfo;
 import io.millrace.common.metadata.MetadataImage;
@@ -11,11 +12,13 @@ import io.millrace.common.metadata.TierPolicy;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.ShardView;
+import io.millrace.node.shard.MoveState;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.throttle.DiskWatermarks;
 import io.millrace.proto.storage.v1.EvictShards;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.ObjectRow;
+import io.millrace.proto.storage.v1.PartitionMove;
 import io.millrace.proto.storage.v1.RetireObjects;
 import io.millrace.proto.storage.v1.TierCommand;
 import io.millrace.proto.storage.v1.TieredShardRow;
@@ -48,6 +51,7 @@ final class TierTask {
     private final Supplier<TierSettings> settings;
     private final Supplier<DiskWatermarks> watermarks;
     private final Parts parts;
+    private final RangeSizes backlogs = new RangeSizes();
     /** The monotonic time at which the upload rate has paid for the uploads so far. */
     private final AtomicLong paidNanos;
 
@@ -117,27 +121,20 @@ final class TierTask {
         return replica.log().leadership().ready();
     }
 
-    private TierRules rules(MetadataImage image, GroupReplica replica, StreamInfo stream) {
+    private TierRules rules(MetadataImage image, GroupId group, StreamInfo stream) {
         return new TierRules(
                 TierPolicy.of(image, stream),
-                TierRules.pressure(view.diskFill(replica.group()), watermarks.get()),
+                TierRules.pressure(view.diskFill(group), watermarks.get()),
                 settings.get().objectBytes());
     }
 
     private Optional<Backlog> backlog(GroupReplica replica, ShardView shard, long tieredBelow) {
         long from = Math.max(tieredBelow, shard.offsets().local());
-        if (from >= shard.offsets().stable()) {
-            return Optional.empty();
-        }
-        return replica.maintenance()
-                .storedBlock(shard.uid(), from)
-                .map(oldest -> new Backlog(
-                        replica.maintenance()
-                                .space()
-                                .storedBytes(
-                                        shard.uid(),
-                                        new OffsetRange(from, shard.offsets().stable())),
-                        time.clusterTime().millis() - replica.records().arrivedBy(shard.uid(), oldest)));
+        return backlogs.of(replica, shard, new OffsetRange(from, shard.offsets().stable()))
+                .map(size -> new Backlog(
+                        size.bytes(),
+                        time.clusterTime().millis()
+                                - replica.records().arrivedBy(shard.uid(), from, size.stampedMillis())));
     }
 
     /** Returns whether another full object is waiting. Smaller ones wait for the next run. */
@@ -191,6 +188,7 @@ final class TierTask {
         private final MetadataImage image;
         private final List<TierJobs.Job> jobs = new ArrayList<>();
         private final List<DueUpload> uploads = new ArrayList<>();
+        private final Set<Long> visited = new HashSet<>();
         private final Set<Long> uploading = new HashSet<>();
         private final Map<String, Long> storedBytes = new HashMap<>();
         private long retiredBytes;
@@ -232,9 +230,12 @@ final class TierTask {
             EvictShards.Builder evictions = EvictShards.newBuilder();
             Map<Long, Optional<TierRules>> byStream = new HashMap<>();
             for (ShardView shard : replica.shards()) {
+                if (shard.move().role() == MoveState.Role.TIERING) {
+                    visitLeaving(replica, shard, evictions);
+                }
                 byStream.computeIfAbsent(
                                 shard.streamUid(),
-                                uid -> image.stream(uid).map(stream -> rules(image, replica, stream)))
+                                uid -> image.stream(uid).map(stream -> rules(image, replica.group(), stream)))
                         .filter(rules -> rules.policy().uploads()
                                 && !discarding.contains(shard.uid())
                                 && !shard.move().isMoving())
@@ -252,6 +253,21 @@ final class TierTask {
                 jobs.add(new TierJobs.Job(
                         "The deletion of expired objects of " + replica.group(), () -> delete(replica)));
             }
+        }
+
+        /** When the disks of either group fill up, the old records of a moving shard go to the tier instead of to the new group. */
+        private void visitLeaving(GroupReplica replica, ShardView shard, EvictShards.Builder evictions) {
+            PartitionMove move = image.balance().moves().get(shard.move().id());
+            TieredShardRow row = replica.tier().shard(shard.uid());
+            if (move == null || move.getPhase() != PartitionMove.Phase.COPYING || hasUnwantedCopy(replica, row)) {
+                return;
+            }
+            GroupId target = new GroupId(move.getToGroup());
+            GroupId fuller = view.diskFill(target) > view.diskFill(replica.group()) ? target : replica.group();
+            image.stream(shard.streamUid())
+                    .map(stream -> rules(image, fuller, stream))
+                    .filter(rules -> rules.policy().uploads() && rules.pressure() > 0)
+                    .ifPresent(rules -> visit(replica, shard, rules, row, evictions));
         }
 
         /**
@@ -278,6 +294,7 @@ final class TierTask {
                 TierRules rules,
                 TieredShardRow row,
                 EvictShards.Builder evictions) {
+            visited.add(shard.uid());
             try {
                 if (row.getTieredBelow() > shard.offsets().local()
                         && parts.bucket().isConfigured()
@@ -324,7 +341,8 @@ final class TierTask {
         void finish() {
             summary = new Summary(storedBytes, retiredBytes, delayMillis, unreachableShards);
             parts.uploader().retain(uploading);
-            parts.evictions().expire();
+            parts.evictions().expire(visited);
+            backlogs.retain(visited);
             parts.corrupt()
                     .prune(view)
                     .ifPresent(finding -> jobs.add(once(

@@ -1,6 +1,7 @@
 package io.millrace.node.tierstate;
 
 import io.millrace.node.queuestate.Rows;
+import io.millrace.node.shard.MoveState;
 import io.millrace.node.shard.Shard;
 import io.millrace.node.shard.ShardOffsets;
 import io.millrace.proto.storage.v1.ForgetObjects;
@@ -172,8 +173,13 @@ public final class TierState {
             if (shard == null) {
                 return Optional.of("the shard is not in this group");
             }
-            if (shard.move().isMoving()) {
+            if (plan.getReplacesId() == 0
+                    ? !shard.move().allowsTiering()
+                    : shard.move().isMoving()) {
                 return Optional.of("the shard is moving to another replica group");
+            }
+            if (shard.move().isMoving() && objects(object.getShardUid()) >= MoveState.MAX_OBJECTS) {
+                return Optional.of("the shard is moving, and cannot take more objects along");
             }
             if (plan.getReplacesId() != 0) {
                 return replaced(plan).isPresent()

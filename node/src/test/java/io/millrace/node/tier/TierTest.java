@@ -7,17 +7,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.metadata.BalanceInfo;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.node.fake.Samples;
 import io.millrace.node.reader.Page;
 import io.millrace.node.reader.ShardPositions;
 import io.millrace.node.replica.Commands;
+import io.millrace.node.replica.ReplicaRig;
 import io.millrace.node.shard.TimeIndex;
 import io.millrace.node.tier.FaultyStore.Fault;
 import io.millrace.node.tier.TieredWorld.Seen;
 import io.millrace.proto.internal.v1.LostRange;
 import io.millrace.proto.internal.v1.SkipLostRecordsRequest;
+import io.millrace.proto.storage.v1.BalanceRecord;
+import io.millrace.proto.storage.v1.GroupCommand;
+import io.millrace.proto.storage.v1.MoveShards;
 import io.millrace.proto.storage.v1.ObjectRow;
+import io.millrace.proto.storage.v1.PartitionMove;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -303,5 +309,50 @@ class TierTest {
                             .join())
                     .isBetween(offset - 1100, offset);
         }
+    }
+
+    @Test
+    void anIdleShardIsMeasuredOnce() {
+        world = new TieredWorld(directory, 1, 1 << 20);
+        write(40, 10, 100);
+        world.run(Duration.ofSeconds(3));
+        assertThat(world.maintenanceCalls).isPositive();
+        world.maintenanceCalls = 0;
+
+        world.run(Duration.ofSeconds(3));
+
+        assertThat(world.maintenanceCalls).isZero();
+        write(10, 100, 1020);
+        world.run(Duration.ofSeconds(3));
+        assertThat(world.rows()).as("the old and new blocks fill an object").hasSize(1);
+    }
+
+    @Test
+    void aLeavingShardIsTieredWhenTheDisksFillUp() {
+        start(3);
+        int source = ReplicaRig.GROUP.value();
+        world.learn(BalanceInfo.recordOf(BalanceRecord.newBuilder()
+                .setMove(PartitionMove.newBuilder()
+                        .setId(7)
+                        .setStreamUid(Samples.STREAM_UID)
+                        .setFromGroup(source)
+                        .setToGroup(source + 1)
+                        .setPhase(PartitionMove.Phase.COPYING))));
+        world.commit(GroupCommand.newBuilder()
+                .setMoveShards(MoveShards.newBuilder()
+                        .setMoveId(7)
+                        .setSourceGroup(source)
+                        .setStep(MoveShards.Step.FREEZE)
+                        .setKeepTiering(true)
+                        .addShardUids(UID))
+                .build());
+        world.tierAll();
+        assertThat(world.rows()).isEmpty();
+
+        world.diskFill = 0.84;
+        world.tierAll();
+
+        assertThat(world.offsets().local()).isEqualTo(400);
+        assertAllReadable();
     }
 }

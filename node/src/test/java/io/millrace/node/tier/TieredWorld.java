@@ -111,6 +111,10 @@ final class TieredWorld implements AutoCloseable {
     TierSettings settings;
     boolean readsBack = true;
     double diskFill;
+
+    /** How often a node has turned to the blocks on its disk. */
+    int maintenanceCalls;
+
     int leader;
 
     private final GroupId group;
@@ -347,7 +351,10 @@ final class TieredWorld implements AutoCloseable {
             replica = overriding(
                     GroupReplica.class,
                     rig.replica,
-                    Map.of("log", arguments -> proposals, "group", arguments -> group));
+                    Map.of("log", arguments -> proposals, "group", arguments -> group, "maintenance", arguments -> {
+                        maintenanceCalls++;
+                        return rig.replica.maintenance();
+                    }));
             view.replica(replica);
             keys = new DataKeys(view::image, masterKeys, env.time(), env.random("nonces" + number));
             tier = new Tier(

@@ -173,6 +173,9 @@ public final class FeatureLevels {
     /** Producers can write records and commit offsets in transactions. */
     public static final int TRANSACTIONS = 7;
 
+    /** The former group of a moving shard goes on tiering it. */
+    public static final int TIERING_DURING_MOVES = 8;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 8;
 

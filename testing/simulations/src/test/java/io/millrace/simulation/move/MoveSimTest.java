@@ -23,7 +23,12 @@ class MoveSimTest {
     @Test
     void recordsSurviveMovesAndRestores() throws IOException {
         assertThat(run(MoveBug.NONE, 5))
-                .contains("RELEASING", "CANCELING", "a tiered shard moves", "a transaction is open in the source");
+                .contains(
+                        "RELEASING",
+                        "CANCELING",
+                        "a tiered shard moves",
+                        "a move ends on full disks",
+                        "a transaction is open in the source");
     }
 
     @Test
@@ -38,7 +43,7 @@ class MoveSimTest {
     void aPlantedBugIsFound(MoveBug bug) {
         assertThatThrownBy(() -> run(bug, 30))
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContaining(bug.finding);
+                .hasMessageFindingMatch(bug.finding);
     }
 
     private Set<String> run(MoveBug bug, int seeds) throws IOException {

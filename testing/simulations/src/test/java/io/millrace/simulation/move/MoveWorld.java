@@ -101,6 +101,7 @@ final class MoveWorld implements AutoCloseable, SnapshotStore {
     private int restores;
     private int leaderEpoch;
     private boolean calm;
+    private boolean full;
 
     MoveWorld(long seed, MoveBug bug, Path directory) throws IOException {
         this.bug = bug;
@@ -133,9 +134,11 @@ final class MoveWorld implements AutoCloseable, SnapshotStore {
         FrozenReads frozen = new FrozenReads(users);
         FrozenShards sources = request -> send(
                 request.getGroup(),
-                () -> frozen.read(group(request.getGroup()).replica(), request).thenApply(bug::change));
+                () -> frozen.read(group(request.getGroup()).replica(), request)
+                        .thenApply(real ->
+                                bug.change(real, group(request.getGroup()).replica())));
         reads = new SimulatedReads(users, sources);
-        steps = new MoveSteps(sources, group -> true, env.time(), Runnable::run);
+        steps = new MoveSteps(sources, group -> !full, env.time(), Runnable::run);
         electController();
     }
 
@@ -145,7 +148,13 @@ final class MoveWorld implements AutoCloseable, SnapshotStore {
         run(400);
         calm = true;
         users.endTransaction();
+        // The last move must end although no block can be copied.
+        full = true;
         env.runUntil("all moves end", () -> {
+            if (view().move().needsSource()) {
+                users.tier(group(view().move().sourceGroup()));
+                seen.add("a move ends on full disks");
+            }
             runner.tick();
             return metadata.image().balance().moves().isEmpty();
         });
@@ -263,6 +272,13 @@ final class MoveWorld implements AutoCloseable, SnapshotStore {
                     .as("the object of the oldest record")
                     .isPresent();
             seen.add(shard.move().needsSource() ? "a tiered shard moves" : "a shard is tiered");
+        }
+        for (DiskGroup group : groups) {
+            if (restores == 0 && group != holder) {
+                assertThat(group.replica().tier().shard(uid).getTieredBelow())
+                        .as("the end of the objects that were left behind")
+                        .isLessThanOrEqualTo(holder.replica().tier().shard(uid).getTieredBelow());
+            }
         }
         if (shard.move().isHeld()) {
             seen.add("a transaction is open in the source");

@@ -1,9 +1,7 @@
-package io.millrace.node.api;
+package io.millrace.node.replica;
 
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.MillraceException;
-import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ShardView;
 import io.millrace.node.store.DamagedStoreException;
 import io.millrace.node.store.UnreadableStoreException;
 import java.time.Duration;
@@ -22,7 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class ShardSizes {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardSizes.class);
-    /** A shard is measured again once this share of its records has been added or has expired. */
+    /** A shard is measured again once this share of its records has been added or has left the disk. */
     private static final double MAX_CHANGE = 0.05;
 
     private final TimeSource time;
@@ -33,15 +31,15 @@ public final class ShardSizes {
     /** @param bytes empty if the shard has not been measured yet */
     public record Size(ShardView shard, OptionalLong bytes) {}
 
-    private record Measured(long firstOffset, long nextOffset, long generation, long bytes) {
+    private record Measured(long localOffset, long nextOffset, long generation, long bytes) {
         boolean isCloseTo(ShardView shard) {
-            long changed = Math.abs(shard.offsets().first() - firstOffset)
+            long changed = Math.abs(shard.offsets().local() - localOffset)
                     + Math.abs(shard.offsets().end() - nextOffset);
-            return generation == shard.generation() && changed <= MAX_CHANGE * (nextOffset - firstOffset);
+            return generation == shard.generation() && changed <= MAX_CHANGE * (nextOffset - localOffset);
         }
 
         long scaledTo(long records) {
-            return Math.round((double) bytes / (nextOffset - firstOffset) * records);
+            return Math.round((double) bytes / (nextOffset - localOffset) * records);
         }
     }
 
@@ -64,7 +62,7 @@ public final class ShardSizes {
         List<Size> sizes = new ArrayList<>(shards.size());
         for (Map.Entry<GroupReplica, ShardView> entry : shards) {
             ShardView shard = entry.getValue();
-            long records = shard.offsets().retained();
+            long records = shard.offsets().end() - shard.offsets().local();
             if (records == 0) {
                 sizes.add(new Size(shard, OptionalLong.of(0)));
                 continue;
@@ -87,7 +85,7 @@ public final class ShardSizes {
         }
         try {
             return Optional.of(new Measured(
-                    shard.offsets().first(),
+                    shard.offsets().local(),
                     shard.offsets().end(),
                     shard.generation(),
                     replica.maintenance().storedBytes(shard.uid())));
