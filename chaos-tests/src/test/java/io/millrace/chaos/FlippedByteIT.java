@@ -25,6 +25,7 @@ class FlippedByteIT {
                 // too.
                 .setting("raft.segment-size", "1MiB")
                 .setting("raft.keep-log", "1MiB")
+                .setting("raft.catch-up-log", "1MiB")
                 .setting("raft.flush-interval", "1s")
                 .start();
         try (ClusterUnderTest cluster = ClusterUnderTest.of(local)) {

@@ -48,6 +48,7 @@ class NodesComeAndGoIT {
                 // Little log is kept, so that new members need a checkpoint and not the log alone.
                 .setting("raft.flush-interval", "2s")
                 .setting("raft.keep-log", "8MiB")
+                .setting("raft.catch-up-log", "1MiB")
                 .setting("raft.segment-size", "1MiB")
                 .prepare();
         for (int i = 0; i < ClusterUnderTest.SERVERS; i++) {

@@ -20,6 +20,7 @@ class RebuildIT {
                 // Little log is kept, so that the log alone cannot bring the replica back.
                 .setting("raft.flush-interval", "2s")
                 .setting("raft.keep-log", "1MiB")
+                .setting("raft.catch-up-log", "1MiB")
                 .setting("raft.segment-size", "1MiB")
                 .start();
         try (ClusterUnderTest cluster = ClusterUnderTest.of(local)) {

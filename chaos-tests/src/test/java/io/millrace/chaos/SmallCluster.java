@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -24,6 +25,10 @@ final class SmallCluster implements AutoCloseable {
     private final Path directory;
 
     SmallCluster(Path directory, int replicas, String flushInterval) {
+        this(directory, replicas, flushInterval, Map.of());
+    }
+
+    SmallCluster(Path directory, int replicas, String flushInterval, Map<String, String> settings) {
         this.directory = directory;
         servers = TestCluster.builder(directory)
                 .servers(replicas)
@@ -34,7 +39,9 @@ final class SmallCluster implements AutoCloseable {
                 .setting("retention.interval", "1h")
                 .setting("raft.segment-size", "1MiB")
                 .setting("raft.keep-log", "1MiB")
+                .setting("raft.catch-up-log", "1MiB")
                 .setting("raft.flush-interval", flushInterval)
+                .settings(settings)
                 .prepare();
     }
 

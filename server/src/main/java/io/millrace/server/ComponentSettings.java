@@ -92,11 +92,14 @@ final class ComponentSettings {
                 FlushPolicy.DEFAULT.flushBytes(),
                 raft.flushInterval(),
                 raft.keepLog().bytes(),
-                FlushPolicy.DEFAULT.keepLogAge());
+                FlushPolicy.DEFAULT.keepLogAge(),
+                raft.catchUpLog().bytes());
         return RaftTuning.DEFAULT
                 .withTimeouts(timeouts)
                 .withSizes(sizes)
                 .withFlush(flush)
+                .withCheckpoints(new RaftTuning.CheckpointPolicy(
+                        raft.copyRate().bytes(), RaftTuning.CheckpointPolicy.DEFAULT.forgetAfter()))
                 .withDurability(
                         config.data().durability() == Durability.FSYNC
                                 ? RaftTuning.Durability.FSYNC

@@ -70,7 +70,7 @@ final class NodeRole implements AutoCloseable {
             NodeCluster cluster,
             ControllerCalls controllers) {
         environment = context.environment();
-        storage = new NodeStorage(new ComponentSettings(config).store(), environment, context.metrics());
+        storage = new NodeStorage(new ComponentSettings(config).store(), raft.space(), environment, context.metrics());
         replicas = new RaftReplicaHost(
                 raft, storage, directory.path().resolve("groups"), cluster, new DamageReports(context.fatal()));
         membership = new MembershipApi(cluster, replicas);

@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.grpc.ServerServiceDefinition;
 import io.millrace.access.service.PublicService.Handler;
 import io.millrace.access.service.PublicServices;
+import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.tls.TlsFiles;
 import io.millrace.node.cluster.ControllerCalls;
 import io.millrace.node.cluster.NodeCluster;
@@ -138,6 +139,9 @@ public final class Server implements AutoCloseable {
                 channels,
                 cluster::endpoint,
                 context.metrics(),
+                new SpaceBudget(
+                        () -> SpaceBudget.Disk.of(directory.path()),
+                        () -> live.watermarks().slowAt()),
                 context.fatal());
         ControllerCalls controllers = new ControllerCalls(controllerEndpoints(), channels, context.environment());
         Roles roles = roles(directory, raft, channels, cluster, controllers);

@@ -38,6 +38,7 @@ record Services(Path directory, FakeVault vault, S3Proxy bucket, LocalPostgres p
 
     Map<String, String> settings() throws IOException {
         Map<String, String> settings = releasedSettings();
+        settings.put("raft.catch-up-log", "4MiB");
         settings.put("tier.place", "records=" + bucket.url());
         settings.put("tier.local-retention", "15s");
         settings.put("cleaner.interval", "5s");

@@ -8,7 +8,9 @@ import io.millrace.common.log.LogStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -168,6 +170,14 @@ final class DivisionHandle implements LogReader {
                 .filter(peers -> !peers.isEmpty())
                 .map(peers -> peers.stream().map(RaftPeer::getId).toList())
                 .toList();
+    }
+
+    /** Returns the commit indexes that the members have last reported, by their IDs. Followers hear them from the leader. */
+    static Map<String, Long> commitIndexes(Division division) {
+        Map<String, Long> commits = new HashMap<>();
+        division.getCommitInfos()
+                .forEach(info -> commits.put(info.getServer().getId().toStringUtf8(), info.getCommitIndex()));
+        return commits;
     }
 
     boolean isVoter() {

@@ -42,6 +42,15 @@ final class EndedStreams implements ServerInterceptor {
         return APPENDS.equals(call.getMethodDescriptor().getBareMethodName()) ? new Appends<>(listener) : listener;
     }
 
+    /** Ratis lowers an append's commit index to its last entry, which would hide any lag. The members' own indexes are exact. */
+    private static long committed(AppendEntriesRequestProto append) {
+        long index = append.getLeaderCommit();
+        for (int i = 0; i < append.getCommitInfosCount(); i++) {
+            index = Math.max(index, append.getCommitInfos(i).getCommitIndex());
+        }
+        return index;
+    }
+
     /** One stream; all its appends have the same sender and the same group. */
     private final class Appends<Q> extends SimpleForwardingServerCallListener<Q> {
 
@@ -59,7 +68,7 @@ final class EndedStreams implements ServerInterceptor {
                 }
                 LagMonitor monitor = monitors.apply(ProtoUtils.toRaftGroupId(sender.getRaftGroupId()));
                 if (monitor != null) {
-                    monitor.leaderCommitted(append.getLeaderCommit());
+                    monitor.leaderCommitted(committed(append));
                 }
             }
             super.onMessage(message);

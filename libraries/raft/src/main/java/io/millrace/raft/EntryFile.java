@@ -1,6 +1,7 @@
 package io.millrace.raft;
 
 import io.millrace.common.file.DurableFiles;
+import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,6 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -88,6 +90,40 @@ public final class EntryFile {
         out.writeUInt32NoTag(size);
         built.writeTo(out);
         return bytes;
+    }
+
+    /** Encodes the positions for {@link #withPositions}, or returns empty if an entry is corrupt. */
+    public Optional<byte[]> encodePositions() throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+        out.writeUInt64NoTag(first);
+        out.writeUInt32NoTag(positions.length);
+        long end = 0;
+        for (int i = 0; i < positions.length; i++) {
+            if (positions[i] < end) {
+                return Optional.empty();
+            }
+            out.writeUInt64NoTag(positions[i] - end);
+            out.writeUInt32NoTag(lengths[i]);
+            end = positions[i] + lengths[i];
+        }
+        out.flush();
+        return Optional.of(bytes.toByteArray());
+    }
+
+    /** Describes a file without reading it. The caller ensures that the positions are intact and belong to this file. */
+    public static EntryFile withPositions(Path path, ByteBuffer encoded) throws IOException {
+        CodedInputStream in = CodedInputStream.newInstance(encoded);
+        long first = in.readUInt64();
+        long[] positions = new long[in.readUInt32()];
+        int[] lengths = new int[positions.length];
+        long end = 0;
+        for (int i = 0; i < positions.length; i++) {
+            positions[i] = end + in.readUInt64();
+            lengths[i] = in.readUInt32();
+            end = positions[i] + lengths[i];
+        }
+        return new EntryFile(path, first, positions, lengths);
     }
 
     public Path path() {

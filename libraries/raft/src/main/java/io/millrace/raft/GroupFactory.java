@@ -46,12 +46,12 @@ final class GroupFactory {
         GroupProgress progress = new GroupProgress(server.directory(group), env.time());
         RaftPeerId self = RaftPeerId.valueOf(config.self().value());
         DivisionHandle handle = new DivisionHandle(server.ratisId(group), self, client, calls, progress);
-        LagMonitor lag = new LagMonitor(config.self(), handle, env.time());
+        LagMonitor lag = new LagMonitor(config.self(), handle, progress, env.time());
         LeadershipTracker leadership = new LeadershipTracker(config.self(), threads.events());
         leadership.listen(state::leadershipChanged);
         MemberList membership = new MemberList(members);
-        CheckpointSource source =
-                (id, from, minIndex) -> fetcher.fetch(id, () -> endpoint(from, membership.current()), minIndex);
+        CheckpointSource source = (id, from, minIndex) -> fetcher.fetch(
+                id, () -> endpoint(from, membership.current()), minIndex, state.reuse(), progress::copying);
         RatisStateMachine<R> machine = new RatisStateMachine<>(
                 group, state, leadership, progress, source, fatal, membership, threads.flushing());
         LeadershipCheck check = new LeadershipCheck(

@@ -2,7 +2,9 @@ package io.millrace.raft;
 
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.log.LogPosition;
+import io.millrace.raft.checkpoint.CopyStatus;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * How far one replica is. Written by the updater thread and the host's maintenance thread, read by anybody.
@@ -18,6 +20,7 @@ final class GroupProgress {
     private boolean failed;
     private boolean flushSoon;
     private long discardThrough = -1;
+    private Optional<CopyStatus> copy = Optional.empty();
 
     GroupProgress(Path directory, TimeSource time) {
         this.directory = directory;
@@ -63,6 +66,19 @@ final class GroupProgress {
     /** Returns the last entry that the log was asked to discard, or -1. */
     synchronized long discardThrough() {
         return discardThrough;
+    }
+
+    synchronized void copying(CopyStatus status) {
+        copy = Optional.of(status);
+    }
+
+    synchronized void copyEnded() {
+        copy = Optional.empty();
+    }
+
+    /** Is present from when the replica learns that it needs a checkpoint until it has installed one, or has caught up without. */
+    synchronized Optional<CopyStatus> copy() {
+        return copy;
     }
 
     /** Notes that this replica is broken. True the first time: the one to report. */

@@ -3,6 +3,7 @@ package io.millrace.raft;
 import io.millrace.common.env.AwakeTime;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.id.NodeId;
+import io.millrace.raft.checkpoint.CopyStatus;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -22,12 +23,13 @@ final class LagMonitor {
 
     private final NodeId self;
     private final DivisionHandle handle;
+    private final GroupProgress progress;
     private final TimeSource time;
     private final AtomicLong leaderCommit = new AtomicLong(-1);
 
     /**
      * The first commit index of a leader, which may be this replica, or -1 until one is known. A starting replica is not
-     * ready until it has applied that entry.
+     * ready until it has applied that entry. It follows the leader during a copy, which may take hours.
      */
     private final AtomicLong firstCommit = new AtomicLong(-1);
 
@@ -37,7 +39,8 @@ final class LagMonitor {
     private final CatchUp own = new CatchUp();
     private Map<NodeId, CatchUp> followers = Map.of();
 
-    LagMonitor(NodeId self, DivisionHandle handle, TimeSource time) {
+    LagMonitor(NodeId self, DivisionHandle handle, GroupProgress progress, TimeSource time) {
+        this.progress = progress;
         this.self = self;
         this.handle = handle;
         this.time = new AwakeTime(time, MAX_SAMPLE_GAP);
@@ -54,13 +57,14 @@ final class LagMonitor {
         long now = time.monotonicNanos();
         long committed = division.getRaftLog().getLastCommittedIndex();
         own.observe(division.getInfo().getLastAppliedIndex(), Math.max(committed, leaderCommit.get()), now);
+        if (progress.copy().isPresent()) {
+            firstCommit.accumulateAndGet(leaderCommit.get(), Math::max);
+        }
         Map<NodeId, CatchUp> sampled = new HashMap<>();
         Map<NodeId, String> behind = new TreeMap<>();
         if (division.getInfo().isLeader()) {
             firstCommit.compareAndSet(-1, committed);
-            Map<String, Long> commits = new HashMap<>();
-            division.getCommitInfos()
-                    .forEach(info -> commits.put(info.getServer().getId().toStringUtf8(), info.getCommitIndex()));
+            Map<String, Long> commits = DivisionHandle.commitIndexes(division);
             for (RaftPeer peer : handle.voters()) {
                 NodeId member = new NodeId(peer.getId().toString());
                 if (!member.equals(self)) {
@@ -82,6 +86,10 @@ final class LagMonitor {
         if (division == null) {
             return Optional.of(
                     "is not running; a replica that lost its log rejoins when all other members are healthy");
+        }
+        Optional<CopyStatus> copy = progress.copy();
+        if (copy.isPresent()) {
+            return copy.map(CopyStatus::activity);
         }
         // Such a replica may be empty, and cannot tell how much it lacks.
         if (firstCommit.get() < 0 && !division.getInfo().isLeader()) {

@@ -129,4 +129,22 @@ record LogFiles(List<Segment> segments) {
         }
         return upTo;
     }
+
+    /**
+     * Returns whether the entries after an index are worth keeping for a member: they are all here, and within the limits.
+     *
+     * @param reached the last index that the member is known to have, or -1 if nothing is known
+     */
+    boolean canServe(long reached, long maxEntries, RaftTuning.FlushPolicy policy, long nowMillis) {
+        List<Segment> needed =
+                segments.stream().filter(segment -> segment.last() > reached).toList();
+        if (needed.isEmpty()) {
+            return false;
+        }
+        Segment oldest = needed.get(0);
+        return (reached < 0 || oldest.first() <= reached + 1)
+                && new LogFiles(needed).bytes() <= policy.catchUpLogBytes()
+                && needed.get(needed.size() - 1).first() - oldest.first() <= maxEntries
+                && nowMillis - oldest.modifiedMillis() <= policy.keepLogAge().toMillis();
+    }
 }

@@ -1,10 +1,12 @@
 package io.millrace.raft;
 
 import io.millrace.common.env.Environment;
+import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.log.LogPosition;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -24,6 +26,10 @@ final class LogKeeper {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogKeeper.class);
 
+    /** Ratis holds about 260 bytes of heap for each entry. The groups of a server share this number equally. */
+    private static final long MAX_CATCH_UP_ENTRIES = 500_000;
+
+    private final SpaceBudget space;
     private final Supplier<Collection<HostedGroup<?>>> groups;
     private final RaftTuning.FlushPolicy policy;
     private final Environment env;
@@ -35,10 +41,12 @@ final class LogKeeper {
     LogKeeper(
             Supplier<Collection<HostedGroup<?>>> groups,
             RaftTuning.FlushPolicy policy,
+            SpaceBudget space,
             Environment env,
             FatalHandler fatal,
             Function<GroupId, OptionalLong> needed) {
         this.needed = needed;
+        this.space = space;
         this.groups = groups;
         this.policy = policy;
         this.env = env;
@@ -92,7 +100,10 @@ final class LogKeeper {
         long safe =
                 Math.min(Math.min(durable, given), needed.apply(group.group()).orElse(Long.MAX_VALUE));
         long upTo = Math.max(
-                files.purgeUpTo(safe, policy, env.time().wallMillis()),
+                files.purgeUpTo(
+                        Math.min(safe, reachedByAll(group, division, files)),
+                        policy,
+                        env.time().wallMillis()),
                 files.discardUpTo(group.progress().discardThrough(), safe));
         if (corrupt <= safe) {
             upTo = Math.max(upTo, corrupt);
@@ -100,6 +111,24 @@ final class LogKeeper {
         if (upTo >= 0) {
             cut(group, division, upTo);
         }
+    }
+
+    /**
+     * Returns the index of the slowest member that can still catch up from this log. Followers keep the log for it too, because one of
+     * them may lead when it returns. The log's files keep deleted records on disk, so this needs spare space.
+     */
+    private long reachedByAll(HostedGroup<?> group, Division division, LogFiles files) {
+        if (space.available(SpaceBudget.Priority.SPARE) == 0) {
+            return Long.MAX_VALUE;
+        }
+        Map<String, Long> commits = DivisionHandle.commitIndexes(division);
+        long maxEntries = MAX_CATCH_UP_ENTRIES / Math.max(1, groups.get().size());
+        return group.handle().voters().stream()
+                .mapToLong(member -> commits.getOrDefault(member.getId().toString(), -1L))
+                .filter(reached ->
+                        files.canServe(reached, maxEntries, policy, env.time().wallMillis()))
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     private static void cut(HostedGroup<?> group, Division division, long upTo) throws IOException {

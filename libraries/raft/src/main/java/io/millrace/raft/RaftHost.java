@@ -4,7 +4,7 @@ import io.grpc.BindableService;
 import io.millrace.common.env.Environment;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.file.FileTree;
+import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
@@ -50,6 +50,7 @@ public final class RaftHost implements AutoCloseable {
 
     private final RaftHostConfig config;
     private final Map<GroupId, HostedGroup<?>> groups = new ConcurrentHashMap<>();
+    private final SpaceBudget space;
     private final MemberFiles memberFiles;
     private final RatisServer server;
     private final HostThreads threads;
@@ -73,6 +74,7 @@ public final class RaftHost implements AutoCloseable {
      * @param channels channels to other servers' gRPC ports, for checkpoints
      * @param endpoints returns a server's current gRPC endpoint, or empty to use the one given at creation
      * @param metrics the registry for this host's metrics
+     * @param space the disk of the logs and of incoming checkpoints
      * @param fatal halts the process
      */
     public RaftHost(
@@ -81,15 +83,17 @@ public final class RaftHost implements AutoCloseable {
             Channels channels,
             Function<NodeId, Optional<String>> endpoints,
             CollectorRegistry metrics,
+            SpaceBudget space,
             FatalHandler fatal) {
         this.config = config;
+        this.space = space;
         NodeId self = config.self();
         RaftTuning tuning = config.tuning();
         Path storage = config.storageDir();
         memberFiles = new MemberFiles(storage.resolve("members"));
         server = new RatisServer(config, this::machine);
         threads = new HostThreads(self, env.timers());
-        fetcher = new CheckpointFetcher(self, storage.resolve("staging"), env, channels, FETCH_PAUSE);
+        fetcher = new CheckpointFetcher(self, storage.resolve("staging"), space, env, channels, FETCH_PAUSE);
         checkpointServer = new CheckpointServer(
                 self.value(),
                 new HostedReplicas(groups),
@@ -99,7 +103,7 @@ public final class RaftHost implements AutoCloseable {
         factory = new GroupFactory(config, env, server, fetcher, endpoints, threads, fatal);
         PeerProbe probe = new PeerProbe(channels);
         starter = new GroupStarter(server, config, env, probe, factory::endpoint);
-        keeper = new LogKeeper(groups::values, tuning.flush(), env, fatal, checkpointServer::logNeededFrom);
+        keeper = new LogKeeper(groups::values, tuning.flush(), space, env, fatal, checkpointServer::logNeededFrom);
         watchdog = new Watchdog(
                 groups::values, tuning.timeouts(), env.time(), fatal, new RemovalCheck(self, probe, factory::endpoint));
         nudge = new StartNudge(groups::values, self, probe, factory::endpoint);
@@ -108,6 +112,11 @@ public final class RaftHost implements AutoCloseable {
         deadLeaders =
                 new DeadLeaders(self, groups::values, probe, factory::endpoint, env.timers(), threads.connecting());
         new RaftMetrics(groups).register(metrics);
+    }
+
+    /** Returns the budget that the state machines' background jobs must share with this host. */
+    public SpaceBudget space() {
+        return space;
     }
 
     /** Returns the groups with data on this disk. Each must be registered before the start. */
@@ -259,7 +268,7 @@ public final class RaftHost implements AutoCloseable {
      */
     public synchronized void start() throws IOException {
         Files.createDirectories(config.storageDir());
-        FileTree.delete(config.storageDir().resolve("staging"));
+        fetcher.recover(groups.keySet());
         starter.makeNamesDurable();
         server.start(deadLeaders::suspect);
         started = true;
@@ -269,6 +278,7 @@ public final class RaftHost implements AutoCloseable {
         }
         threads.everySecond(watchdog::run);
         threads.everySecond(nudge::run);
+        threads.everySecondSlowly(this::dropUnneededCopies);
         threads.everySecondSlowly(keeper::run);
         threads.everySecondSlowly(this::retryWaiting);
     }
@@ -286,6 +296,7 @@ public final class RaftHost implements AutoCloseable {
                 server.remove(hosted);
             }
             hosted.machine().closeState();
+            fetcher.discard(group);
             memberFiles.delete(group);
         } catch (IOException e) {
             throw new MillraceException(ErrorCode.UNAVAILABLE, "cannot remove " + group, e);
@@ -404,6 +415,16 @@ public final class RaftHost implements AutoCloseable {
     @Override
     public void close() {
         stop();
+    }
+
+    /** The files of an unfinished copy take space, and may hold records that have been deleted since. */
+    private void dropUnneededCopies() {
+        for (HostedGroup<?> hosted : groups.values()) {
+            hosted.machine().dropUnneededCopy();
+            if (hosted.lag().problem().isEmpty()) {
+                fetcher.discard(hosted.group());
+            }
+        }
     }
 
     /** Restarts the groups whose log was lost, if their other members are now healthy. */

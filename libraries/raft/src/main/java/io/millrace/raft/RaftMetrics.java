@@ -3,6 +3,7 @@ package io.millrace.raft;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.log.LogStatus;
+import io.millrace.raft.checkpoint.CopyStatus;
 import io.prometheus.client.Collector;
 import io.prometheus.client.GaugeMetricFamily;
 import io.prometheus.client.Summary;
@@ -60,6 +61,14 @@ final class RaftMetrics extends Collector {
                         "bytes proposed here that await a response",
                         g -> g.log().pendingBytes()),
                 gauge("log_bytes", "bytes of log on disk", g -> status(g).logBytes()),
+                gauge(
+                        "copy_remaining_bytes",
+                        "bytes of a checkpoint that this replica has yet to receive",
+                        g -> g.progress().copy().map(CopyStatus::remainingBytes).orElse(0L)),
+                gauge(
+                        "copy_stalled",
+                        "1 when this replica needs a checkpoint and cannot get it",
+                        g -> g.progress().copy().filter(CopyStatus::stalled).isPresent() ? 1 : 0),
                 flushSeconds());
     }
 

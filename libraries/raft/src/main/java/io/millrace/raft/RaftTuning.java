@@ -34,6 +34,10 @@ public record RaftTuning(
         return new RaftTuning(timeouts, sizes, durability, value, checkpoints);
     }
 
+    public RaftTuning withCheckpoints(CheckpointPolicy value) {
+        return new RaftTuning(timeouts, sizes, durability, flush, value);
+    }
+
     /** What an acknowledgement promises. */
     public enum Durability {
         /** On disk (fsync) on a majority. */
@@ -117,11 +121,18 @@ public record RaftTuning(
      * @param flushAge flush when something applied has waited for this long
      * @param keepLogBytes log that stays even when no longer needed for recovery
      * @param keepLogAge closed log files older than this go even when within {@code keepLogBytes}
+     * @param catchUpLogBytes the log may grow to this size while a member has yet to receive it
      */
-    public record FlushPolicy(long flushBytes, Duration flushAge, long keepLogBytes, Duration keepLogAge) {
+    public record FlushPolicy(
+            long flushBytes, Duration flushAge, long keepLogBytes, Duration keepLogAge, long catchUpLogBytes) {
 
         public static final FlushPolicy DEFAULT =
-                new FlushPolicy(64L << 20, Duration.ofSeconds(60), 128L << 20, Duration.ofHours(1));
+                new FlushPolicy(64L << 20, Duration.ofSeconds(60), 128L << 20, Duration.ofHours(1), 4L << 30);
+
+        /** Creates a policy that keeps no more log for a member that is behind. */
+        public FlushPolicy(long flushBytes, Duration flushAge, long keepLogBytes, Duration keepLogAge) {
+            this(flushBytes, flushAge, keepLogBytes, keepLogAge, 0);
+        }
 
         public FlushPolicy {
             if (flushBytes < 1 || keepLogBytes < 0) {

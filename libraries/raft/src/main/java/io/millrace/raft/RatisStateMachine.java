@@ -1,5 +1,7 @@
 package io.millrace.raft;
 
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.Checkpoint;
@@ -7,10 +9,12 @@ import io.millrace.common.log.Committed;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.ReplicatedStateMachine;
 import io.millrace.common.log.ReplicatedStateMachine.OnDamage;
+import io.millrace.raft.checkpoint.CopyStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -56,6 +60,15 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     private final GroupProgress progress;
     private final Executor flushThread;
     private final AtomicReference<@Nullable Checkpoint> staged = new AtomicReference<>();
+
+    /** A checkpoint that Ratis has not been told of, because the leader changed during its transfer. */
+    private final AtomicReference<@Nullable Checkpoint> unclaimed = new AtomicReference<>();
+
+    private volatile CompletableFuture<?> transfer = CompletableFuture.completedFuture(null);
+
+    /** Where the log ended when the last transfer began, or -1 if this process has had none. */
+    private volatile long endBeforeTransfer = -1;
+
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile LogPosition applied = LogPosition.NONE;
     private volatile @Nullable SnapshotInfo snapshot;
@@ -292,9 +305,48 @@ final class RatisStateMachine<R> extends BaseStateMachine {
                 leader,
                 firstInLog.getIndex(),
                 have.index());
-        return checkpoints
-                .fetch(group, leader, Math.max(firstInLog.getIndex() - 1, lastInLog))
-                .thenApplyAsync(this::stage, flushThread);
+        long term = currentTerm();
+        endBeforeTransfer = Math.max(have.index(), lastInLog);
+        if (progress.copy().isEmpty()) {
+            progress.copying(CopyStatus.STARTING);
+        }
+        CompletableFuture<TermIndex> result = claim(endBeforeTransfer)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> checkpoints.fetch(group, leader, Math.max(firstInLog.getIndex() - 1, lastInLog)))
+                .thenApplyAsync(checkpoint -> stageUnlessLeaderChanged(checkpoint, term), flushThread);
+        transfer = result;
+        return result;
+    }
+
+    /** Takes the unclaimed checkpoint, or deletes it if it does not reach beyond an index. */
+    private Optional<Checkpoint> claim(long afterIndex) {
+        Checkpoint checkpoint = unclaimed.getAndSet(null);
+        if (checkpoint != null && checkpoint.position().index() <= afterIndex) {
+            checkpoint.close();
+            return Optional.empty();
+        }
+        return Optional.ofNullable(checkpoint);
+    }
+
+    /**
+     * Ratis rejects entries until a leader collects the result of an installation, which a new leader with a longer log never does.
+     * After a failure, that leader can send entries, or ask again and get this checkpoint at once.
+     */
+    private TermIndex stageUnlessLeaderChanged(Checkpoint checkpoint, long term) {
+        if (currentTerm() != term) {
+            unclaimed.set(checkpoint);
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE, "The leader changed during the copy, which is kept for the new one.");
+        }
+        return stage(checkpoint);
+    }
+
+    /** Gives up an unfinished copy if a leader has sent the entries after all. On the flush thread. */
+    void dropUnneededCopy() {
+        if (transfer.isDone() && staged.get() == null && applied.index() > endBeforeTransfer) {
+            var unused = claim(Long.MAX_VALUE);
+            progress.copyEnded();
+        }
     }
 
     /** Ratis now begins its log anew behind this position. */
@@ -363,6 +415,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
         snapshot = new Position(applied);
         beginLogHere();
         setLastAppliedTermIndex(TermIndex.valueOf(applied.term(), applied.index()));
+        progress.copyEnded();
         getLifeCycle().startAndTransition(() -> {});
     }
 
@@ -431,6 +484,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
         if (unused != null) {
             unused.close();
         }
+        var unusedClaim = claim(Long.MAX_VALUE);
         state.close();
     }
 

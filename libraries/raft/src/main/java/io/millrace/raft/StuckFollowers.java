@@ -22,6 +22,9 @@ final class StuckFollowers {
 
     private static final int CHECK_INTERVAL = 30;
 
+    /** More than the largest append. */
+    private static final long MAX_CHECKED_BYTES = 80L << 20;
+
     private final Map<GroupId, Map<Long, Integer>> roundsAtIndex = new HashMap<>();
 
     /** Call once a round. Returns the last index of a corrupt file that a follower needs, or -1. */
@@ -42,15 +45,17 @@ final class StuckFollowers {
         return through;
     }
 
-    /** One append may span many small files, so it checks all closed files from the index on. */
+    /** One append may span many small files, so it checks the closed files that one could reach. */
     private static long firstCorrupt(HostedGroup<?> group, LogFiles files, long index) throws IOException {
         if (index < files.firstIndex().orElse(0)) {
             return -1;
         }
+        long checked = 0;
         for (LogFiles.Segment segment : files.segments()) {
-            if (!segment.closed() || segment.last() < index) {
+            if (!segment.closed() || segment.last() < index || checked > MAX_CHECKED_BYTES) {
                 continue;
             }
+            checked += segment.first() > index ? segment.bytes() : 0;
             try {
                 Optional<String> corruption =
                         LogCheck.ofClosedFile(group.progress().directory(), segment);

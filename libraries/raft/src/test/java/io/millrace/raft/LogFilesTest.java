@@ -74,4 +74,22 @@ class LogFilesTest {
         assertThat(listed.firstIndex()).hasValue(2);
         assertThat(LogFiles.list(dir.resolve("absent")).segments()).isEmpty();
     }
+
+    @Test
+    void servesAMemberWithinTheLimitsOfBytesEntriesAndAge() {
+        RaftTuning.FlushPolicy policy =
+                new RaftTuning.FlushPolicy(1, Duration.ofSeconds(1), 0, Duration.ofHours(1), 300);
+        LogFiles cut = new LogFiles(files.segments().subList(2, 4));
+
+        assertThat(files.canServe(9, 20, policy, NOW)).isTrue();
+        assertThat(files.canServe(8, 100, policy, NOW)).as("too many bytes").isFalse();
+        assertThat(files.canServe(9, 19, policy, NOW)).as("too many entries").isFalse();
+        assertThat(files.canServe(9, 20, policy, NOW + 3_600_001)).as("too old").isFalse();
+        assertThat(cut.canServe(18, 100, policy, NOW))
+                .as("its next entry is gone")
+                .isFalse();
+        assertThat(cut.canServe(-1, 100, policy, NOW))
+                .as("nothing is known of it")
+                .isTrue();
+    }
 }

@@ -7,6 +7,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.file.FileTree;
+import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
@@ -264,7 +265,14 @@ final class RaftCluster implements LogCluster {
                     "test", member.id(), "127.0.0.1", port, member.raftAddress(), storage(member.id()), tuning, tls);
             Channels toOthers = RaftCluster.this::channel;
             metrics = new CollectorRegistry();
-            host = new RaftHost(config, env, toOthers, node -> Optional.empty(), metrics, BackgroundFailures::report);
+            host = new RaftHost(
+                    config,
+                    env,
+                    toOthers,
+                    node -> Optional.empty(),
+                    metrics,
+                    SpaceBudget.UNLIMITED,
+                    BackgroundFailures::report);
             try {
                 server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port(member.grpcEndpoint())))
                         .addService(host.checkpointService())

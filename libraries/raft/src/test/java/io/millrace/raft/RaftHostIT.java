@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.common.env.SystemEnvironment;
+import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.CommandLog;
@@ -275,6 +276,7 @@ class RaftHostIT {
                     },
                     node -> Optional.empty(),
                     new CollectorRegistry(),
+                    SpaceBudget.UNLIMITED,
                     (message, cause) -> {});
             assertThatThrownBy(host::start).isInstanceOf(IOException.class).hasMessageContaining(address);
             host.stop();
@@ -298,6 +300,7 @@ class RaftHostIT {
                         },
                         node -> Optional.empty(),
                         new CollectorRegistry(),
+                        SpaceBudget.UNLIMITED,
                         (message, cause) -> fatal.add(message));
                 var log = host.create(
                         GroupId.METADATA,

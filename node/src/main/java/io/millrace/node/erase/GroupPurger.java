@@ -100,10 +100,13 @@ final class GroupPurger {
                 .join();
     }
 
-    /** Asks all replicas at once, and describes the first that is busy or does not respond. */
+    /**
+     * Describes the first replica that is busy or does not respond. The later ones are not asked, so only one at a time rewrites its
+     * files, and the others remain a fast majority.
+     */
     private Optional<String> firstBusy(
             GroupReplica replica, PurgeReplicaRequest request, Predicate<PurgeReplicaResponse> isBusy) {
-        List<CompletableFuture<Optional<String>>> answers = members(replica).stream()
+        return members(replica).stream()
                 .map(node -> ask(node, request).handle((response, failure) -> {
                     String subject = "The replica of group " + request.getGroup() + " on " + node;
                     if (failure != null) {
@@ -113,8 +116,6 @@ final class GroupPurger {
                             ? Optional.of(subject + " " + response.getActivity() + ".")
                             : Optional.<String>empty();
                 }))
-                .toList();
-        return answers.stream()
                 .map(CompletableFuture::join)
                 .flatMap(Optional::stream)
                 .findFirst();

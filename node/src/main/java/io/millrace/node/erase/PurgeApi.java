@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +48,7 @@ public final class PurgeApi extends PurgeServiceGrpc.PurgeServiceImplBase {
 
     private record Key(GroupId group, long throughIndex) {}
 
-    private record Purge(CompletableFuture<PurgedStore> result, long startedNanos) {}
+    private record Purge(CompletableFuture<PurgedStore> result, AtomicReference<String> activity, long startedNanos) {}
 
     public PurgeApi(ClusterView view, DataKeys dataKeys, TimeSource time) {
         this.view = view;
@@ -86,7 +87,7 @@ public final class PurgeApi extends PurgeServiceGrpc.PurgeServiceImplBase {
             return start(key, replica, request);
         }
         if (!purge.result().isDone()) {
-            return "is rewriting its files";
+            return String.valueOf(purge.activity().get());
         }
         try {
             PurgedStore store = purge.result().join();
@@ -122,7 +123,11 @@ public final class PurgeApi extends PurgeServiceGrpc.PurgeServiceImplBase {
         }
         UnwantedEntries unwanted =
                 new UnwantedEntries(replica, request.getStreamUid(), new ErasedKeys(request.getKeysList()), dataKeys);
-        purges.put(key, new Purge(replica.maintenance().space().purge(unwanted), time.monotonicNanos()));
-        return "is rewriting its files";
+        AtomicReference<String> activity = new AtomicReference<>("is rewriting its files");
+        purges.put(
+                key,
+                new Purge(
+                        replica.maintenance().space().purge(unwanted, activity::set), activity, time.monotonicNanos()));
+        return String.valueOf(activity.get());
     }
 }

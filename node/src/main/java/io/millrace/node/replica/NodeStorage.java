@@ -1,6 +1,7 @@
 package io.millrace.node.replica;
 
 import io.millrace.common.env.Environment;
+import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.id.GroupId;
 import io.millrace.node.store.RocksShared;
 import io.millrace.node.store.StoreConfig;
@@ -11,10 +12,17 @@ import java.nio.file.Path;
 public final class NodeStorage implements AutoCloseable {
 
     private final RocksShared rocks;
+    private final SpaceBudget space;
     private final BlockCache cache;
     private final ReplicaMetrics metrics;
 
+    /** Creates the storage of a tool, whose background jobs do not check for free space. */
     public NodeStorage(StoreConfig config, Environment environment, CollectorRegistry registry) {
+        this(config, SpaceBudget.UNLIMITED, environment, registry);
+    }
+
+    public NodeStorage(StoreConfig config, SpaceBudget space, Environment environment, CollectorRegistry registry) {
+        this.space = space;
         rocks = new RocksShared(config, environment);
         cache = new BlockCache(config.tailCacheBytes());
         metrics = new ReplicaMetrics(cache).register(registry);
@@ -31,6 +39,10 @@ public final class NodeStorage implements AutoCloseable {
 
     RocksShared rocks() {
         return rocks;
+    }
+
+    SpaceBudget space() {
+        return space;
     }
 
     BlockCache cache() {

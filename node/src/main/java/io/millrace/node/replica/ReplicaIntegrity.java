@@ -6,12 +6,14 @@ import io.millrace.node.store.BlockCursor.RawBlock;
 import io.millrace.node.store.DamagedStoreException;
 import io.millrace.node.store.GroupStore;
 import io.millrace.node.store.StorageFailedException;
+import io.millrace.node.store.UnreadableStoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -19,11 +21,15 @@ import java.util.function.Supplier;
  * after it was copied from another one or lost its log, because until then it may lack a block that only one other
  * replica still has. A marker file keeps the request across restarts until nothing corrupt is left.
  *
+ * <p>After a copy, the verification passes over the log files that the replica had before, unless it has ever found corruption in them.
+ *
  * <p>One thread calls {@link #verifySome}; any thread may call the rest.
  */
 public final class ReplicaIntegrity {
     private static final String MARKER = "unverified";
     private static final int STEP_BYTES = 4 << 20;
+    private static final int STEP_BLOCKS = 16_384;
+    private static final LongPredicate NOTHING = index -> false;
 
     private final GroupStore store;
     private final PublishedShards published;
@@ -35,6 +41,9 @@ public final class ReplicaIntegrity {
     private long requested;
     private long finished;
     private boolean marked;
+
+    /** Selects the log entries that the latest request leaves out. */
+    private volatile LongPredicate skipped = NOTHING;
 
     // The position of the verification.
     private long running;
@@ -62,7 +71,21 @@ public final class ReplicaIntegrity {
     }
 
     /** Has all blocks read from disk, from the beginning. The request is durable when this returns. */
-    public synchronized void requestVerification() {
+    public void requestVerification() {
+        requestVerification(NOTHING);
+    }
+
+    /** Selects the log entries that there is no reason to doubt. */
+    synchronized LongPredicate trusted() {
+        if (!corrupt.isEmpty() || store.wasRepaired()) {
+            return NOTHING;
+        }
+        return isVerifying() ? skipped : index -> true;
+    }
+
+    /** Like {@link #requestVerification()}, without the blocks in some log entries. After a restart, those are read too. */
+    synchronized void requestVerification(LongPredicate except) {
+        skipped = except;
         requested++;
         if (!marked) {
             try {
@@ -112,13 +135,44 @@ public final class ReplicaIntegrity {
             offset = 0;
             return true;
         }
-        long reached = reader.verify(source.get(), offset, shard.offsets().end(), STEP_BYTES);
+        long reached = skip(shard.uid(), offset);
+        if (reached == offset) {
+            reached = reader.verify(source.get(), offset, shard.offsets().end(), STEP_BYTES);
+        }
         if (reached == offset) {
             corrupt.found(new CorruptBlocks.Id(shard.uid(), offset));
             reached = extent(source.get(), offset).to();
         }
         offset = reached;
         return true;
+    }
+
+    /** Passes consecutive blocks that need not be read. Their index may have been copied, so their headers are still checked. */
+    private long skip(long shardUid, long from) {
+        LongPredicate unread = skipped;
+        try {
+            return store.headers(shardUid, cursor -> {
+                long at = from;
+                for (int blocks = 0; blocks < STEP_BLOCKS; blocks++) {
+                    RawBlock block = (blocks == 0 ? cursor.seek(from) : cursor.next()).orElse(null);
+                    if (block == null
+                            || block.place() == null
+                            || block.baseOffset() > at
+                            || !unread.test(block.place().index())) {
+                        break;
+                    }
+                    long end = block.baseOffset()
+                            + BlockRepair.header(block).map(BlockHeader::span).orElse(0);
+                    if (end <= at) {
+                        break;
+                    }
+                    at = end;
+                }
+                return at;
+            });
+        } catch (DamagedStoreException | UnreadableStoreException reportedByTheRead) {
+            return from;
+        }
     }
 
     /** Reads a block from disk. Returns its records if it is corrupt; empty if it is intact, expired, replaced or deleted. */

@@ -2,6 +2,7 @@ package io.millrace.node.replica;
 
 import io.millrace.common.id.GroupId;
 import io.millrace.node.store.GroupStore;
+import io.millrace.node.store.SpaceReclaimer;
 import io.prometheus.client.Collector;
 import io.prometheus.client.CounterMetricFamily;
 import io.prometheus.client.GaugeMetricFamily;
@@ -41,6 +42,7 @@ final class ReplicaMetrics extends Collector {
     private final BlockCache cache;
     private final Map<GroupId, GroupStore> stores = new ConcurrentHashMap<>();
     private final Map<GroupId, CorruptBlocks> corrupt = new ConcurrentHashMap<>();
+    private final Map<GroupId, SpaceReclaimer> reclaimers = new ConcurrentHashMap<>();
     private final LongAdder repairedBlocks = new LongAdder();
     private final LongAdder divergentBlocks = new LongAdder();
     private final LongAdder storesPutAside = new LongAdder();
@@ -51,13 +53,15 @@ final class ReplicaMetrics extends Collector {
         this.cache = cache;
     }
 
-    void add(GroupId group, GroupStore store, CorruptBlocks blocks) {
+    void add(GroupId group, GroupStore store, SpaceReclaimer reclaimer, CorruptBlocks blocks) {
+        reclaimers.put(group, reclaimer);
         corrupt.put(group, blocks);
         stores.put(group, store);
     }
 
     void remove(GroupId group) {
         stores.remove(group);
+        reclaimers.remove(group);
         corrupt.remove(group);
     }
 
@@ -96,6 +100,13 @@ final class ReplicaMetrics extends Collector {
         stores.forEach(
                 (group, store) -> logFiles.addMetric(List.of(Integer.toString(group.value())), store.logFileBytes()));
         families.add(logFiles);
+        GaugeMetricFamily stalled = new GaugeMetricFamily(
+                "millrace_store_reclaim_stalled",
+                "1 while the space of deleted records cannot be freed.",
+                List.of("group"));
+        reclaimers.forEach((group, reclaimer) ->
+                stalled.addMetric(List.of(Integer.toString(group.value())), reclaimer.isStalled() ? 1 : 0));
+        families.add(stalled);
         GaugeMetricFamily lost = new GaugeMetricFamily(
                 "millrace_lost_blocks", "Blocks for which no replica has an intact copy.", List.of("group"));
         corrupt.forEach((group, blocks) -> lost.addMetric(

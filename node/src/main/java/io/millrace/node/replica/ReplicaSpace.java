@@ -6,6 +6,7 @@ import io.millrace.node.store.PurgedStore;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -34,8 +35,9 @@ public interface ReplicaSpace {
      * already have given up the entries in question.
      *
      * @param unwanted selects the log entries that must go, by their commands
+     * @param activity receives the progress, as the predicate of a sentence about the replica
      */
-    CompletableFuture<PurgedStore> purge(Predicate<ByteBuffer> unwanted);
+    CompletableFuture<PurgedStore> purge(Predicate<ByteBuffer> unwanted, Consumer<String> activity);
 
     /** A block as it is stored, which covers the offsets from one up to another. */
     record BlockSize(long from, long to, int bytes) {}

@@ -12,6 +12,7 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.id.ProducerId;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.CommandLog;
+import io.millrace.common.log.FileReuse;
 import io.millrace.common.log.LogFile;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.LogReader;
@@ -47,6 +48,7 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -102,7 +104,7 @@ public final class RocksGroupReplica
         this.storage = storage;
         this.damage = damage;
         store = new GroupStore(directory, storage.rocks());
-        reclaimer = new SpaceReclaimer(store, this::firstInLog, () -> applied.index(), applying);
+        reclaimer = new SpaceReclaimer(store, storage.space(), this::firstInLog, () -> applied.index(), applying);
         reader = new BlockReader(store);
         records = new RocksRecords(store, published, reader, this::source, applying);
         space = new RocksSpace(store, published, reader, records, reclaimer);
@@ -134,7 +136,7 @@ public final class RocksGroupReplica
         try {
             openOrPutAside(onDamage);
             integrity.opened();
-            storage.metrics().add(group, store, integrity.corrupt());
+            storage.metrics().add(group, store, reclaimer, integrity.corrupt());
             return applied;
         } finally {
             applying.unlock();
@@ -268,6 +270,11 @@ public final class RocksGroupReplica
         return new DirectoryCheckpoint(directory, positionOf(directory), () -> discard(directory));
     }
 
+    @Override
+    public FileReuse reuse() {
+        return store::reuse;
+    }
+
     /** This may also be called with a peer's checkpoint while the log is being applied, to replace a store whose keys are corrupt. */
     @Override
     public LogPosition install(Checkpoint checkpoint) {
@@ -286,13 +293,15 @@ public final class RocksGroupReplica
                         ErrorCode.INVALID_ARGUMENT,
                         group + ": the checkpoint at " + position + " is older than the state at " + applied);
             }
+            LongPredicate kept = store.handOverFiles();
+            LongPredicate trusted = integrity.trusted().and(kept);
             // Requested before, in case of a crash, and after, because a verification of the old state may have
             // finished in between.
             integrity.requestVerification();
             store.replace();
             cache = storage.cache().region();
             load();
-            integrity.requestVerification();
+            integrity.requestVerification(trusted);
             return applied;
         } finally {
             applying.unlock();

@@ -9,6 +9,7 @@ import io.millrace.node.store.SpaceReclaimer;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The {@link ReplicaSpace} of a {@link RocksGroupReplica}. */
@@ -63,8 +64,8 @@ final class RocksSpace implements ReplicaSpace {
     }
 
     @Override
-    public CompletableFuture<PurgedStore> purge(Predicate<ByteBuffer> unwanted) {
+    public CompletableFuture<PurgedStore> purge(Predicate<ByteBuffer> unwanted, Consumer<String> activity) {
         published.views().forEach(shard -> reclaimer.trimmed(shard.uid(), shard.garbageBelow()));
-        return reclaimer.purge(unwanted);
+        return reclaimer.purge(unwanted, activity);
     }
 }

@@ -52,6 +52,7 @@ final class EntryFiles {
     private static final long INDEX_BYTES = 8 << 20;
 
     private final Path directory;
+    private final PositionFiles positions;
     private final ConcurrentSkipListMap<Long, Kept> files = new ConcurrentSkipListMap<>();
 
     /** No file has ever had a higher index. */
@@ -71,15 +72,25 @@ final class EntryFiles {
      * @param first index of its first entry
      * @param last index of the last entry that is meant; others may follow
      */
-    record Kept(Path path, long first, long last, long bytes) {}
+    record Kept(Path path, long first, long last, long bytes) {
 
-    private EntryFiles(Path directory) {
-        this.directory = directory;
+        /** Returns empty if the path does not have the name of a log file. */
+        static Optional<Kept> named(Path path, long bytes) {
+            Matcher name = NAME.matcher(String.valueOf(path.getFileName()));
+            return name.matches()
+                    ? Optional.of(new Kept(path, Long.parseLong(name.group(1)), Long.parseLong(name.group(2)), bytes))
+                    : Optional.empty();
+        }
+    }
+
+    private EntryFiles(Path database) {
+        directory = database.resolve(DIRECTORY);
+        positions = new PositionFiles(database);
     }
 
     /** Finds the files of a database; there may be none. */
     static EntryFiles in(Path database) throws IOException {
-        EntryFiles found = new EntryFiles(database.resolve(DIRECTORY));
+        EntryFiles found = new EntryFiles(database);
         if (Files.isDirectory(found.directory)) {
             try (Stream<Path> paths = Files.list(found.directory)) {
                 for (Path path : paths.sorted().toList()) {
@@ -91,6 +102,7 @@ final class EntryFiles {
                 }
             }
         }
+        found.positions.retain(found.files.values());
         return found;
     }
 
@@ -99,17 +111,19 @@ final class EntryFiles {
     }
 
     private void add(Path path) throws IOException {
-        Matcher name = NAME.matcher(path.getFileName().toString());
-        if (name.matches()) {
-            Kept file = new Kept(path, Long.parseLong(name.group(1)), Long.parseLong(name.group(2)), Files.size(path));
+        Kept.named(path, Files.size(path)).ifPresent(file -> {
             highest.accumulateAndGet(file.last(), Math::max);
             files.merge(file.first(), file, (a, b) -> a.last() > b.last() ? a : b);
-        }
+        });
     }
 
     /** Held while places are looked up and read. */
     Lock use() {
         return inUse.readLock();
+    }
+
+    PositionFiles positions() {
+        return positions;
     }
 
     List<Kept> all() {
@@ -155,6 +169,8 @@ final class EntryFiles {
         if (known != null) {
             delete(known);
         }
+        // The file is still in the page cache, so this is the cheapest time to scan it.
+        var unused = positions.of(new Kept(file.path(), file.first(), file.last(), 0));
     }
 
     /** A new file of the store's own, written by the caller. */
@@ -187,7 +203,7 @@ final class EntryFiles {
         }
         for (Kept file : files.headMap(index, true).descendingMap().values()) {
             if (file.last() >= index) {
-                EntryFile entries = indexes.get(file.path(), EntryFiles::scan);
+                EntryFile entries = indexes.get(file.path(), path -> entriesOf(file));
                 if (entries.has(index)) {
                     return Optional.of(entries);
                 }
@@ -210,11 +226,11 @@ final class EntryFiles {
         });
     }
 
-    private static EntryFile scan(Path path) {
+    private EntryFile entriesOf(Kept file) {
         try {
-            return EntryFile.scan(path);
+            return positions.of(file);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + path, e);
+            throw new UncheckedIOException("cannot read " + file.path(), e);
         }
     }
 
@@ -227,6 +243,7 @@ final class EntryFiles {
         } finally {
             inUse.writeLock().unlock();
         }
+        positions.delete(file);
         Files.deleteIfExists(file.path());
     }
 

@@ -1,11 +1,19 @@
 package io.millrace.node.store;
 
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.file.SpaceBudget;
 import io.millrace.node.store.BlockCursor.RawBlock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.function.LongSupplier;
@@ -22,10 +30,10 @@ final class EntryReclaimer {
 
     private static final Logger LOG = LoggerFactory.getLogger(EntryReclaimer.class);
 
-    /** Limits the bytes moved in one run, so that the disk is not busy for long. The next run continues. */
-    private static final long MAX_MOVED_BYTES = 256L << 20;
+    /** A step ends when it has moved this much. It needs that much space, because its files are deleted at its end. */
+    private static final long MAX_MOVED_BYTES = 64L << 20;
 
-    /** Limits the files examined in one run. For each of them, the run reads how much of each shard it contains. */
+    /** Limits the files examined in one step. For each of them, the step reads how much of each shard it contains. */
     private static final int MAX_FILES = 1000;
 
     private static final long TIMEOUT_MILLIS = 200;
@@ -39,12 +47,22 @@ final class EntryReclaimer {
     private final LongUnaryOperator firstOffsets;
     private final LongSupplier applied;
     private final Lock applying;
+    private final SpaceBudget space;
+
+    /** The first indexes of the files to examine, which take turns after {@link #seen}. */
+    private final NavigableSet<Long> pending = new TreeSet<>();
+
+    /** The files that could not be examined or emptied, which wait for the next run. */
+    private final Set<Long> postponed = new HashSet<>();
+
     private long seen = -1;
-    private int unseen;
+    private Optional<String> obstacle = Optional.empty();
 
     /** The parameters are those of {@link SpaceReclaimer}. */
-    EntryReclaimer(GroupStore store, LongUnaryOperator firstOffsets, LongSupplier applied, Lock applying) {
+    EntryReclaimer(
+            GroupStore store, SpaceBudget space, LongUnaryOperator firstOffsets, LongSupplier applied, Lock applying) {
         this.store = store;
+        this.space = space;
         this.firstOffsets = firstOffsets;
         this.applied = applied;
         this.applying = applying;
@@ -52,37 +70,75 @@ final class EntryReclaimer {
 
     /** Starts a pass over all files, after a shard was trimmed or dropped. */
     void begin(RocksDatabase db) {
-        unseen = db.entries().all().size();
+        db.entries().all().forEach(file -> pending.add(file.first()));
     }
 
-    /** Examines the next files, and returns true if more remain for another run. */
-    boolean run(RocksDatabase db) throws RocksDBException {
-        if (!knowsShards()) {
-            return true;
+    /** Gives the postponed files another turn. */
+    void retry() {
+        pending.addAll(postponed);
+        postponed.clear();
+        obstacle = Optional.empty();
+    }
+
+    boolean hasWork() {
+        return !pending.isEmpty() || !postponed.isEmpty();
+    }
+
+    /** Says why a file was postponed, as the predicate of a sentence. */
+    Optional<String> obstacle() {
+        return obstacle;
+    }
+
+    /** Examines the next files. Returns true if it has deleted some and more remain, so that the next step should follow at once. */
+    boolean step(RocksDatabase db) throws RocksDBException {
+        if (pending.isEmpty() || !knowsShards()) {
+            return false;
         }
         long moved = 0;
         List<EntryFiles.Kept> dead = new ArrayList<>();
-        List<EntryFiles.Kept> all = db.entries().all();
-        List<EntryFiles.Kept> whole = applied(all);
-        List<EntryFiles.Kept> next = next(whole);
-        unseen -= next.size();
-        for (EntryFiles.Kept file : next) {
-            FileContents contents = FileContents.of(db, file);
-            long living = contents.livingBytes(firstOffsets);
-            boolean allLive =
-                    !hasCopies(file, living) && contents.parts().stream().allMatch(part -> part.lives(firstOffsets));
-            if (living > 0 && (allLive || 2 * living > file.bytes() || moved + living > MAX_MOVED_BYTES)) {
-                continue;
+        long limit = Math.min(MAX_MOVED_BYTES, space.available(SpaceBudget.Priority.SPARE) / 2);
+        try (SpaceBudget.Reservation reserved = space.reservation()) {
+            for (int files = 0; files < MAX_FILES && moved <= limit && !pending.isEmpty(); files++) {
+                seen = Objects.requireNonNullElse(pending.higher(seen), pending.first());
+                pending.remove(seen);
+                EntryFiles.Kept file = db.entries().from(seen).orElse(null);
+                if (file != null) {
+                    OptionalLong emptied = emptyIfMostlyDead(db, file, reserved);
+                    emptied.ifPresent(bytes -> dead.add(file));
+                    moved += emptied.orElse(0);
+                }
             }
-            if (living == 0 || move(db, file, contents)) {
-                moved += living;
-                dead.add(file);
+            if (pending.isEmpty()) {
+                seen = -1;
             }
+            return !dead.isEmpty() && delete(db, dead, moved) && !pending.isEmpty();
         }
-        if (!dead.isEmpty()) {
-            delete(db, dead, moved);
+    }
+
+    /** Returns the bytes that it has moved if the file can be deleted now. */
+    private OptionalLong emptyIfMostlyDead(RocksDatabase db, EntryFiles.Kept file, SpaceBudget.Reservation reserved)
+            throws RocksDBException {
+        try {
+            // After a crash, the blocks of the newest files are not known until the log has been replayed.
+            if (file.last() <= applied.getAsLong()) {
+                FileContents contents = FileContents.of(db, file);
+                long living = contents.livingBytes(firstOffsets);
+                boolean allLive = !hasCopies(file, living)
+                        && contents.parts().stream().allMatch(part -> part.lives(firstOffsets));
+                if (living > 0 && (allLive || 2 * living > file.bytes())) {
+                    return OptionalLong.empty();
+                }
+                if (move(db, file, contents, reserved)) {
+                    return OptionalLong.of(living);
+                }
+            }
+        } catch (SpaceBudget.NoSpaceException e) {
+            obstacle = Optional.ofNullable(e.getMessage());
+        } catch (DamagedStoreException | UnreadableStoreException | MillraceException e) {
+            obstacle = Optional.of("cannot empty " + file.path() + " (" + e.getMessage() + ")");
         }
-        return unseen > 0 || whole.size() < all.size();
+        postponed.add(file.first());
+        return OptionalLong.empty();
     }
 
     /** The blocks that a move has copied are stored in the database, so their entries are dead although no part says so. */
@@ -91,7 +147,7 @@ final class EntryReclaimer {
     }
 
     /** Moves the live blocks out of a file and deletes it, however many they are. Returns false if that is not possible now. */
-    boolean remove(RocksDatabase db, EntryFiles.Kept file) throws RocksDBException {
+    boolean remove(RocksDatabase db, EntryFiles.Kept file) throws RocksDBException, SpaceBudget.NoSpaceException {
         if (!Files.exists(file.path())) {
             return true;
         }
@@ -99,10 +155,9 @@ final class EntryReclaimer {
             return false;
         }
         FileContents contents = FileContents.of(db, file);
-        if (move(db, file, contents)) {
-            delete(db, List.of(file), contents.livingBytes(firstOffsets));
+        try (SpaceBudget.Reservation reserved = space.reservation()) {
+            return move(db, file, contents, reserved) && delete(db, List.of(file), contents.livingBytes(firstOffsets));
         }
-        return !Files.exists(file.path());
     }
 
     /** Until the lock is free, the shards of a newly installed checkpoint may be unknown, and would count as deleted. */
@@ -114,34 +169,14 @@ final class EntryReclaimer {
         return true;
     }
 
-    /** After a crash, the log is replayed from the durable state. Until then, not all blocks of the newest files are known. */
-    private List<EntryFiles.Kept> applied(List<EntryFiles.Kept> files) {
-        long index = applied.getAsLong();
-        return files.stream().filter(file -> file.last() <= index).toList();
-    }
-
-    /** Selects files in round-robin order, starting after the last one examined. */
-    private List<EntryFiles.Kept> next(List<EntryFiles.Kept> all) {
-        List<EntryFiles.Kept> next = new ArrayList<>();
-        all.stream().filter(file -> file.first() > seen).limit(MAX_FILES).forEach(next::add);
-        all.stream()
-                .filter(file -> file.first() <= seen)
-                .limit(MAX_FILES - next.size())
-                .forEach(next::add);
-        if (!next.isEmpty()) {
-            seen = next.get(next.size() - 1).first();
-        }
-        return next;
-    }
-
-    /** Moves and deletions must be durable first, so that nothing refers to these files after a crash. */
-    private void delete(RocksDatabase db, List<EntryFiles.Kept> dead, long moved) throws RocksDBException {
+    /** Moves and deletions must be durable first, so that nothing refers to these files after a crash. Returns whether all are gone. */
+    private boolean delete(RocksDatabase db, List<EntryFiles.Kept> dead, long moved) throws RocksDBException {
         db.flush();
         long bytes = 0;
         for (EntryFiles.Kept file : dead) {
             try {
                 db.entries().delete(file);
-                db.rocks().delete(db.state(), db.write(), Keys.logFile(file.first()));
+                FileContents.forget(db, file);
                 bytes += file.bytes();
             } catch (IOException e) {
                 LOG.warn("Store {}: {} cannot be deleted", store.directory(), file.path(), e);
@@ -153,10 +188,14 @@ final class EntryReclaimer {
                 dead.size(),
                 bytes,
                 moved);
+        return dead.stream().noneMatch(file -> Files.exists(file.path()));
     }
 
     /** Moves the live blocks of a file into the database, and returns false if one of them cannot be moved now. */
-    private boolean move(RocksDatabase db, EntryFiles.Kept file, FileContents contents) throws RocksDBException {
+    private boolean move(
+            RocksDatabase db, EntryFiles.Kept file, FileContents contents, SpaceBudget.Reservation reserved)
+            throws RocksDBException, SpaceBudget.NoSpaceException {
+        reserved.add(Math.min(file.bytes(), contents.livingBytes(firstOffsets)), RewriteSpace.priorityOf(file.path()));
         for (FileContents.Part part : contents.parts()) {
             if (part.lives(firstOffsets) && !move(db, file, part)) {
                 return false;
@@ -166,34 +205,35 @@ final class EntryReclaimer {
     }
 
     private boolean move(RocksDatabase db, EntryFiles.Kept file, FileContents.Part part) throws RocksDBException {
-        long before = part.endOffset() - 1;
-        while (before >= firstOffsets.applyAsLong(part.shardUid())) {
-            RawBlock block;
-            try (PlacedBlocks placed = new PlacedBlocks(db.entries(), null);
-                    BlockCursor cursor = new BlockCursor(db, part.shardUid(), db.verified(), placed)) {
-                Optional<RawBlock> found = cursor.seekBefore(before);
-                if (found.isEmpty()) {
-                    return true;
-                }
-                block = found.get();
-            } catch (DamagedStoreException | UnreadableStoreException e) {
-                LOG.warn(
-                        "Store {}: a block could not be moved out of {}: {}",
-                        store.directory(),
-                        file.path(),
-                        e.getMessage());
+        List<RawBlock> newestFirst = read(db, file, part);
+        for (int i = newestFirst.size() - 1; i >= 0; i--) {
+            if (!put(db, part.shardUid(), newestFirst.get(i))) {
                 return false;
             }
-            Place place = block.place();
-            if (place != null && place.index() < file.first()) {
-                return true;
-            }
-            if (place != null && !put(db, part.shardUid(), block)) {
-                return false;
-            }
-            before = block.baseOffset() - 1;
         }
         return true;
+    }
+
+    /** Reads a shard's live blocks in a file. It stops when they add up to the part, without looking at the older ones. */
+    private List<RawBlock> read(RocksDatabase db, EntryFiles.Kept file, FileContents.Part part) {
+        List<RawBlock> blocks = new ArrayList<>();
+        long uid = part.shardUid();
+        long floor = firstOffsets.applyAsLong(uid);
+        try (PlacedBlocks placed = new PlacedBlocks(db.entries(), null);
+                BlockCursor cursor = BlockCursor.lenient(db, uid)) {
+            long before = part.endOffset() - 1;
+            for (long bytes = 0; bytes != part.bytes(); ) {
+                RawBlock block = db.places().before(cursor, uid, before, floor).orElse(null);
+                Place place = block == null ? null : block.place();
+                if (block == null || place == null || place.index() < file.first()) {
+                    break;
+                }
+                blocks.add(new RawBlock(block.baseOffset(), placed.read(place), block.length(), place));
+                bytes += block.length();
+                before = block.baseOffset() - 1;
+            }
+        }
+        return blocks;
     }
 
     /** Excludes the apply thread, which may delete the shard or replace the block with the majority's version. */

@@ -15,8 +15,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
 
 /**
  * Whose blocks are in a file of the log. Stored, so that nobody has to read the file again; big-endian: last index, then for each shard
@@ -35,6 +37,7 @@ record FileContents(long last, List<Part> parts) {
     /**
      * What a file has of one shard.
      *
+     * @param bytes the size of its blocks, or more if some were rejected or the file is corrupt
      * @param endOffset behind the shard's last record in the file; 0 when none of it was stored
      */
     record Part(long shardUid, long bytes, long endOffset) {
@@ -76,6 +79,20 @@ record FileContents(long last, List<Part> parts) {
         FileContents found = new FileContents(file.last(), parts);
         db.rocks().put(db.state(), db.write(), Keys.logFile(file.first()), found.encode());
         return found;
+    }
+
+    /** Deletes the row of a deleted file, and those of another replica's files for which it stood in. */
+    static void forget(RocksDatabase db, EntryFiles.Kept file) throws RocksDBException {
+        try (Slice end = new Slice(Keys.logFile(file.last() + 1));
+                ReadOptions within = new ReadOptions(db.verified()).setIterateUpperBound(end);
+                RocksIterator rows = db.rocks().newIterator(db.state(), within)) {
+            for (rows.seek(Keys.logFile(file.first())); rows.isValid(); rows.next()) {
+                if (db.entries().from(ByteBuffer.wrap(rows.key()).getLong(1)).isEmpty()) {
+                    db.rocks().delete(db.state(), db.write(), rows.key());
+                }
+            }
+            rows.status();
+        }
     }
 
     private static boolean isIntact(EntryFiles.Kept file) {
@@ -121,7 +138,8 @@ record FileContents(long last, List<Part> parts) {
         try (BlockCursor cursor = BlockCursor.lenient(db, shardUid)) {
             long end = 0;
             long low = floor;
-            long high = placedBefore(cursor, Long.MAX_VALUE, floor)
+            long high = db.places()
+                            .before(cursor, shardUid, Long.MAX_VALUE, floor)
                             .map(RawBlock::baseOffset)
                             .orElse(-1L)
                     + 1;
@@ -129,7 +147,7 @@ record FileContents(long last, List<Part> parts) {
             long top = high;
             long middle = high - 1;
             while (low < high) {
-                Optional<RawBlock> block = placedBefore(cursor, middle, floor);
+                Optional<RawBlock> block = db.places().before(cursor, shardUid, middle, floor);
                 if (block.isEmpty()) {
                     low = middle + 1;
                 } else if (Objects.requireNonNull(block.get().place()).index() <= last) {
@@ -152,16 +170,6 @@ record FileContents(long last, List<Part> parts) {
         } catch (InvalidProtocolBufferException unreadable) {
             return 0;
         }
-    }
-
-    /** The last block that begins there or before and lies in the log. */
-    private static Optional<RawBlock> placedBefore(BlockCursor cursor, long offset, long floor) {
-        Optional<RawBlock> block = cursor.seekBefore(offset);
-        while (block.isPresent() && block.get().place() == null) {
-            long base = block.get().baseOffset();
-            block = base <= floor ? Optional.empty() : cursor.seekBefore(base - 1);
-        }
-        return block;
     }
 
     /** Bytes of blocks that somebody may read. */

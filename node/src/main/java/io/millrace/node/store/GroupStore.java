@@ -4,6 +4,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.id.ProducerId;
+import io.millrace.common.log.FileReuse;
 import io.millrace.common.log.LogFile;
 import io.millrace.common.log.LogReader;
 import io.millrace.node.queuestate.Rows;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.RocksDBException;
@@ -231,6 +233,7 @@ public final class GroupStore implements AutoCloseable {
 
     /** Overwrites a corrupt block. */
     public void putBlock(long shardUid, long baseOffset, byte[] block) {
+        markRepaired();
         database.run(
                 "repairing a block",
                 db -> db.rocks().put(db.records(), db.write(), Keys.block(shardUid, baseOffset), block));
@@ -243,17 +246,11 @@ public final class GroupStore implements AutoCloseable {
 
     /** Creates a durable checkpoint from hard links, on any thread. The caller deletes the returned directory. */
     public Path checkpoint() {
-        return database.call("creating a checkpoint", db -> {
+        return withFiles("creating a checkpoint", db -> {
             try (Checkpoint checkpoint = Checkpoint.create(db.rocks())) {
                 Path path = directories.newCheckpoint();
-                Lock files = db.entries().use();
-                files.lock();
-                try {
-                    checkpoint.createCheckpoint(path.toString());
-                    log.addTo(db, path);
-                } finally {
-                    files.unlock();
-                }
+                checkpoint.createCheckpoint(path.toString());
+                log.addTo(db, path);
                 return path;
             }
         });
@@ -271,6 +268,43 @@ public final class GroupStore implements AutoCloseable {
     /** Creates an empty directory on the store's file system for a checkpoint that will be installed. */
     public Path newStaging() throws IOException {
         return directories.newStaging();
+    }
+
+    /** Implements {@link FileReuse}. A failure here ends only the transfer. */
+    public FileReuse.Plan reuse(List<io.millrace.common.log.Checkpoint.File> offered, Path staging) throws IOException {
+        try {
+            return withFiles("linking its log files", db -> LogFileReuse.prepare(db.entries(), offered, staging));
+        } catch (StorageFailedException e) {
+            throw new IOException(e.getCause());
+        }
+    }
+
+    /** Prepares for {@link #replace}, and selects the log indexes that will be read from the same files as now. */
+    public LongPredicate handOverFiles() {
+        return withFiles("installing a checkpoint", db -> LogFileReuse.handOver(db.entries(), directories.staging()));
+    }
+
+    /** Runs work during which no log file is deleted. */
+    private <T> T withFiles(String doing, DatabaseGuard.Access<T> work) {
+        return database.call(doing, db -> {
+            Lock files = db.entries().use();
+            files.lock();
+            try {
+                return work.on(db);
+            } finally {
+                files.unlock();
+            }
+        });
+    }
+
+    /** Durably notes that a block is about to be repaired. The repair is in the database, so its log file stays corrupt. */
+    public void markRepaired() {
+        database.call("repairing a block", db -> directories.markRepaired());
+    }
+
+    /** Returns whether a block was repaired since the store was last replaced. */
+    public boolean wasRepaired() {
+        return directories.isMarkedRepaired();
     }
 
     /** Replaces the store with the contents of the staging directory. Readers see the old state, UNAVAILABLE, or the new state. */

@@ -3,12 +3,12 @@ package io.millrace.node.store;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -24,6 +24,7 @@ final class RocksDatabase implements AutoCloseable {
     private final RocksDB rocks;
     private final List<ColumnFamilyHandle> handles;
     private final EntryFiles entries;
+    private final PlaceSearch places = new PlaceSearch();
     private final WriteOptions write = new WriteOptions().setDisableWAL(true);
     private final ReadOptions verified = new ReadOptions().setVerifyChecksums(true);
 
@@ -81,6 +82,10 @@ final class RocksDatabase implements AutoCloseable {
         return entries;
     }
 
+    PlaceSearch places() {
+        return places;
+    }
+
     WriteOptions write() {
         return write;
     }
@@ -119,25 +124,17 @@ final class RocksDatabase implements AutoCloseable {
         }
     }
 
-    /** Writes all live blocks into new files, which leaves the garbage behind in the old ones. This is slow. */
-    void rewriteRecords() throws RocksDBException {
-        collectOnCompaction(true);
-        try (CompactRangeOptions all = new CompactRangeOptions()
-                .setExclusiveManualCompaction(false)
-                .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForce)) {
-            rocks.compactRange(records(), null, null, all);
-        } finally {
-            collectOnCompaction(false);
-        }
+    /** Returns the tables that index the blocks. */
+    List<LiveFileMetaData> recordTables() throws RocksDBException {
+        byte[] family = records().getName();
+        return rocks.getLiveFilesMetaData().stream()
+                .filter(table -> Arrays.equals(table.columnFamilyName(), family))
+                .toList();
     }
 
-    private void collectOnCompaction(boolean on) throws RocksDBException {
-        rocks.setOptions(
-                records(),
-                MutableColumnFamilyOptions.builder()
-                        .setEnableBlobGarbageCollection(on)
-                        .setBlobGarbageCollectionAgeCutoff(1.0)
-                        .build());
+    /** Returns the size of the tables that index the blocks. */
+    long indexBytes() throws RocksDBException {
+        return rocks.getLongProperty(records(), "rocksdb.live-sst-files-size");
     }
 
     /** RocksDB flushes on its own when it closes; should that fail, the log is replayed. */

@@ -2,11 +2,8 @@ package io.millrace.node.store;
 
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.MillraceException;
-import io.millrace.node.store.BlockCursor.RawBlock;
+import io.millrace.common.file.SpaceBudget;
 import java.nio.ByteBuffer;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -14,39 +11,36 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Gives the space of trimmed and dropped records back to the disk. The log only moves a shard's first offset; what lies below it
- * is garbage that no reader sees. Some time after a trim, on the thread {@code millrace-reclaim}, whole blocks below it get a
- * range delete and the keys' tables are compacted; blob files in which nothing is alive any more are then deleted by RocksDB
- * (measured: all space back after 0.8 s for 2 GB). Where streams of different retention share a group, blob files keep some live
- * blocks: once more than half of all blob bytes is garbage the rest is moved together. Files of the log go by {@link EntryReclaimer}.
+ * is garbage that no reader sees. Some time after a trim, the thread {@code millrace-reclaim} deletes its keys ({@link IndexTrimmer})
+ * and its log files ({@link EntryReclaimer}). Once more than half of all blob bytes are garbage, it moves the rest together ({@link
+ * BlobRewriter}). It works in bounded steps, between which other stores get the thread, and reserves the space that each step needs.
  *
  * <p>Nothing of this is in the log, so replicas may do it at different times; a crash only makes it happen again.
  */
 public final class SpaceReclaimer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
-    private static final String BLOB_BYTES = "rocksdb.live-blob-file-size";
-    private static final String GARBAGE_BYTES = "rocksdb.live-blob-file-garbage-size";
-    private static final double GARBAGE_SHARE = 0.5;
-    /** With more shards than this one compaction of all keys is cheaper than one each. */
-    private static final int RANGES = 32;
 
     private final GroupStore store;
+    private final SpaceBudget space;
     private final EntryReclaimer entries;
     /** First offset to keep, per shard that was trimmed; {@code Long.MAX_VALUE} = dropped. */
     private final Map<Long, Long> pending = new ConcurrentHashMap<>();
-    /** Below this everything is deleted already, per shard. Only the reclaiming thread. */
-    private final Map<Long, Long> deletedBelow = new HashMap<>();
+    /** Only the reclaiming thread uses this. */
+    private @Nullable Steps steps;
+
+    private volatile boolean stalled;
 
     /** The shards in which blocks were replaced since the last run. */
     private final Set<Long> replaced = ConcurrentHashMap.newKeySet();
@@ -63,9 +57,11 @@ public final class SpaceReclaimer implements AutoCloseable {
      * @param applied index of the last entry that was applied
      * @param applying held by whoever applies the log
      */
-    public SpaceReclaimer(GroupStore store, LongUnaryOperator firstOffsets, LongSupplier applied, Lock applying) {
+    public SpaceReclaimer(
+            GroupStore store, SpaceBudget space, LongUnaryOperator firstOffsets, LongSupplier applied, Lock applying) {
         this.store = store;
-        entries = new EntryReclaimer(store, firstOffsets, applied, applying);
+        this.space = space;
+        entries = new EntryReclaimer(store, space, firstOffsets, applied, applying);
     }
 
     /** A shard's first kept offset has moved up. Called by the thread that applies; never blocks. */
@@ -93,8 +89,14 @@ public final class SpaceReclaimer implements AutoCloseable {
     }
 
     /** See {@link StorePurge}. The future fails if the store is closed or replaced meanwhile. */
-    public CompletableFuture<PurgedStore> purge(Predicate<ByteBuffer> unwanted) {
-        return new StorePurge(store, entries, this::reclaimIn, unwanted).start();
+    public CompletableFuture<PurgedStore> purge(Predicate<ByteBuffer> unwanted, Consumer<String> activity) {
+        return new StorePurge(store, space, entries, unwanted, activity)
+                .start(db -> stepsOf(db).deleteTrimmed());
+    }
+
+    /** Returns whether the last run had to leave garbage behind. The log has the reason. */
+    public boolean isStalled() {
+        return stalled;
     }
 
     @Override
@@ -111,106 +113,123 @@ public final class SpaceReclaimer implements AutoCloseable {
             RocksShared shared = store.shared();
             timer = shared.environment()
                     .timers()
-                    .after(shared.config().reclaimInterval(), () -> shared.reclaim(this::reclaim));
+                    .after(shared.config().reclaimInterval(), () -> shared.reclaim(this::begin));
         }
     }
 
-    private void reclaim() {
+    /** Takes the changes since the last run. If the steps of that run still follow each other, they do the new work too. */
+    private void begin() {
         scheduled.set(false);
-        if (closed) {
-            return;
-        }
+        inBackground(db -> stepsOf(db).begin());
+    }
+
+    private void inBackground(DatabaseGuard.Work work) {
         try {
-            store.background(this::reclaimIn);
-        } catch (RocksDBException | DamagedStoreException | UnreadableStoreException e) {
+            if (!closed) {
+                store.background(work);
+            }
+        } catch (RocksDBException | DamagedStoreException | UnreadableStoreException | MillraceException e) {
             // Space is all that is lost; if the store is broken, the next write says so.
-            LOG.warn("Store {}: could not reclaim trimmed space", store.directory(), e);
+            report(Optional.of("has failed: " + e.getMessage()));
         }
     }
 
-    private void reclaimIn(RocksDatabase db) throws RocksDBException {
-        Map<Long, Long> work = new HashMap<>(pending);
-        Set<Long> shards = new HashSet<>(replaced);
-        replaced.removeAll(shards);
-        for (Map.Entry<Long, Long> entry : work.entrySet()) {
-            pending.remove(entry.getKey(), entry.getValue());
-            if (deleteBelow(db, entry.getKey(), entry.getValue())) {
-                shards.add(entry.getKey());
+    private void report(Optional<String> obstacle) {
+        if (obstacle.isPresent()) {
+            if (!stalled) {
+                LOG.warn(
+                        "Store {}: freeing the space of deleted records {}; it is retried",
+                        store.directory(),
+                        obstacle.get());
             }
-        }
-        compact(db, shards);
-        collectGarbage(db);
-        if (newFiles.getAndSet(false) || !work.isEmpty()) {
-            entries.begin(db);
-        }
-        if (entries.run(db)) {
             schedule();
         }
+        stalled = obstacle.isPresent();
     }
 
-    /** True when blocks of the shard are gone and their keys can be compacted away. */
-    private boolean deleteBelow(RocksDatabase db, long shardUid, long firstOffset) throws RocksDBException {
-        if (firstOffset == Long.MAX_VALUE) {
-            deletedBelow.remove(shardUid);
-            return true;
+    private Steps stepsOf(RocksDatabase db) {
+        if (steps == null || steps.db != db) {
+            steps = new Steps(db);
         }
-        long from = deletedBelow.getOrDefault(shardUid, 0L);
-        long boundary = boundary(db, shardUid, firstOffset);
-        if (boundary <= from) {
-            return false;
-        }
-        db.rocks().deleteRange(db.records(), db.write(), Keys.block(shardUid, from), Keys.block(shardUid, boundary));
-        deletedBelow.put(shardUid, boundary);
-        return true;
+        return steps;
     }
 
-    /** The first kept offset, or where the block that holds it begins; 0 when nothing is stored below. */
-    private static long boundary(RocksDatabase db, long shardUid, long firstOffset) {
-        try (BlockCursor cursor = BlockCursor.lenient(db, shardUid)) {
-            Optional<RawBlock> oldest = cursor.seekFrom(0);
-            if (oldest.isEmpty() || oldest.get().baseOffset() >= firstOffset) {
-                return 0;
+    /** The work on one open database. What it remembers does not hold for an installed checkpoint. */
+    private final class Steps {
+
+        private final RocksDatabase db;
+        private final IndexTrimmer index;
+        private @Nullable BlobRewriter blobs;
+        private boolean queued;
+
+        Steps(RocksDatabase db) {
+            this.db = db;
+            RocksShared shared = store.shared();
+            index = new IndexTrimmer(
+                    db, space, shared.environment().time(), shared.config().memtableBytes() / 8);
+        }
+
+        void begin() throws RocksDBException {
+            deleteTrimmed();
+            if (newFiles.getAndSet(false)) {
+                entries.begin(db);
             }
-            return cursor.seekBefore(firstOffset)
-                    .map(block -> endsAtOrBefore(block, firstOffset) ? firstOffset : block.baseOffset())
-                    .orElse(firstOffset);
+            entries.retry();
+            if (!queued) {
+                next();
+            }
         }
-    }
 
-    private static boolean endsAtOrBefore(RawBlock block, long offset) {
-        try {
-            return block.baseOffset() + block.header().span() <= offset;
-        } catch (MillraceException damaged) {
-            return false;
+        void deleteTrimmed() throws RocksDBException {
+            for (long shardUid : Set.copyOf(replaced)) {
+                replaced.remove(shardUid);
+                index.changed(shardUid);
+            }
+            for (Map.Entry<Long, Long> trim : Map.copyOf(pending).entrySet()) {
+                pending.remove(trim.getKey(), trim.getValue());
+                newFiles.set(true);
+                index.trim(trim.getKey(), trim.getValue());
+            }
         }
-    }
 
-    private void compact(RocksDatabase db, Collection<Long> shards) throws RocksDBException {
-        if (shards.isEmpty()) {
-            return;
-        }
-        try (CompactRangeOptions options = new CompactRangeOptions().setExclusiveManualCompaction(false)) {
-            if (shards.size() > RANGES) {
-                db.rocks().compactRange(db.records(), null, null, options);
+        /** Log files go first, because deleting a dead one needs no space. */
+        void next() throws RocksDBException {
+            queued = false;
+            boolean more = entries.step(db);
+            Optional<String> obstacle = entries.obstacle();
+            try {
+                index.compact();
+                more |= collectGarbage();
+            } catch (SpaceBudget.NoSpaceException e) {
+                obstacle = Optional.ofNullable(e.getMessage());
+            }
+            if (more) {
+                queued = true;
+                store.shared().reclaim(() -> inBackground(open -> stepsOf(open).next()));
                 return;
             }
-            for (long shardUid : shards) {
-                db.rocks().compactRange(db.records(), Keys.block(shardUid, 0), Keys.blocksEnd(shardUid), options);
+            report(obstacle);
+            if (entries.hasWork() || index.hasWork() || blobs != null) {
+                schedule();
             }
         }
-    }
 
-    private void collectGarbage(RocksDatabase db) throws RocksDBException {
-        long garbage = db.rocks().getLongProperty(db.records(), GARBAGE_BYTES);
-        long all = db.rocks().getLongProperty(db.records(), BLOB_BYTES);
-        if (garbage <= store.shared().config().memtableBytes() || garbage <= all * GARBAGE_SHARE) {
-            return;
+        /** Begins when half of the blob bytes are garbage, and ends at an eighth. Returns whether it has made progress. */
+        private boolean collectGarbage() throws RocksDBException, SpaceBudget.NoSpaceException {
+            long garbage = BlobRewriter.garbageBytes(db);
+            long all = BlobRewriter.blobBytes(db);
+            if (blobs != null && (blobs.remainingFiles() == 0 || 8 * garbage <= all)) {
+                blobs = null;
+            }
+            if (blobs == null && garbage > store.shared().config().memtableBytes() && 2 * garbage > all) {
+                LOG.info(
+                        "Store {}: moving live blocks out of blob files; {} of {} bytes are garbage",
+                        store.directory(),
+                        garbage,
+                        all);
+                blobs = new BlobRewriter(db, store.directories().live(), space);
+            }
+            return blobs != null && blobs.step();
         }
-        LOG.info(
-                "Store {}: moving live blocks out of blob files; {} of {} bytes are garbage",
-                store.directory(),
-                garbage,
-                all);
-        db.rewriteRecords();
     }
 }

@@ -59,6 +59,10 @@ final class StoreDirectories {
         return live().resolve("MILLRACE_DAMAGED");
     }
 
+    private Path repairMark() {
+        return live().resolve("MILLRACE_REPAIRED");
+    }
+
     private Path checkpoints() {
         return base.resolve("checkpoints");
     }
@@ -106,6 +110,20 @@ final class StoreDirectories {
 
     boolean isMarkedDamaged() {
         return Files.exists(damageMark());
+    }
+
+    /** Says for good that the live directory has had a corrupt block, and returns false if that was known. */
+    boolean markRepaired() throws IOException {
+        if (isMarkedRepaired()) {
+            return false;
+        }
+        Files.write(repairMark(), new byte[0], StandardOpenOption.CREATE);
+        DurableFiles.sync(live());
+        return true;
+    }
+
+    boolean isMarkedRepaired() {
+        return Files.exists(repairMark());
     }
 
     /** Puts the live directory aside, in place of one that was put aside before. Only while the store is not open. */

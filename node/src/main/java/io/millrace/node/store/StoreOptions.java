@@ -17,6 +17,7 @@ import org.rocksdb.RocksDB;
 final class StoreOptions implements AutoCloseable {
 
     private static final long MIB = 1024 * 1024;
+    static final long TABLE_BYTES = 4 * MIB;
 
     private final DBOptions database;
     private final ColumnFamilyOptions unused;
@@ -88,7 +89,7 @@ final class StoreOptions implements AutoCloseable {
                 .setLevel0FileNumCompactionTrigger(8)
                 .setLevel0SlowdownWritesTrigger(64)
                 .setLevel0StopWritesTrigger(96)
-                .setTargetFileSizeBase(4 * MIB)
+                .setTargetFileSizeBase(TABLE_BYTES)
                 .setMaxBytesForLevelBase(32 * MIB)
                 .setTableFormatConfig(table(shared));
     }
@@ -100,7 +101,7 @@ final class StoreOptions implements AutoCloseable {
                 .setCompressionType(CompressionType.NO_COMPRESSION)
                 .setLevel0SlowdownWritesTrigger(64)
                 .setLevel0StopWritesTrigger(96)
-                .setTargetFileSizeBase(4 * MIB)
+                .setTargetFileSizeBase(TABLE_BYTES)
                 .setMaxBytesForLevelBase(32 * MIB)
                 .setTableFormatConfig(table(shared));
     }

@@ -1,89 +1,109 @@
 package io.millrace.node.store;
 
+import io.millrace.common.file.SpaceBudget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Forces deleted records out of a store's files (ADR 0084). It deletes the log files that have unwanted entries, after
- * moving their live blocks into the database, and then rewrites the database's files. Each step is a task of its own on
- * the reclaiming thread, so that other stores get that thread in between.
+ * Forces deleted records out of a store's files (ADR 0084). It rewrites the database's files, and then deletes the log files that have
+ * unwanted entries, after moving their live blocks into the database. Each step is a task of its own on the reclaiming thread, so that
+ * other stores get that thread in between. A step for which the disk has no room waits.
  */
 final class StorePurge {
 
-    private final GroupStore store;
-    private final EntryReclaimer entries;
-    private final DatabaseGuard.Work deleteTrimmed;
-    private final Predicate<ByteBuffer> unwanted;
-    private final CompletableFuture<PurgedStore> result = new CompletableFuture<>();
+    private static final Logger LOG = LoggerFactory.getLogger(StorePurge.class);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
+    private final GroupStore store;
+    private final SpaceBudget space;
+    private final EntryReclaimer entries;
+    private final Predicate<ByteBuffer> unwanted;
+    private final Consumer<String> activity;
+    private final List<Path> old = new ArrayList<>();
+    private final CompletableFuture<PurgedStore> result = new CompletableFuture<>();
+    private boolean warned;
+
+    /** @param activity receives the progress, as the predicate of a sentence about the replica */
     StorePurge(
             GroupStore store,
+            SpaceBudget space,
             EntryReclaimer entries,
-            DatabaseGuard.Work deleteTrimmed,
-            Predicate<ByteBuffer> unwanted) {
+            Predicate<ByteBuffer> unwanted,
+            Consumer<String> activity) {
         this.store = store;
+        this.space = space;
         this.entries = entries;
-        this.deleteTrimmed = deleteTrimmed;
         this.unwanted = unwanted;
+        this.activity = activity;
     }
 
-    CompletableFuture<PurgedStore> start() {
+    CompletableFuture<PurgedStore> start(DatabaseGuard.Work deleteTrimmed) {
         submit(null, db -> {
             deleteTrimmed.run(db);
-            search(db, new LogFileSearch(db.entries().all(), unwanted));
+            db.flush();
+            Path live = store.directories().live();
+            try (Stream<Path> files = Files.list(live)) {
+                files.filter(file -> file.toString().endsWith(".blob")).forEach(old::add);
+            }
+            db.recordTables().forEach(table -> old.add(Path.of(table.path(), table.fileName())));
+            // The list may have a file that was still being written, which the rewriter must see too.
+            db.flush();
+            BlobRewriter blobs = new BlobRewriter(db, live, space);
+            LogFileSearch search = new LogFileSearch(db.entries().all(), unwanted);
+            submit(db, same -> rewrite(db, blobs, search));
         });
         return result;
     }
 
+    private void rewrite(RocksDatabase db, BlobRewriter blobs, LogFileSearch search)
+            throws RocksDBException, SpaceBudget.NoSpaceException {
+        if (!blobs.step()) {
+            submitLater(db, same -> rewrite(db, blobs, search));
+        } else if (blobs.remainingFiles() > 0) {
+            activity.accept("is rewriting its files (" + blobs.remainingFiles() + " left)");
+            submit(db, same -> rewrite(db, blobs, search));
+        } else {
+            activity.accept("is searching its log files");
+            submit(db, same -> search(db, search));
+        }
+    }
+
     private void search(RocksDatabase db, LogFileSearch search) throws IOException {
         boolean more = search.step();
-        submit(
-                db,
-                more
-                        ? same -> search(db, search)
-                        : same -> remove(db, search.found().iterator()));
+        submit(db, more ? same -> search(db, search) : same -> remove(db, search.found(), 0));
     }
 
-    private void remove(RocksDatabase db, Iterator<EntryFiles.Kept> files) throws RocksDBException, IOException {
-        if (!files.hasNext()) {
-            rewrite(db);
+    private void remove(RocksDatabase db, List<EntryFiles.Kept> files, int next)
+            throws RocksDBException, IOException, SpaceBudget.NoSpaceException {
+        if (next == files.size()) {
+            old.addAll(store.directories().copies());
+            result.complete(new PurgedStore(old, () -> store.isOpen(db)));
             return;
         }
-        EntryFiles.Kept file = files.next();
-        if (!entries.remove(db, file)) {
-            throw new IOException("the remaining records cannot be moved out of " + file.path() + " now");
+        if (!entries.remove(db, files.get(next))) {
+            throw new IOException("the remaining records cannot be moved out of "
+                    + files.get(next).path() + " now");
         }
-        submit(db, same -> remove(db, files));
+        activity.accept("is rewriting its log files (" + (files.size() - next - 1) + " left)");
+        submit(db, same -> remove(db, files, next + 1));
     }
 
-    private void rewrite(RocksDatabase db) throws RocksDBException, IOException {
-        db.flush();
-        Path live = store.directories().live();
-        List<Path> old = new ArrayList<>();
-        try (Stream<Path> files = Files.list(live)) {
-            files.filter(file -> file.toString().endsWith(".blob")).forEach(old::add);
-        }
-        for (LiveFileMetaData table : db.rocks().getLiveFilesMetaData()) {
-            if (Arrays.equals(table.columnFamilyName(), db.records().getName())) {
-                old.add(Path.of(table.path(), table.fileName()));
-            }
-        }
-        db.rewriteRecords();
-        old.addAll(store.directories().copies());
-        result.complete(new PurgedStore(old, () -> store.isOpen(db)));
+    private void submitLater(RocksDatabase db, Step step) {
+        store.shared().environment().timers().after(RETRY_DELAY, () -> submit(db, step));
     }
 
     /** Runs a step on the same database as the previous one, if there was one. */
@@ -94,7 +114,7 @@ final class StorePurge {
                 store.background(db -> {
                     if (expected == null || db == expected) {
                         ran[0] = true;
-                        step.runUnchecked(db);
+                        run(db, step);
                     }
                 });
                 if (!ran[0]) {
@@ -106,16 +126,24 @@ final class StorePurge {
         });
     }
 
+    private void run(RocksDatabase db, Step step) throws RocksDBException {
+        try {
+            step.run(db);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        } catch (SpaceBudget.NoSpaceException e) {
+            if (!warned) {
+                warned = true;
+                LOG.warn("Store {}: an erasure {}, and waits", store.directory(), e.getMessage());
+            }
+            activity.accept(
+                    e.getMessage() + " to rewrite its files. Enlarge the disk, or shorten the retention of streams");
+            submitLater(db, step);
+        }
+    }
+
     @FunctionalInterface
     private interface Step {
-        void run(RocksDatabase db) throws RocksDBException, IOException;
-
-        default void runUnchecked(RocksDatabase db) throws RocksDBException {
-            try {
-                run(db);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e.getMessage(), e);
-            }
-        }
+        void run(RocksDatabase db) throws RocksDBException, IOException, SpaceBudget.NoSpaceException;
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.node.replica;
 
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.record.Block;
@@ -12,11 +13,13 @@ import io.millrace.node.store.StoreConfig;
 import io.millrace.proto.storage.v1.BlockAppend;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.prometheus.client.CollectorRegistry;
+import java.io.File;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -37,6 +40,10 @@ public final class ReplicaRig implements AutoCloseable {
     final FileLog log;
     private int featureLevel = FeatureLevels.BLOCKS_IN_THE_LOG;
     private final SystemEnvironment environment = new SystemEnvironment();
+
+    /** The size of a disk that has only this replica on it. */
+    volatile long diskBytes = 1L << 50;
+
     private long index;
     private int entries;
 
@@ -56,7 +63,11 @@ public final class ReplicaRig implements AutoCloseable {
     ReplicaRig(Path directory, long tailCacheBytes, long memtableBytes, Duration reclaimInterval) {
         this.directory = directory;
         StoreConfig config = new StoreConfig(MIB, 64 * MIB, memtableBytes, 0, 256, 1, tailCacheBytes, reclaimInterval);
-        storage = new NodeStorage(config, environment, registry);
+        storage = new NodeStorage(
+                config,
+                new SpaceBudget(() -> new SpaceBudget.Disk(diskBytes - usedBytes(), diskBytes), () -> 0.85),
+                environment,
+                registry);
         replica = storage.replica(GROUP, directory, new DamageListener() {
             @Override
             public void blockDamaged(GroupId group, long shardUid, long baseOffset) {
@@ -113,6 +124,17 @@ public final class ReplicaRig implements AutoCloseable {
     /** Returns the files of the replica, which must be closed. */
     public OfflineReplica offline() {
         return new OfflineReplica(GROUP, directory, storage);
+    }
+
+    long usedBytes() {
+        return bytesIn(directory.resolve("db").toFile());
+    }
+
+    private static long bytesIn(File file) {
+        File[] children = file.listFiles();
+        return children == null
+                ? file.length()
+                : Arrays.stream(children).mapToLong(ReplicaRig::bytesIn).sum();
     }
 
     long index() {

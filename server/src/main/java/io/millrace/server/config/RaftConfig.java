@@ -35,10 +35,21 @@ public record RaftConfig(
         DataSize maxEntry,
 
         @Setting(
-                doc = "The amount of log that each group retains for followers that need to catch up. A"
-                        + " follower that is further behind receives a checkpoint.",
+                doc = "The amount of log that each group retains even when no follower is behind.",
                 fallback = "128MiB")
         DataSize keepLog,
+
+        @Setting(
+                doc = "The amount of log that each group retains for a follower that is behind, while the disk has"
+                        + " spare space. A follower that the log no longer reaches copies a checkpoint.",
+                fallback = "4GiB")
+        DataSize catchUpLog,
+
+        @Setting(
+                doc = "The maximum amount of checkpoint data that this server sends per second, to other replicas"
+                        + " and to backups together.",
+                fallback = "100MiB")
+        DataSize copyRate,
 
         @Setting(
                 doc = "The age at which applied state is flushed to disk, after which older log entries can be"
@@ -58,6 +69,8 @@ public record RaftConfig(
         Check.between(DataSize.mib(1), DataSize.mib(1024), "segment-size", segmentSize);
         Check.between(DataSize.mib(1), DataSize.mib(64), "max-entry", maxEntry);
         Check.between(DataSize.mib(1), DataSize.mib(1024 * 1024), "keep-log", keepLog);
+        Check.between(DataSize.mib(1), DataSize.mib(1024 * 1024), "catch-up-log", catchUpLog);
+        Check.between(DataSize.mib(1), DataSize.mib(1024 * 1024), "copy-rate", copyRate);
         Check.between(Duration.ofSeconds(1), Duration.ofDays(1), "flush-interval", flushInterval);
     }
 }

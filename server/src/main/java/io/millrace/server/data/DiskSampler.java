@@ -1,8 +1,8 @@
 package io.millrace.server.data;
 
+import io.millrace.common.file.SpaceBudget;
 import io.millrace.node.cluster.DiskSpace;
 import java.io.IOException;
-import java.nio.file.FileStore;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,19 +38,14 @@ public final class DiskSampler implements Supplier<DiskSpace> {
 
     /** Measures the file system alone: quick, so that a disk that fills is noticed before it is full. */
     public void sampleFileSystem() {
-        try {
-            measure(last.usedBytes());
-        } catch (IOException e) {
-            // As above.
-        }
+        measure(last.usedBytes());
     }
 
-    private void measure(long used) throws IOException {
-        FileStore store = Files.getFileStore(directory);
-        long usable = store.getUsableSpace();
-        // What is kept for others (root's reserve, quotas) is neither free nor used, as df counts it.
-        long size = store.getTotalSpace() - store.getUnallocatedSpace() + usable;
-        last = new DiskSpace(used, usable, size);
+    private void measure(long used) {
+        SpaceBudget.Disk disk = SpaceBudget.Disk.of(directory);
+        if (disk.sizeBytes() > 0) {
+            last = new DiskSpace(used, disk.freeBytes(), disk.sizeBytes());
+        }
     }
 
     private long used() throws IOException {

@@ -80,6 +80,7 @@ class ClusterIT {
                 .unlimited()
                 .setting("raft.segment-size", "1MiB")
                 .setting("raft.keep-log", "1MiB")
+                .setting("raft.catch-up-log", "1MiB")
                 .setting("raft.flush-interval", "1s")
                 .start();
         try (MillraceClient client = client(0)) {

@@ -66,6 +66,11 @@ public interface ReplicatedStateMachine<R> extends AutoCloseable {
      */
     LogPosition install(Checkpoint checkpoint);
 
+    /** Returns what this state can contribute to a checkpoint that it is going to install. */
+    default FileReuse reuse() {
+        return FileReuse.NONE;
+    }
+
     /**
      * A file of the log is complete, and all in it is applied. It may be deleted when this returns, so a state that refers to the log
      * must have made the file its own, for example by a hard link. Called in log order by a background thread, or before the log is

@@ -136,7 +136,8 @@ public final class CheckpointCopy {
     }
 
     private Copied copy(OpenCheckpointResponse opened) throws IOException {
-        StagedFiles files = new StagedFiles(dir.resolve("..").normalize(), String.valueOf(dir.getFileName()), () -> {});
+        StagedFiles files =
+                new StagedFiles(dir.resolve("..").normalize(), String.valueOf(dir.getFileName()), bytes -> {});
         progress.begins(opened.getFilesList().stream()
                 .mapToLong(CheckpointFile::getSize)
                 .sum());

@@ -11,21 +11,28 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Iterator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
-/** Incoming files of one checkpoint: checked chunk by chunk, synced before use. One thread. */
+/** The incoming files of one checkpoint. Each is checked chunk by chunk, and gets its name when it is complete and synced. One thread. */
 final class StagedFiles {
+
+    private static final String PARTIAL = ".partial";
 
     private final Path staging;
     private final Path dir;
-    private final Runnable onProgress;
+    private final LongConsumer onReceived;
 
-    StagedFiles(Path staging, String name, Runnable onProgress) {
+    StagedFiles(Path staging, String name, LongConsumer onReceived) {
         this.staging = staging;
         this.dir = staging.resolve(name).toAbsolutePath().normalize();
-        this.onProgress = onProgress;
+        this.onReceived = onReceived;
     }
 
     Path dir() {
@@ -38,10 +45,24 @@ final class StagedFiles {
         Files.createDirectories(dir);
     }
 
-    Incoming create(String name, long size) throws IOException {
+    /** Returns the file with this name and size, if an earlier attempt has left one. */
+    Optional<Path> existing(String name, long size) throws IOException {
         Path file = inside(name);
-        Files.createFile(file);
-        return new Incoming(file, size);
+        return Files.isRegularFile(file) && Files.size(file) == size ? Optional.of(file) : Optional.empty();
+    }
+
+    /** Deletes all other files. */
+    void retain(Set<String> names) throws IOException {
+        Set<Path> retained = names.stream().map(dir::resolve).collect(Collectors.toSet());
+        for (Path path : FileTree.childrenFirst(dir)) {
+            if (!retained.contains(path) && Files.isRegularFile(path)) {
+                Files.delete(path);
+            }
+        }
+    }
+
+    Incoming create(String name, long size) throws IOException {
+        return new Incoming(inside(name), Files.createFile(inside(name + PARTIAL)), size);
     }
 
     private Path inside(String name) throws IOException {
@@ -76,11 +97,13 @@ final class StagedFiles {
     final class Incoming {
 
         private final Path file;
+        private final Path partial;
         private final long size;
         private long received;
         private boolean complete;
 
-        Incoming(Path file, long size) {
+        Incoming(Path file, Path partial, long size) {
+            this.partial = partial;
             this.file = file;
             this.size = size;
         }
@@ -95,12 +118,15 @@ final class StagedFiles {
 
         /** Takes what comes; keeps what was good when the stream breaks or a chunk is bad. */
         void append(Iterator<CheckpointChunk> chunks) throws IOException {
-            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
                 channel.position(received);
                 while (!complete && chunks.hasNext()) {
                     write(channel, chunks.next());
                 }
                 channel.force(true);
+            }
+            if (complete) {
+                Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
             }
         }
 
@@ -112,7 +138,7 @@ final class StagedFiles {
             }
             received += chunk.getData().size();
             complete = chunk.getLast();
-            onProgress.run();
+            onReceived.accept(chunk.getData().size());
         }
 
         private void check(CheckpointChunk chunk, ByteBuffer data) {

@@ -18,10 +18,12 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.hash.MessageDigests;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.Checkpoint;
+import io.millrace.common.log.FileReuse;
 import io.millrace.common.log.LogPosition;
 import io.millrace.proto.internal.v1.CheckpointChunk;
 import io.millrace.proto.internal.v1.CheckpointServiceGrpc;
@@ -41,6 +43,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -64,6 +68,8 @@ class CheckpointTransferTest {
     private final Trouble trouble = new Trouble();
     private CheckpointServer service;
     private CheckpointFetcher fetcher;
+    private volatile long freeBytes = 100_000_000;
+    private final List<CopyStatus> statuses = new CopyOnWriteArrayList<>();
     private Server server;
     private ManagedChannel channel;
 
@@ -82,7 +88,12 @@ class CheckpointTransferTest {
                 .usePlaintext()
                 .build();
         fetcher = new CheckpointFetcher(
-                new NodeId("me"), staging.resolve("in"), env, endpoint -> channel, Duration.ofMillis(1));
+                new NodeId("me"),
+                staging.resolve("in"),
+                new SpaceBudget(() -> new SpaceBudget.Disk(freeBytes, 100_000_000), () -> 0.85),
+                env,
+                endpoint -> channel,
+                Duration.ofMillis(1));
     }
 
     @AfterEach
@@ -205,7 +216,70 @@ class CheckpointTransferTest {
         source.files = Map.of("data", bytes(100));
         trouble.change = CheckpointTransferTest::flipped;
         assertThatThrownBy(this::fetch).isInstanceOf(CompletionException.class);
+        assertThat(statuses).last().matches(CopyStatus::stalled);
+        fetcher.discard(GROUP);
         assertThat(staging.resolve("in")).isEmptyDirectory();
+    }
+
+    @Test
+    void resumesAfterARestartWithTheFilesThatAreStillTheSame() throws IOException {
+        source.files =
+                new TreeMap<>(Map.of("a", bytes(900_000), "b", bytes(1_000), "c", bytes(50), "d", bytes(2_000_000)));
+        trouble.change = chunk -> chunk.getOffset() > 0 ? flipped(chunk) : chunk;
+        assertThatThrownBy(this::fetch).isInstanceOf(CompletionException.class);
+        stop2();
+        start();
+        fetcher.recover(Set.of(GROUP));
+        source.files = Map.of("a", bytes(900_000), "b", new byte[1_000], "d", bytes(2_000_000));
+        AtomicInteger sent = countSentBytes();
+
+        try (Checkpoint fetched = fetch()) {
+            assertSame(fetched);
+        }
+
+        assertThat(sent).hasValue(2_001_000);
+        assertThat(statuses).extracting(CopyStatus::activity).contains("is copying what it has missed (1 of 3 MB)");
+    }
+
+    @Test
+    void aRestartBeforeTheInstallationCostsNoDownload() throws IOException {
+        source.files = Map.of("a", bytes(900_000));
+        assertSame(fetch());
+        stop2();
+        start();
+        fetcher.recover(Set.of(GROUP));
+        AtomicInteger sent = countSentBytes();
+
+        assertSame(fetch());
+
+        assertThat(sent).hasValue(0);
+        fetcher.recover(Set.of());
+        assertThat(staging.resolve("in")).as("after the group was removed").isEmptyDirectory();
+    }
+
+    @Test
+    void downloadsNothingUntilAllOfItFits() throws IOException {
+        source.files = Map.of("a", bytes(1_500_000), "b", bytes(2_000_000));
+        freeBytes = 5_000_000;
+        AtomicInteger sent = countSentBytes();
+
+        assertThatThrownBy(this::fetch).hasCauseInstanceOf(SpaceBudget.NoSpaceException.class);
+
+        assertThat(sent).hasValue(0);
+        assertThat(statuses)
+                .containsExactly(new CopyStatus(
+                        "needs 2 MB more disk space to copy what it has missed; enlarge its disk", 3_500_000, true));
+        freeBytes += 2_000_000;
+        assertSame(fetch());
+    }
+
+    private AtomicInteger countSentBytes() {
+        AtomicInteger sent = new AtomicInteger();
+        trouble.change = chunk -> {
+            sent.addAndGet(chunk.getData().size());
+            return chunk;
+        };
+        return sent;
     }
 
     @Test
@@ -274,7 +348,7 @@ class CheckpointTransferTest {
     }
 
     private Checkpoint fetch() {
-        return fetcher.fetch(GROUP, () -> Optional.of("there:1"), POSITION.index())
+        return fetcher.fetch(GROUP, () -> Optional.of("there:1"), POSITION.index(), FileReuse.NONE, statuses::add)
                 .join();
     }
 

@@ -61,6 +61,8 @@ class EncryptionIT {
                 SECRET,
                 "raft.segment-size",
                 "1MiB",
+                "raft.catch-up-log",
+                "1MiB",
                 "raft.keep-log",
                 "1MiB",
                 "raft.flush-interval",

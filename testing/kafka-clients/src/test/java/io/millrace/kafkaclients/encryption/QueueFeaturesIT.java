@@ -90,12 +90,20 @@ class QueueFeaturesIT {
     @Tag("long")
     void oneMessageInFlightKeepsNoDeletedOnesOnDisk() throws Exception {
         Map<String, String> settings = Map.of(
-                "cluster.secret", SECRET,
-                "encryption.encrypt-new-streams", "true",
-                "raft.segment-size", "1MiB",
-                "raft.keep-log", "1MiB",
-                "raft.flush-interval", "1s",
-                "retention.reclaim-interval", "1s");
+                "cluster.secret",
+                SECRET,
+                "encryption.encrypt-new-streams",
+                "true",
+                "raft.segment-size",
+                "1MiB",
+                "raft.catch-up-log",
+                "1MiB",
+                "raft.keep-log",
+                "1MiB",
+                "raft.flush-interval",
+                "1s",
+                "retention.reclaim-interval",
+                "1s");
         try (TestCluster cluster =
                 TestCluster.builder(directory).unlimited().settings(settings).start()) {
             QueueClient queues = cluster.client().queues();

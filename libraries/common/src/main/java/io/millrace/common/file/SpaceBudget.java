@@ -1,0 +1,112 @@
+package io.millrace.common.file;
+
+import java.io.File;
+import java.nio.file.Path;
+import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The free space of a disk, as background jobs share it. A job reserves what its next step will write, and waits if it cannot, so
+ * that no job fills the disk and halts the server. Bytes count twice from when they are written until they are released. Thread-safe.
+ */
+public final class SpaceBudget {
+
+    /** For tools that work on files while no server runs. */
+    public static final SpaceBudget UNLIMITED = new SpaceBudget(() -> new Disk(1L << 60, 1L << 60), () -> 1);
+
+    /** This share of a disk, but at most {@link #MAX_FLOOR_BYTES}, is left to the logs and to flushes. */
+    private static final double FLOOR_SHARE = 0.03;
+
+    private static final long MAX_FLOOR_BYTES = 1L << 30;
+
+    /** Spare space ends this far below the fill at which writers are slowed down. */
+    private static final double SPARE_MARGIN = 0.05;
+
+    private final Supplier<Disk> disk;
+    private final DoubleSupplier slowAt;
+    private long reserved;
+
+    /** How far a job may fill the disk. */
+    public enum Priority {
+        /** The job frees space or restores a replica, so it may use the space that writers leave. */
+        ESSENTIAL,
+        /** The job must not bring the disk close to slowing down writers. */
+        SPARE
+    }
+
+    /** A measurement of a file system. What it keeps for others, such as root's reserve, is neither free nor a part of its size. */
+    public record Disk(long freeBytes, long sizeBytes) {
+
+        /** Measures the file system of an existing directory. Both figures are 0 if that fails. */
+        public static Disk of(Path directory) {
+            File file = directory.toFile();
+            long usable = file.getUsableSpace();
+            return new Disk(usable, file.getTotalSpace() - file.getFreeSpace() + usable);
+        }
+    }
+
+    /** @param slowAt supplies the used share of the disk, from 0 to 1, at which writers are slowed down */
+    public SpaceBudget(Supplier<Disk> disk, DoubleSupplier slowAt) {
+        this.disk = disk;
+        this.slowAt = slowAt;
+    }
+
+    /** Returns the bytes that a job could reserve now. */
+    public synchronized long available(Priority priority) {
+        Disk now = disk.get();
+        long floor = Math.min(MAX_FLOOR_BYTES, (long) (FLOOR_SHARE * (double) now.sizeBytes()));
+        if (priority == Priority.SPARE) {
+            floor = Math.max(floor, (long) ((1 - slowAt.getAsDouble() + SPARE_MARGIN) * (double) now.sizeBytes()));
+        }
+        return Math.max(0, now.freeBytes() - reserved - floor);
+    }
+
+    /** Returns a reservation that has no bytes yet. */
+    public Reservation reservation() {
+        return new Reservation();
+    }
+
+    /** The space of one job. Closing it releases all that is left. */
+    public final class Reservation implements AutoCloseable {
+
+        private long bytes;
+
+        private Reservation() {}
+
+        /** Reserves more bytes, or none if they do not fit. */
+        public void add(long more, Priority priority) throws NoSpaceException {
+            synchronized (SpaceBudget.this) {
+                long available = available(priority);
+                if (more > available) {
+                    throw new NoSpaceException(more - available);
+                }
+                bytes += more;
+                reserved += more;
+            }
+        }
+
+        /** Releases bytes that have been written, which the file system counts from now on. */
+        public void release(long written) {
+            synchronized (SpaceBudget.this) {
+                long less = Math.min(bytes, written);
+                bytes -= less;
+                reserved -= less;
+            }
+        }
+
+        @Override
+        public void close() {
+            release(Long.MAX_VALUE);
+        }
+    }
+
+    /** A job has to wait for space. The message is a predicate, such as "needs 5 MB more disk space". */
+    public static final class NoSpaceException extends Exception {
+
+        private static final long serialVersionUID = 1L;
+
+        private NoSpaceException(long missingBytes) {
+            super("needs " + (missingBytes / 1_000_000 + 1) + " MB more disk space");
+        }
+    }
+}

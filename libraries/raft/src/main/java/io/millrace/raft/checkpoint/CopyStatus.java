@@ -1,0 +1,25 @@
+package io.millrace.raft.checkpoint;
+
+/**
+ * How far a replica has come with copying a checkpoint.
+ *
+ * @param activity the predicate of a sentence about the replica
+ * @param remainingBytes the bytes that it has yet to receive, or 0 if that is not known
+ * @param stalled whether it makes no progress, in which case the activity says why
+ */
+public record CopyStatus(String activity, long remainingBytes, boolean stalled) {
+
+    /** The status before the sender has listed its files. */
+    public static final CopyStatus STARTING = new CopyStatus("is starting to copy what it has missed", 0, false);
+
+    static final CopyStatus INSTALLING = new CopyStatus("is installing what it has copied", 0, false);
+
+    private static final long MB = 1_000_000;
+
+    static CopyStatus copying(long received, long total) {
+        return new CopyStatus(
+                "is copying what it has missed (" + received / MB + " of " + (total + MB - 1) / MB + " MB)",
+                total - received,
+                false);
+    }
+}
