@@ -66,6 +66,9 @@ public final class ImportWriter {
                 || request.getSourcePositionBytes().size() > MAX_POSITION_BYTES) {
             throw invalid("An import may have 12 MiB, 10,000 blocks, and a source position of 256 bytes at most.");
         }
+        if (stream.isMirror() && !shard.isOpen() && onlyTrims(request)) {
+            return trim(replica, shard, request);
+        }
         Optional<MillraceException> full = disks.refusal(shard.group());
         if (full.isPresent()) {
             throw full.get();
@@ -89,6 +92,35 @@ public final class ImportWriter {
             pendingBytes.release(size);
             throw e;
         }
+    }
+
+    private static boolean onlyTrims(ImportBlocksRequest request) {
+        return request.getFirstOffset() > 0
+                && request.getBlocksCount() == 0
+                && request.getSourcePosition().isEmpty()
+                && Math.max(request.getFirstOffset(), request.getToOffset()) <= request.getFromOffset();
+    }
+
+    /** A closed shard takes no imports, but its copy still has to follow the deletions of the source. */
+    private static CompletableFuture<ImportBlocksResponse> trim(
+            GroupReplica replica, ShardInfo shard, ImportBlocksRequest request) {
+        long end = replica.shard(shard.uid())
+                .orElseThrow(() ->
+                        new MillraceException(ErrorCode.UNAVAILABLE, shard.id() + " is being deleted; try again."))
+                .offsets()
+                .end();
+        if (end != request.getFromOffset()) {
+            return CompletableFuture.completedFuture(
+                    ImportBlocksResponse.newBuilder().setEndOffset(end).build());
+        }
+        GroupCommand.Builder command = GroupCommand.newBuilder().setFeatureLevel(FeatureLevels.IMPORTS);
+        command.getTrimShardsBuilder()
+                .addTrimsBuilder()
+                .setShardUid(shard.uid())
+                .setFirstOffset(request.getFirstOffset());
+        return replica.log()
+                .propose(ByteBuffer.wrap(command.build().toByteArray()))
+                .thenApply(committed -> response(committed.result(), end, replica, shard));
     }
 
     private static ImportBlocksResponse response(GroupResult result, long end, GroupReplica replica, ShardInfo shard) {
