@@ -1,6 +1,7 @@
 package io.millrace.cli.mirror;
 
 import io.millrace.cli.connection.ConnectionOptions;
+import io.millrace.cli.input.DurationConverter;
 import io.millrace.cli.input.EndpointConverter;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.client.MillraceClient;
@@ -67,7 +68,7 @@ final class MirrorOptions {
             paramLabel = "REGEX",
             defaultValue = ".*-repartition",
             description =
-                    "In these streams, give up the records that the source has deleted, instead of stopping (default: ${DEFAULT-VALUE}).")
+                    "In these streams, delete from the copy the records that the source has deleted, instead of stopping (default: ${DEFAULT-VALUE}).")
     private Pattern followDeletions = Pattern.compile("");
 
     @Option(
@@ -84,6 +85,15 @@ final class MirrorOptions {
 
     @Option(names = "--skip-schemas", description = "Do not copy the schema registry.")
     private boolean skipSchemas;
+
+    @Option(
+            names = "--deletion-delay",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            defaultValue = "24h",
+            description =
+                    "How long a copy keeps its retention and compaction settings after the source has got stricter ones (default: ${DEFAULT-VALUE}).")
+    private Duration deletionDelay = Duration.ZERO;
 
     MirrorName name() {
         return new MirrorName(name);
@@ -103,7 +113,7 @@ final class MirrorOptions {
             throw CommandFailure.usage("Name the other cluster with --from HOST:PORT.");
         }
         Mirror.Settings settings = new Mirror.Settings(
-                name(), streams(), followDeletions.asMatchPredicate(), keyId, kclStreams, !skipSchemas);
+                name(), streams(), followDeletions.asMatchPredicate(), keyId, kclStreams, !skipSchemas, deletionDelay);
         return connection.run(cluster -> {
             ExecutorService streamThreads =
                     Executors.newFixedThreadPool(THREADS, DaemonThreads.numbered("millrace-mirror-stream-"));
@@ -127,9 +137,10 @@ final class MirrorOptions {
                 }
                 throw CommandFailure.unreachable(
                         from,
-                        e.getMessage()
-                                + "\nThe command needs both clusters. If the source is lost, run 'millrace mirror promote "
-                                + name + " --force'.",
+                        e.getMessage() + "\nThe command needs both clusters. Check the address in --from, and "
+                                + (tls || authorities != null
+                                        ? "that the source uses TLS with a certificate that --from-tls-ca trusts."
+                                        : "add --from-tls or --from-tls-ca if the source uses TLS."),
                         e);
             } finally {
                 streamThreads.shutdownNow();

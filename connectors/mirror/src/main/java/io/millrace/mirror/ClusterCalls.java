@@ -7,8 +7,14 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.Retry;
+import io.millrace.proto.api.v1.AdminServiceGrpc;
+import io.millrace.proto.api.v1.ListStreamsRequest;
+import io.millrace.proto.api.v1.ListStreamsResponse;
 import java.time.Duration;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** Calls the public gRPC API of a cluster through the connections and credentials of a client. Thread-safe; calls block. */
 public final class ClusterCalls {
@@ -74,6 +80,23 @@ public final class ClusterCalls {
             }
             return Optional.empty();
         }
+    }
+
+    /** Returns the names of the selected streams. */
+    public NavigableSet<String> streams(Predicate<String> selected) {
+        NavigableSet<String> names = new TreeSet<>();
+        ListStreamsResponse page;
+        do {
+            page = call(
+                    AdminServiceGrpc.getListStreamsMethod(),
+                    ListStreamsRequest.newBuilder()
+                            .setLimit(1000)
+                            .setExclusiveStartStreamName(names.isEmpty() ? "" : names.last())
+                            .build());
+            page.getStreamsList().forEach(stream -> names.add(stream.getStreamName()));
+        } while (page.getHasMoreStreams());
+        names.removeIf(selected.negate());
+        return names;
     }
 
     /** Waits on the client's clock. */

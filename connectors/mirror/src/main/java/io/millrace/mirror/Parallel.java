@@ -5,11 +5,20 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Runs blocking calls side by side. */
 public final class Parallel {
     private Parallel() {}
+
+    /** Like {@link #map}, for tasks without a result. */
+    public static <T> void each(Collection<T> items, Executor executor, Consumer<T> task) {
+        map(items, executor, item -> {
+            task.accept(item);
+            return item;
+        });
+    }
 
     /** Returns the results in order. It waits for all tasks even if one fails, so no work piles up in the executor. */
     public static <T, R> List<R> map(Collection<T> items, Executor executor, Function<T, R> task) {

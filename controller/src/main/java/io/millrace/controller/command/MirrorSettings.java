@@ -2,6 +2,7 @@ package io.millrace.controller.command;
 
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
+import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.common.metadata.Partitioning;
 import io.millrace.common.metadata.RecordDistribution;
 import io.millrace.common.metadata.StreamInfo;
@@ -63,10 +64,9 @@ public final class MirrorSettings {
         return compacted
                         && !stream.topic().isCompacted()
                         && image.cluster().tier().enabled()
-                ? Optional.of(
-                        CommandRefusals.invalid(
-                                "The source of stream " + stream.name()
-                                        + " is now compacted, but the copy may have records in the tier. Delete the copy to start over."))
+                ? Optional.of(CommandRefusals.invalid("The source of stream " + stream.name()
+                        + " is now compacted, but the copy may have records in the tier. "
+                        + MirrorStreams.KEEP_THE_COPY))
                 : Optional.empty();
     }
 

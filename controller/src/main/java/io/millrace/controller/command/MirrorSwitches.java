@@ -157,8 +157,8 @@ final class MirrorSwitches {
         return lineage.getOrigin().equals(origin)
                 ? Optional.empty()
                 : Optional.of(CommandRefusals.inUse("Stream " + stream.name()
-                        + " and its source are no longer the same stream, because one of them was restored or created again."
-                        + " Delete the copy to start over."));
+                        + " and its source are no longer the same stream, because one of them was restored or created again. "
+                        + MirrorStreams.KEEP_THE_COPY));
     }
 
     private static Optional<Refused> promotions(StreamInfo stream, long seen) {
@@ -187,6 +187,6 @@ final class MirrorSwitches {
         return keys.equals(HashKeyRange.ALL.size())
                 ? Optional.empty()
                 : Optional.of(CommandRefusals.inUse("The open shards of stream " + stream.name()
-                        + " do not cover all hash keys yet. Let the copy continue, or delete the stream."));
+                        + " do not cover all hash keys yet. Let the copy continue."));
     }
 }

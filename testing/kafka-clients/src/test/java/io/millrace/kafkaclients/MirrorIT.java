@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -209,12 +210,15 @@ class MirrorIT {
         east.client().admin().awaitDeleted("trimmed", LIMIT);
         assertThat(toWest("run", "trimmed", "--once")).startsWith("1:").contains("The source has no stream");
         east.streams().create("trimmed");
-        assertThat(toWest("run", "trimmed", "--once")).startsWith("1:").contains("created again");
+        assertThat(toWest("run", "trimmed", "--once"))
+                .startsWith("1:")
+                .contains("created again", "Keep the copy")
+                .doesNotContain("Delete");
         assertThat(west.streams().texts("trimmed", ReaderOptions.polling())).containsExactly("kept", "still writable");
     }
 
     @Test
-    void stopsIfItMayHaveMissedATombstone() throws Exception {
+    void reportsAMissedTombstoneUntilItIsWrittenAgain() throws Exception {
         try (Admin admin = east.kafka().admin(Map.of());
                 var producer = east.kafka().producer(Map.of())) {
             Map<String, String> configs = new HashMap<>(CompactionIT.EAGER);
@@ -232,7 +236,68 @@ class MirrorIT {
                 LIMIT,
                 () -> east.streams().texts("table", ReaderOptions.polling()).equals(List.of("kept")),
                 () -> "");
-        assertThat(toWest("run", "table", "--once")).startsWith("1:").contains("may have missed tombstones");
+        assertThat(toWest("run", "table", "--once")).startsWith("1:").contains("has missed tombstones", "offset 0");
+        assertThat(toWest("promote", "table")).startsWith("1:").contains("has missed tombstones");
+
+        east.client().topics().configure("table", Map.of("delete.retention.ms", "86400000"), List.of());
+        try (var producer = east.kafka().producer(Map.of())) {
+            producer.send(new ProducerRecord<>("table", "deleted", null)).get();
+        }
+        assertThat(toWest("promote", "table")).startsWith("0:");
+    }
+
+    @Test
+    void aSlowCopyOfACompactedTopicContinuesIfItHasMissedNoTombstone() throws Exception {
+        try (Admin admin = east.kafka().admin(Map.of());
+                var producer = east.kafka().producer(Map.of())) {
+            Map<String, String> configs = new HashMap<>(CompactionIT.EAGER);
+            configs.put("delete.retention.ms", "1");
+            admin.createTopics(List.of(new NewTopic("slow", 1, (short) 1).configs(configs)))
+                    .all()
+                    .get();
+            producer.send(new ProducerRecord<>("slow", "key", "first")).get();
+            assertThat(toWest("run", "slow", "--once")).startsWith("0:");
+            producer.send(new ProducerRecord<>("slow", "key", "second")).get();
+            producer.send(new ProducerRecord<>("slow", "key", "third")).get();
+        }
+        Await.until(
+                "the source is compacted",
+                LIMIT,
+                () -> east.streams().texts("slow", ReaderOptions.polling()).equals(List.of("third")),
+                () -> "");
+
+        assertThat(toWest("run", "slow", "--once")).startsWith("0:").contains("keys are being compared");
+        assertThat(toWest("promote", "slow")).startsWith("0:").doesNotContain("keys are being compared");
+        assertThat(west.streams().texts("slow", ReaderOptions.polling())).endsWith("third");
+    }
+
+    @Test
+    void aShorterRetentionReachesTheCopyOnlyAfterTheDelay() {
+        east.streams().create("mistyped");
+        assertThat(toWest("run", "mistyped", "--once")).startsWith("0:");
+        Duration before = west.client().admin().describeStream("mistyped").retention();
+        east.client().topics().configure("mistyped", Map.of("retention.ms", "7"), List.of());
+
+        assertThat(toWest("run", "mistyped", "--once")).startsWith("0:").contains("would delete records");
+        assertThat(west.client().admin().describeStream("mistyped").retention()).isEqualTo(before);
+        assertThat(toWest("run", "mistyped", "--once", "--deletion-delay", "0s"))
+                .startsWith("0:");
+        assertThat(west.client().admin().describeStream("mistyped").retention()).isLessThan(before);
+    }
+
+    @Test
+    void aPromotionLeavesNoNewStreamBehind() {
+        Function<String, String> mirror = command -> millrace(
+                west,
+                ("mirror " + command + " shop --streams shop.* --timeout 2m --from " + east.endpoint()).split(" ", -1));
+        east.streams().create("shop");
+        assertThat(mirror.apply("run --once")).startsWith("0:");
+        east.streams().create("shop-new");
+
+        assertThat(mirror.apply("promote")).startsWith("1:").contains("no copy: shop-new");
+        put(east, "shop", "still writable");
+        assertThat(mirror.apply("run --once")).startsWith("0:");
+        assertThat(mirror.apply("promote")).startsWith("0:").contains("shop-new is promoted");
     }
 
     @Test

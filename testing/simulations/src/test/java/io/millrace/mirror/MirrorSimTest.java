@@ -243,7 +243,7 @@ class MirrorSimTest {
             return new Mirror(
                     calls(from),
                     calls(to),
-                    new Mirror.Settings(NAME, any -> true, any -> false, "", Map.of(), false),
+                    new Mirror.Settings(NAME, any -> true, any -> false, "", Map.of(), false, Duration.ofDays(1)),
                     new Mirror.Context(environment.time(), Runnable::run, Runnable::run, notice -> {}));
         }
 

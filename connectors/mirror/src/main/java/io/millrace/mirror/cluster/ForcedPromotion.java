@@ -78,6 +78,10 @@ public final class ForcedPromotion {
 
     /** A gap is stored together with its length, so a later run adds the same gap to the other shards, and none twice. */
     private void advance(StreamState copy) {
+        if (copy.doubtMillis() > 0) {
+            notices.accept("Stream " + copy.name()
+                    + " may have missed tombstones, so it may have keys that its source has deleted.");
+        }
         String mark = "promotion " + (copy.layout().getLineage().getPromotions() + 1) + " with gap ";
         Map<Boolean, List<ImportState>> marked = copy.open().stream()
                 .map(copy::state)

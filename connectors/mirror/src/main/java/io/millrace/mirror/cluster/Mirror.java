@@ -2,20 +2,26 @@ package io.millrace.mirror.cluster;
 
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.metadata.MirrorName;
+import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.mirror.ClusterCalls;
+import io.millrace.mirror.UnmatchedKeys;
 import io.millrace.mirror.schemas.ClusterSource;
 import io.millrace.mirror.schemas.SchemaCopy;
 import io.millrace.proto.api.v1.FollowSourceRequest;
+import io.millrace.proto.api.v1.ImportBlocksRequest;
 import io.millrace.proto.api.v1.StreamLayout;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** A mirror from a source into this cluster. All its state is in the two clusters, so any number may run at once. Thread-safe. */
+/** A mirror from a source into this cluster. All its lasting state is in the two clusters, so any number may run at once. Thread-safe. */
 public final class Mirror {
     /**
      * What is mirrored.
@@ -25,6 +31,7 @@ public final class Mirror {
      * @param keyId the master key for copies of encrypted streams; empty for the source's key ID
      * @param kclStreams the streams of KCL applications whose lease tables fit several, by application
      * @param schemas whether the schema registry is copied
+     * @param deletionDelay how long a copy keeps its limits after its source has got stricter ones
      */
     public record Settings(
             MirrorName name,
@@ -32,7 +39,8 @@ public final class Mirror {
             Predicate<String> followDeletions,
             String keyId,
             Map<String, String> kclStreams,
-            boolean schemas) {}
+            boolean schemas,
+            Duration deletionDelay) {}
 
     /**
      * What a mirror runs on.
@@ -46,18 +54,39 @@ public final class Mirror {
     final Site destination;
     final Settings settings;
     final Context context;
+    private final DeletionDelay delay;
+    private final Semaphore auditRoom = UnmatchedKeys.room();
+    private final Map<String, TombstoneAudit> audits = new ConcurrentHashMap<>();
 
     public Mirror(ClusterCalls source, ClusterCalls destination, Settings settings, Context context) {
         this.source = new Site(source);
         this.destination = new Site(destination);
         this.settings = settings;
         this.context = context;
+        delay = new DeletionDelay(settings.deletionDelay(), context);
     }
 
     StreamLayout original(String stream) {
         return source.find(stream)
-                .orElseThrow(() -> new MirrorException(
-                        "The source has no stream " + stream + ". Delete the copy, or promote it with --force."));
+                .orElseThrow(() -> new MirrorException("The source has no stream " + stream + ". " + lastCopy(stream)));
+    }
+
+    private String lastCopy(String stream) {
+        return MirrorStreams.KEEP_THE_COPY + " To make it writable, run 'millrace mirror promote " + settings.name()
+                + " --force --streams " + stream + "'.";
+    }
+
+    /** Returns the selected streams that the source writes, and of which this cluster has no copy. */
+    List<String> uncopied() {
+        return source.streams(settings.streams()).stream()
+                .filter(name -> destination
+                        .find(name)
+                        .filter(copy -> !copy.getOwner().isEmpty())
+                        .isEmpty())
+                .filter(name -> source.find(name)
+                        .filter(original -> original.getOwner().isEmpty())
+                        .isPresent())
+                .toList();
     }
 
     /**
@@ -77,9 +106,9 @@ public final class Mirror {
                     stream + " would be its own source. Give --from the address of the other cluster.");
         }
         if (!Histories.areRelated(original, copy)) {
-            throw new MirrorException(
-                    stream
-                            + " is not a copy of the source's stream, or one of them was restored or created again. Delete it to start over, or exclude it with --streams.");
+            throw new MirrorException(stream
+                    + " is not a copy of the source's stream, or one of them was restored or created again. "
+                    + (copy.getOwner().isEmpty() ? "Exclude it with --streams." : lastCopy(copy.getStreamName())));
         }
         if (copy.getOwner().equals(settings.name().forcedOwner())) {
             throw new MirrorException(stream + " is in a forced promotion. To finish it, run 'millrace mirror promote "
@@ -115,18 +144,53 @@ public final class Mirror {
         if (!original.getSettings().getEncryptionKeyId().isEmpty()) {
             copy.ifPresent(ShardCopy::requireEncryption);
         }
+        copy.ifPresent(own ->
+                request.setSettings(delay.apply(own.getStreamName(), original.getSettings(), own.getSettings())));
         return StreamCopy.step(
-                new StreamCopy.Route(
-                        source,
-                        destination,
-                        Map.of(),
-                        settings.followDeletions().test(original.getStreamName()),
-                        context.shards(),
-                        context.time(),
-                        context.notices()),
-                original,
-                copy,
-                request.build());
+                        new StreamCopy.Route(
+                                source,
+                                destination,
+                                Map.of(),
+                                settings.followDeletions().test(original.getStreamName()),
+                                context.shards(),
+                                context.time(),
+                                context.notices()),
+                        original,
+                        copy,
+                        request.build())
+                .map(this::audit);
+    }
+
+    /** Works on the doubt of a copy that has caught up. Once that is settled, the next step finds the copy without it. */
+    private StreamCopy.Step audit(StreamCopy.Step step) {
+        StreamState copy = step.copy();
+        TombstoneAudit known = audits.get(copy.name());
+        if (known != null && known.doubtMillis() != copy.doubtMillis()) {
+            audits.remove(copy.name());
+            known.release();
+        }
+        if (copy.doubtMillis() == 0 || !step.hasAllRecords()) {
+            return step;
+        }
+        TombstoneAudit audit = audits.computeIfAbsent(copy.name(), name -> {
+            context.notices()
+                    .accept(
+                            "Stream " + name
+                                    + " was behind for longer than delete.retention.ms, so its keys are being compared with the source's.");
+            return new TombstoneAudit(this, auditRoom, copy.doubtMillis());
+        });
+        if (audit.advance(step.source(), copy)) {
+            copy.open().stream()
+                    .map(copy::state)
+                    .filter(state -> ShardCopy.doubtMillis(state) > 0)
+                    .forEach(state -> destination.append(
+                            copy.layout(),
+                            state.getShardNumber(),
+                            ImportBlocksRequest.newBuilder()
+                                    .setFromOffset(state.getEndOffset())
+                                    .setSourcePosition(ShardCopy.withoutDoubt(state))));
+        }
+        return step;
     }
 
     /**

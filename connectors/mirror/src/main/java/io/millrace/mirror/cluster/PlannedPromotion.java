@@ -29,6 +29,7 @@ public final class PlannedPromotion {
      */
     public List<String> run() {
         List<String> streams = mirror.destination.streamsOf(mirror.settings.name(), mirror.settings.streams());
+        requireAllCopied("Nothing was promoted.");
         // Whatever can fail is tried while the source still accepts records.
         streams.forEach(stream -> check(mirror.original(stream), mirror.destination.find(stream)));
         List<StreamState> copies = copy(streams, "has caught up", StreamCopy.Step::isCaughtUp);
@@ -51,7 +52,18 @@ public final class PlannedPromotion {
         synchronize(copies, false, mirror.context.notices());
         copies.forEach(copy -> mirror.destination.promote(copy.layout(), copy.ends(), 0));
         streams.forEach(stream -> waits.untilReady(mirror.destination, stream));
+        requireAllCopied("The other streams are promoted.");
         return streams;
+    }
+
+    /** The promotion does not take such streams along, because they may have been left out of the mirror on purpose. */
+    private void requireAllCopied(String outcome) {
+        List<String> uncopied = mirror.uncopied();
+        if (!uncopied.isEmpty()) {
+            throw new MirrorException("The source has streams of which this cluster has no copy: "
+                    + String.join(", ", uncopied) + ". " + outcome + " Copy them with 'millrace mirror run "
+                    + mirror.settings.name() + " --once' and promote again, or leave them out with --streams.");
+        }
     }
 
     private List<StreamState> copy(List<String> streams, String goal, Predicate<StreamCopy.Step> done) {

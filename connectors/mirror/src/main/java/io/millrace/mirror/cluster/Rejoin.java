@@ -80,6 +80,13 @@ public final class Rejoin {
                     () -> step(mirror.original(stream)));
             saved.put(stream, site.find(savedName(original)).map(StreamLayout::getStreamName));
         }
+        List<String> uncopied = mirror.uncopied();
+        if (!uncopied.isEmpty()) {
+            mirror.context
+                    .notices()
+                    .accept("The other cluster has streams that 'millrace mirror run " + mirror.settings.name()
+                            + "' has yet to copy: " + String.join(", ", uncopied) + ".");
+        }
         return saved;
     }
 

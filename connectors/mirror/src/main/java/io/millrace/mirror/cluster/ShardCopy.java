@@ -3,6 +3,7 @@ package io.millrace.mirror.cluster;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.ShardId;
+import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.common.metadata.TopicInfo;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.proto.api.v1.Encryption;
@@ -25,11 +26,13 @@ import java.util.stream.Stream;
  *
  * <p>The source position of the copy holds a recent time at which it was complete, or at which it began. It tells a new copy,
  * which may begin at any offset, from one that has missed records, and it shows whether tombstones may have expired since.
+ * If they may have, the position begins with the time of that doubt, until a {@link TombstoneAudit} has settled it.
  */
 final class ShardCopy {
     private static final int PAGE_BYTES = 1 << 20;
     private static final long STEP_MILLIS = 2000;
     private static final String SINCE = "since ";
+    private static final String DOUBT = "doubt ";
 
     /** The position of a closed shard that had no records left when the copy began. Its children still count as new. */
     private static final String EXPIRED = "expired";
@@ -42,6 +45,7 @@ final class ShardCopy {
     private final ImportState before;
     private final TopicInfo topic;
     private final long observedMillis;
+    private long doubtMillis;
 
     /** Creates a step toward a state of the source that was read at or after {@code observedMillis}. */
     ShardCopy(StreamCopy.Route route, StreamState source, StreamState copy, int number, long observedMillis) {
@@ -53,6 +57,19 @@ final class ShardCopy {
         original = source.state(number);
         before = copy.state(number);
         topic = TopicInfo.NONE.withConfigs(copy.layout().getSettings().getConfigsMap());
+        doubtMillis = before.getSourcePosition().isEmpty()
+                ? parents().mapToLong(ShardCopy::doubtMillis).max().orElse(0)
+                : doubtMillis(before);
+    }
+
+    static long doubtMillis(ImportState state) {
+        String position = state.getSourcePosition();
+        return position.startsWith(DOUBT) ? Long.parseLong(position.split(" ", -1)[1]) : 0;
+    }
+
+    static String withoutDoubt(ImportState state) {
+        String position = state.getSourcePosition();
+        return position.startsWith(DOUBT) ? position.substring(position.indexOf(SINCE)) : position;
     }
 
     /** Returns the state of the copy afterward. */
@@ -146,9 +163,7 @@ final class ShardCopy {
                 && page.gapsBelow() > 0
                 && !onlyForcedGap
                 && observedMillis - sinceMillis() > topic.deleteRetentionMillis()) {
-            throw new MirrorException(
-                    "The copy of " + this
-                            + " has been behind for longer than delete.retention.ms, so it may have missed tombstones. Delete the copy to start over.");
+            doubtMillis = observedMillis;
         }
         if (page.missingBelow() == 0) {
             return 0;
@@ -158,7 +173,8 @@ final class ShardCopy {
                 + page.missingBelow() + ".";
         if (!route.followsDeletions() && !(leading && from == 0 && isNew())) {
             throw new MirrorException(
-                    missing + " Delete the copy to start over, or accept the loss with --follow-deletions.");
+                    missing + " " + MirrorStreams.KEEP_THE_COPY
+                            + " With --follow-deletions, the mirror continues, but deletes from the copy all that the source has deleted.");
         }
         route.notices().accept(missing + " The copy continues without them.");
         return leading && from == 0 ? page.missingBelow() : 0;
@@ -167,6 +183,11 @@ final class ShardCopy {
     private boolean store(ImportState.Builder state, Page page, long first) {
         boolean complete = !original.getClosed() && page.end() >= original.getEndOffset();
         boolean expired = isNew() && original.getClosed() && original.getFirstOffset() == original.getEndOffset();
+        String position = expired
+                ? EXPIRED
+                : (doubtMillis == 0 ? "" : DOUBT + doubtMillis + " ")
+                        + SINCE
+                        + (complete ? observedMillis : sinceMillis());
         boolean stored = route.to()
                 .append(
                         copy.layout(),
@@ -178,10 +199,9 @@ final class ShardCopy {
                                 .setToOffset(page.end())
                                 .setGapArrivalMillis(
                                         page.end() >= original.getEndOffset() ? original.getLastArrivalMillis() : 0)
-                                .setSourcePosition(
-                                        expired ? EXPIRED : SINCE + (complete ? observedMillis : sinceMillis())));
+                                .setSourcePosition(position));
         if (stored) {
-            state.setEndOffset(page.end());
+            state.setEndOffset(page.end()).setSourcePosition(position);
             page.blocks().forEach(block -> state.setLastArrivalMillis(block.getArrivalMillis()));
         }
         return stored;
@@ -208,7 +228,7 @@ final class ShardCopy {
     }
 
     private long sinceMillis(ImportState state) {
-        String position = state.getSourcePosition();
+        String position = withoutDoubt(state);
         if (position.equals(EXPIRED)) {
             return observedMillis;
         }

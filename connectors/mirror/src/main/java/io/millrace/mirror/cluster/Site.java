@@ -4,15 +4,12 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.MirrorName;
 import io.millrace.mirror.ClusterCalls;
-import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.DemoteStreamRequest;
 import io.millrace.proto.api.v1.DescribeImportsRequest;
 import io.millrace.proto.api.v1.DescribeLayoutRequest;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
 import io.millrace.proto.api.v1.ImportServiceGrpc;
 import io.millrace.proto.api.v1.ListMirrorsRequest;
-import io.millrace.proto.api.v1.ListStreamsRequest;
-import io.millrace.proto.api.v1.ListStreamsResponse;
 import io.millrace.proto.api.v1.MirrorStatus;
 import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
 import io.millrace.proto.api.v1.PromoteStreamRequest;
@@ -21,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** The calls that a mirror makes to either cluster. Thread-safe; they block, and fail as those of {@link ClusterCalls} do. */
@@ -53,19 +49,7 @@ record Site(ClusterCalls calls) {
     }
 
     NavigableSet<String> streams(Predicate<String> selected) {
-        NavigableSet<String> names = new TreeSet<>();
-        ListStreamsResponse page;
-        do {
-            page = calls.call(
-                    AdminServiceGrpc.getListStreamsMethod(),
-                    ListStreamsRequest.newBuilder()
-                            .setLimit(1000)
-                            .setExclusiveStartStreamName(names.isEmpty() ? "" : names.last())
-                            .build());
-            page.getStreamsList().forEach(stream -> names.add(stream.getStreamName()));
-        } while (page.getHasMoreStreams());
-        names.removeIf(selected.negate());
-        return names;
+        return calls.streams(selected);
     }
 
     /** Returns the streams of a mirror, including those that it has failed to create. */

@@ -4,6 +4,7 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.ShardId;
+import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.mirror.Parallel;
 import io.millrace.proto.api.v1.FollowSourceRequest;
 import io.millrace.proto.api.v1.ImportState;
@@ -43,14 +44,18 @@ final class StreamCopy {
      * @param observedMillis the time just before the source was read
      */
     record Step(StreamState source, StreamState copy, long observedMillis, boolean advanced) {
-        /** Returns whether the copy has all that readers of the source could get. */
+        /** Returns whether the copy has all that readers of the source could get, and is not in doubt. */
         boolean isCaughtUp() {
+            return hasAllRecords() && copy.doubtMillis() == 0;
+        }
+
+        boolean hasAllRecords() {
             return behind().findAny().isEmpty() && copy.open().equals(source.open());
         }
 
         /** Returns whether it has all offsets, so the source has no open transaction either. */
         boolean isEqual() {
-            return copy.ends().equals(source.ends());
+            return copy.ends().equals(source.ends()) && copy.doubtMillis() == 0;
         }
 
         /** Returns the time up to which the copy has all records. */
@@ -106,7 +111,7 @@ final class StreamCopy {
                 }
                 throw new MirrorException("The source of stream " + before.name() + " does not have offset "
                         + before.state(shard).getEndOffset() + " of " + new ShardId(shard)
-                        + ", at which the copy ends. Delete the copy to start over.");
+                        + ", at which the copy ends. " + MirrorStreams.KEEP_THE_COPY);
             }
         }
         Map<Integer, ImportState> states = new TreeMap<>(before.states());

@@ -74,6 +74,14 @@ record StreamState(StreamLayout layout, Map<Integer, LayoutShard> shards, Map<In
         return ends;
     }
 
+    /** Returns the last time at which the copy may have missed a tombstone, or 0 if that is ruled out. */
+    long doubtMillis() {
+        return open().stream()
+                .mapToLong(shard -> ShardCopy.doubtMillis(state(shard)))
+                .max()
+                .orElse(0);
+    }
+
     boolean hasReached(int shard, String sequenceNumber) {
         return SequenceNumber.parse(sequenceNumber).offset() < state(shard).getEndOffset();
     }

@@ -11,6 +11,10 @@ public final class MirrorStreams {
     /** The unit of a forced promotion's gap. The old source may add this many records to a shard before offsets collide. */
     public static final long GAP = 1L << 36;
 
+    /** Ends every message about a copy that cannot continue. Its source may have lost what it holds. */
+    public static final String KEEP_THE_COPY = "Keep the copy, because it may have records that exist nowhere else."
+            + " See 'Replace a copy' in docs/disaster-recovery.md.";
+
     private MirrorStreams() {}
 
     /** Returns the message for a producer or an operator who tries to change a mirror stream. */
