@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.cli.dev.DevSettings;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.BackgroundFailures;
 import io.millrace.testkit.Program;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -52,6 +53,7 @@ class MirrorLinkIT {
     void connectTwoSites() throws IOException {
         Assumptions.assumeTrue(
                 System.getProperty("user.name").equals("root"), "network namespaces need root privileges");
+        BackgroundFailures.watchLogs(directory);
         for (String site : HOSTS.keySet()) {
             run("ip netns add " + site);
             namespaces.add(site);
