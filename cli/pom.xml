@@ -120,6 +120,13 @@
       <version>1.1.10.12</version>
       <scope>runtime</scope>
     </dependency>
+    <!-- Kafka's clients need it for OAuth, but do not declare it. -->
+    <dependency>
+      <groupId>org.bitbucket.b_c</groupId>
+      <artifactId>jose4j</artifactId>
+      <version>0.9.6</version>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>io.prometheus</groupId>
       <artifactId>simpleclient</artifactId>
