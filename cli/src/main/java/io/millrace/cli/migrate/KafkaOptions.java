@@ -2,6 +2,7 @@ package io.millrace.cli.migrate;
 
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.client.MillraceClient;
+import io.millrace.common.batch.BatchCompression;
 import io.millrace.common.env.DaemonThreads;
 import io.millrace.formats.registry.RestRegistry;
 import io.millrace.mirror.kafka.KafkaMigration;
@@ -11,7 +12,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -23,7 +26,12 @@ import picocli.CommandLine.Option;
 
 /** The options of a Kafka source. */
 final class KafkaOptions implements SourceOptions {
-    private static final int IMPORT_THREADS = 8;
+    private static final int IMPORT_THREADS = 32;
+
+    /** The topics with which providers and their tools monitor and balance a cluster. */
+    private static final Pattern PROVIDER_TOPICS = Pattern.compile(
+            "__amazon_msk_canary.*|__strimzi_.*|__(Kafka)?CruiseControl.*|__?redpanda[._].*"
+                    + "|__confluent\\..*|_confluent_balancer_.*|_confluent-(command|controlcenter.*|license|metrics|monitoring|telemetry-metrics)");
 
     @Option(
             names = "--kafka-config",
@@ -34,9 +42,54 @@ final class KafkaOptions implements SourceOptions {
     @Option(
             names = "--topics",
             paramLabel = "REGEX",
-            defaultValue = ".*",
-            description = "Copy only the topics whose whole name matches.")
-    private Pattern topics = Pattern.compile(".*");
+            description =
+                    "Copy only the topics whose whole name matches (default: all but those of Kafka and its provider).")
+    private @Nullable Pattern topics;
+
+    @Option(
+            names = "--exclude",
+            paramLabel = "REGEX",
+            description = "Leave out the topics whose whole name matches; repeatable.")
+    private List<Pattern> excluded = new ArrayList<>();
+
+    @Option(
+            names = "--keep-deleted",
+            paramLabel = "REGEX",
+            description = "Promote these copies as they are if Kafka no longer has their topics; repeatable.")
+    private List<Pattern> keepDeleted = new ArrayList<>();
+
+    @Option(
+            names = "--visible-groups-only",
+            description = "Leave behind the groups that Kafka does not show to this user.")
+    private boolean visibleGroupsOnly;
+
+    @Option(names = "--skip-large-records", description = "Leave out records of more than 11 MiB, and name each.")
+    private boolean skipLargeRecords;
+
+    @Option(
+            names = "--compression",
+            paramLabel = "CODEC",
+            defaultValue = "gzip",
+            description =
+                    "The codec for topics that name none: none, gzip, snappy, lz4 or zstd (default: gzip). Your consumers must support it.")
+    private BatchCompression compression = BatchCompression.GZIP;
+
+    @Option(
+            names = "--login-jar",
+            paramLabel = "FILE",
+            description = "A jar with the login classes that --kafka-config names; repeatable.")
+    private List<Path> loginJars = new ArrayList<>();
+
+    private boolean isSelected(String topic) {
+        return (topics == null
+                        ? !PROVIDER_TOPICS.matcher(topic).matches()
+                        : topics.matcher(topic).matches())
+                && !matches(excluded, topic);
+    }
+
+    private static boolean matches(List<Pattern> patterns, String topic) {
+        return patterns.stream().anyMatch(pattern -> pattern.matcher(topic).matches());
+    }
 
     @Option(
             names = "--registry",
@@ -70,14 +123,22 @@ final class KafkaOptions implements SourceOptions {
         properties.stringPropertyNames().forEach(name -> settings.put(name, properties.getProperty(name)));
         String login = settings.getOrDefault("basic.auth.user.info", "");
         KafkaMigration.Scope scope = new KafkaMigration.Scope(
-                topics.asMatchPredicate(),
+                this::isSelected,
                 !skipAcls,
-                Optional.ofNullable(registry).map(url -> registry(url, login)));
-        return new KafkaMigration(
-                address,
+                Optional.ofNullable(registry).map(url -> registry(url, login)),
+                topic -> matches(keepDeleted, topic),
+                visibleGroupsOnly,
+                skipLargeRecords,
+                compression);
+        return KafkaLogins.with(
+                loginJars,
                 settings,
-                scope,
-                destination,
-                Executors.newFixedThreadPool(IMPORT_THREADS, DaemonThreads.numbered("millrace-migrate-")));
+                () -> new KafkaMigration(
+                        address,
+                        settings,
+                        scope,
+                        destination,
+                        Executors.newFixedThreadPool(IMPORT_THREADS, DaemonThreads.numbered("millrace-migrate-")),
+                        notices));
     }
 }

@@ -52,6 +52,13 @@ final class KinesisOptions implements SourceOptions {
             description = "An endpoint to use instead of Amazon's for DynamoDB.")
     private @Nullable URI dynamoUrl;
 
+    @Option(
+            names = "--key",
+            paramLabel = "KEY",
+            description =
+                    "The master key for a new copy (default: this cluster's default key if the source is encrypted).")
+    private String keyId = "";
+
     @Override
     public Migration open(String address, MillraceClient destination, Consumer<String> notices) {
         if (!region.matches("[a-z0-9-]+")) {
@@ -68,7 +75,9 @@ final class KinesisOptions implements SourceOptions {
                         new AwsService(AwsService.Api.DYNAMODB, region, url("--dynamodb-url", dynamoUrl), calls::pause),
                         rate,
                         List.copyOf(tables),
-                        (table, scan) -> notices.accept(store(destination, table, scan))),
+                        (table, scan) -> notices.accept(store(destination, table, scan)),
+                        keyId,
+                        notices),
                 destination);
     }
 

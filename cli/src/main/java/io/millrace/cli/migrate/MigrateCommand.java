@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
         description = "Copy topics from Kafka or a stream from Kinesis, with the positions of their consumers.",
         footer = {
             "",
-            "The command first lists what would not carry over. It then copies, and follows the source until it is stopped. "
+            "The command first lists what would not carry over. It then copies, verifies, and follows the source until it is stopped. "
                     + "It may be interrupted at any time, and continues when it is run again. The copies reject writes until --promote.",
             "",
             "Examples:",
@@ -79,7 +79,7 @@ public final class MigrateCommand implements Callable<Integer> {
 
     @Option(
             names = "--promote",
-            description = "Wait until the source is idle, verify the copy, make it writable, and stop.")
+            description = "Wait until the source is idle, finish the verification, make the copy writable, and stop.")
     private boolean promote;
 
     @Option(
@@ -92,7 +92,7 @@ public final class MigrateCommand implements Callable<Integer> {
 
     @Option(
             names = "--skip-verification",
-            description = "Promote without comparing the records of the copy with those of the source.")
+            description = "Do not compare the records of the copy with those of the source.")
     private boolean skipVerification;
 
     MigrateCommand(CommandContext context) {

@@ -26,16 +26,12 @@ final class MigrationDisplay implements MigrationRun.Listener, AutoCloseable {
     }
 
     @Override
-    public void copying(Progress progress) {
+    public void copying(Progress progress, long unverified) {
         show(
                 progress.records(),
                 "records copied (" + Human.bytes(progress.bytes()) + "), "
-                        + (progress.isCaughtUp() ? "caught up" : progress.behind() + " behind"));
-    }
-
-    @Override
-    public void verifying(long records) {
-        show(records, "records verified");
+                        + (progress.isCaughtUp() ? "caught up" : progress.behind() + " behind")
+                        + (unverified == 0 ? "" : ", " + Human.count(unverified, "offset") + " to verify"));
     }
 
     @Override

@@ -96,6 +96,9 @@ public final class LogOutput extends ContextAwareBase implements Configurator {
         for (String netty : NETTIES) {
             context.getLogger(netty + ".util.internal.MacAddressUtil").setLevel(Level.ERROR);
         }
+        // A migration ends a full poll by failing a deserializer, which Kafka's consumer logs as an error.
+        context.getLogger("org.apache.kafka.clients.consumer.internals.CompletedFetch")
+                .setLevel(Level.OFF);
         context.addTurboFilter(new StartNoise());
         java.util.logging.Logger.getLogger("").setLevel(java.util.logging.Level.WARNING);
         context.getLogger(OURS).setLevel(Level.toLevel(config.level().name()));

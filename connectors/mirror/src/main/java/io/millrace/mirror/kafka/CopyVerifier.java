@@ -1,140 +1,126 @@
 package io.millrace.mirror.kafka;
 
 import io.millrace.common.batch.BatchRecord;
-import io.millrace.common.error.ErrorCode;
-import io.millrace.common.error.MillraceException;
-import io.millrace.common.id.ShardId;
-import io.millrace.common.record.Block;
-import io.millrace.common.record.BlockHeader;
-import io.millrace.common.record.StoredRecord;
-import io.millrace.mirror.ClusterCalls;
+import io.millrace.common.metadata.MirrorStreams;
+import io.millrace.mirror.UnmatchedKeys;
 import io.millrace.mirror.migration.MigrationException;
-import io.millrace.proto.api.v1.BlockSlice;
-import io.millrace.proto.api.v1.GetRecordsRequest;
-import io.millrace.proto.api.v1.GetRecordsResponse;
-import io.millrace.proto.api.v1.GetShardIteratorRequest;
-import io.millrace.proto.api.v1.LayoutShard;
-import io.millrace.proto.api.v1.StartType;
-import io.millrace.proto.api.v1.StreamServiceGrpc;
-import java.time.Duration;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.Objects;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Collectors;
 
-/** Reads a shard and its part of a Kafka partition side by side, and compares their records. One thread. */
+/** Compares a second reading of a Kafka partition with its copy, one range after another. One thread at a time. */
 final class CopyVerifier {
-    private static final Duration POLL = Duration.ofMillis(200);
-    private static final int MAX_EMPTY_POLLS = 300;
+    private final UnmatchedKeys unmatched;
+    private long position;
 
-    private final KafkaConsumer<byte[], byte[]> consumer;
-    private final ClusterCalls calls;
-    private final TopicPartition partition;
-    private final LayoutShard shard;
-    private final long end;
-    private final Deque<ConsumerRecord<byte[], byte[]>> source = new ArrayDeque<>();
+    /** Whether Kafka's end was read after the last unmatched record was found, so that it covers that record's successor. */
+    private boolean endIsCurrent;
 
-    /** @param end the offset of the partition at which the shard ends */
-    CopyVerifier(
-            KafkaConsumer<byte[], byte[]> consumer,
-            ClusterCalls calls,
-            TopicPartition partition,
-            LayoutShard shard,
-            long end) {
-        this.consumer = consumer;
-        this.calls = calls;
-        this.partition = partition;
-        this.shard = shard;
-        this.end = end;
+    CopyVerifier(Semaphore room) {
+        unmatched = new UnmatchedKeys(room);
+    }
+
+    /** Returns the offset at which the comparison continues. */
+    long position() {
+        return position;
+    }
+
+    /** Returns the offset before which nothing is in doubt. */
+    long verified() {
+        return unmatched.first().orElse(position);
+    }
+
+    void restartAt(long offset) {
+        unmatched.clear();
+        position = offset;
+    }
+
+    void trimmed(long first) {
+        unmatched.forgetBelow(first);
+        position = Math.max(position, first);
+    }
+
+    void endWasRead() {
+        endIsCurrent = true;
     }
 
     /**
-     * Returns the number of equal records.
+     * Compares what Kafka has from the position on, as far as the copy reaches.
      *
-     * @param from the first offset that both sides retain
-     * @param compacted whether either side may have removed records
+     * @param skipsLarge whether records that are too large may be missing
+     * @throws MigrationException if they differ
      */
-    long compare(long from, boolean compacted) {
-        consumer.assign(List.of(partition));
-        consumer.seek(partition, from);
-        GetShardIteratorRequest.Builder start = GetShardIteratorRequest.newBuilder()
-                .setStreamName(partition.topic())
-                .setShardId(new ShardId(shard.getNumber()).toString());
-        start.getStartBuilder().setType(StartType.TRIM_HORIZON);
-        String iterator = calls.call(StreamServiceGrpc.getGetShardIteratorMethod(), start.build())
-                .getShardIterator();
-        long equal = 0;
-        for (long at = from; at < end && !iterator.isEmpty(); ) {
-            GetRecordsResponse page = calls.call(
-                    StreamServiceGrpc.getGetRecordsMethod(),
-                    GetRecordsRequest.newBuilder()
-                            .setShardIterator(iterator)
-                            .setMaxBlockVersion(BlockHeader.SPARSE)
-                            .setWaitMillis(200)
-                            .build());
-            for (BlockSlice slice : page.getBlocksList()) {
-                for (StoredRecord record : Block.read(slice.getBlock().toByteArray())) {
-                    long offset = shard.getBaseOffset() + slice.getBaseOffset() + record.index();
-                    if (offset >= from
-                            && record.index() >= slice.getSkip()
-                            && record.index() - slice.getSkip() < slice.getTake()
-                            && matches(offset, Objects.requireNonNull(record.original()), compacted)) {
-                        equal++;
+    void compare(Fetched source, ShardChain copy, boolean compacted, boolean skipsLarge) {
+        long to = Math.min(source.end(), copy.end());
+        Deque<Fetched.Entry> originals = source.entries().stream()
+                .filter(entry -> entry.offset() < to && !(skipsLarge && entry.isTooLarge()))
+                .collect(Collectors.toCollection(ArrayDeque::new));
+        try {
+            copy.read(position, to, stored -> {
+                while (!originals.isEmpty() && originals.element().offset() < stored.offset()) {
+                    onlyInKafka(originals.remove(), copy, compacted);
+                }
+                ByteBuffer key = stored.record().key();
+                if (key != null) {
+                    unmatched.supersede(key);
+                }
+                if (!originals.isEmpty() && originals.element().offset() == stored.offset()) {
+                    if (!areEqual(originals.remove().record(), stored.record())) {
+                        throw differs(stored, copy, "differs from its copy");
                     }
+                } else if (!compacted) {
+                    throw differs(stored, copy, "exists only in the copy");
+                } else if (key != null && stored.record().value() != null) {
+                    note(key, stored, copy);
                 }
-            }
-            iterator = page.getNextShardIterator();
-            at = shard.getBaseOffset() + page.getNextOffset();
+            });
+            originals.forEach(original -> onlyInKafka(original, copy, compacted));
+        } catch (RuntimeException e) {
+            restartAt(Math.min(position, verified()));
+            throw e;
         }
-        skipTo(end, compacted);
-        return equal;
+        position = to;
     }
 
-    private boolean matches(long offset, BatchRecord copy, boolean compacted) {
-        ConsumerRecord<byte[], byte[]> next = skipTo(offset, compacted);
-        if (next == null || next.offset() != offset) {
-            if (compacted) {
-                return false;
-            }
-            throw differs(offset, "exists only in the copy");
-        }
-        BatchRecord original = PartitionCopy.convert(source.remove());
-        if (!Objects.equals(original.key(), copy.key())
-                || !Objects.equals(original.value(), copy.value())
-                || !original.headers().encoded().equals(copy.headers().encoded())
-                || original.timestampMillis() != copy.timestampMillis()) {
-            throw differs(offset, "differs from its copy");
-        }
-        return true;
-    }
-
-    /** Returns the source's first record at or after an offset. The copy has none of those that this passes. */
-    private @Nullable ConsumerRecord<byte[], byte[]> skipTo(long offset, boolean compacted) {
-        while (true) {
-            for (int polls = 0; source.isEmpty() && consumer.position(partition) < end; polls++) {
-                if (polls == MAX_EMPTY_POLLS) {
-                    throw new MillraceException(
-                            ErrorCode.UNAVAILABLE, "Kafka returns no records of " + partition + ".");
-                }
-                source.addAll(consumer.poll(POLL).records(partition));
-            }
-            ConsumerRecord<byte[], byte[]> next = source.peek();
-            if (next == null || next.offset() >= offset) {
-                return next;
-            }
-            if (!compacted) {
-                throw differs(next.offset(), "is missing in the copy");
-            }
-            source.remove();
+    /** Throws if the comparison has reached Kafka's end, and compaction does not explain all differences. */
+    void conclude(long sourceEnd, ShardChain copy) {
+        if (endIsCurrent && position >= sourceEnd && unmatched.size() > 0) {
+            throw new MigrationException("The copy of " + copy + " has missed the tombstones or latest values of "
+                    + unmatched.size()
+                    + " of its keys, such as that of the record at offset " + verified()
+                    + ". Write them to Kafka again, and run this command again. " + MirrorStreams.KEEP_THE_COPY);
         }
     }
 
-    private MigrationException differs(long offset, String how) {
-        return new MigrationException("The record at offset " + offset + " of " + partition + " " + how
-                + ". Delete the stream, and copy it again.");
+    /** Kafka's replicas compact on their own, so a second reading may have records that the first one lacked. */
+    private void onlyInKafka(Fetched.Entry original, ShardChain copy, boolean compacted) {
+        ByteBuffer key = original.record().key();
+        if (!compacted || key == null) {
+            throw differs(original, copy, "is missing in the copy");
+        }
+        note(key, original, copy);
+    }
+
+    private void note(ByteBuffer key, Fetched.Entry entry, ShardChain copy) {
+        endIsCurrent = false;
+        if (!unmatched.add(key, entry.offset())) {
+            throw new MigrationException("The compacted keys of " + copy
+                    + " do not fit in memory. Run the command with a larger heap, or with fewer topics.");
+        }
+    }
+
+    private static boolean areEqual(BatchRecord original, BatchRecord copy) {
+        return Objects.equals(original.key(), copy.key())
+                && Objects.equals(original.value(), copy.value())
+                && original.headers().encoded().equals(copy.headers().encoded())
+                && original.timestampMillis() == copy.timestampMillis();
+    }
+
+    private static MigrationException differs(Fetched.Entry entry, ShardChain copy, String how) {
+        return new MigrationException("The record at offset " + entry.offset() + " of " + copy + " " + how + ". "
+                + MirrorStreams.KEEP_THE_COPY);
     }
 }

@@ -1,71 +1,192 @@
 package io.millrace.mirror.kafka;
 
 import io.millrace.mirror.ClusterCalls;
+import io.millrace.mirror.Parallel;
+import io.millrace.mirror.migration.Finding;
+import io.millrace.mirror.migration.Names;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
+import io.millrace.proto.api.v1.DeleteOffsetsRequest;
 import io.millrace.proto.api.v1.FetchOffsetsRequest;
 import io.millrace.proto.api.v1.KafkaGroupResponse;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
+import io.millrace.proto.api.v1.KafkaGroupSummary;
+import io.millrace.proto.api.v1.ListKafkaGroupsRequest;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** Copies the committed offsets of consumer groups. One thread. */
+/** Gives consumer groups the offsets that they have in Kafka, whether that moves them forward or back. One thread. */
 final class GroupOffsets {
-    private GroupOffsets() {}
+    private static final String FIX =
+            " Allow Describe on Kafka's cluster and on all groups, or add --visible-groups-only to leave the others behind.";
+
+    private record Position(long offset, String metadata) {}
+
+    private final KafkaSource source;
+    private final ClusterCalls calls;
+    private final boolean visibleOnly;
+    private final Executor executor;
+    private final Map<String, Map<TopicPartition, Position>> written = new ConcurrentHashMap<>();
+    private List<String> summary = List.of();
+
+    GroupOffsets(KafkaSource source, ClusterCalls calls, boolean visibleOnly, Executor executor) {
+        this.source = source;
+        this.calls = calls;
+        this.visibleOnly = visibleOnly;
+        this.executor = executor;
+    }
+
+    List<Finding> check(Predicate<String> topics) {
+        SourceGroups groups = source.groups(topics);
+        List<Finding> findings = new ArrayList<>(leftBehind(groups));
+        findings.add(0, Finding.note("Groups to copy: " + Names.all(groups.withOffsets()) + "."));
+        return findings;
+    }
+
+    /** Returns what the last complete copy has done. */
+    List<String> summary() {
+        return summary;
+    }
 
     /**
-     * Stores the offsets that the copy has reached, unless the group has come further at the destination.
+     * Stores the offsets as far as the copies have reached them.
      *
+     * @param thorough whether groups that have not changed in Kafka are compared too
      * @return what prevents a promotion, or empty
      */
-    static String copy(KafkaSource source, ClusterCalls calls, Map<TopicPartition, PartitionCopy> copies) {
-        String obstacle = "";
-        for (Map.Entry<String, Boolean> group : source.groups().entrySet()) {
-            String name = group.getKey();
-            var committed = source.committed(name);
-            committed.keySet().retainAll(copies.keySet());
-            if (committed.isEmpty()) {
-                continue;
-            }
-            Map<TopicPartition, Long> stored = new HashMap<>();
-            calls.call(
-                            KafkaGroupServiceGrpc.getFetchOffsetsMethod(),
-                            FetchOffsetsRequest.newBuilder()
-                                    .setGroupName(name)
-                                    .setAll(true)
-                                    .setEpoch(-1)
-                                    .build())
-                    .getOffsetsList()
-                    .forEach(offset -> stored.put(
-                            new TopicPartition(offset.getTopicName(), offset.getPartition()), offset.getOffset()));
-            CommitOffsetsRequest.Builder request =
-                    CommitOffsetsRequest.newBuilder().setGroupName(name).setGeneration(-1);
-            committed.forEach((partition, offset) -> {
-                long reached = Math.min(
-                        offset.offset(),
-                        Objects.requireNonNull(copies.get(partition)).end());
-                if (reached > stored.getOrDefault(partition, -1L)) {
-                    request.addOffsetsBuilder()
-                            .setTopicName(partition.topic())
-                            .setPartition(partition.partition())
-                            .setOffset(reached)
-                            .setLeaderEpoch(-1)
-                            .setMetadata(offset.metadata());
-                }
-            });
-            if (request.getOffsetsCount() > 0) {
-                KafkaGroupResponse response =
-                        calls.call(KafkaGroupServiceGrpc.getCommitOffsetsMethod(), request.build());
-                if (response.hasError()
-                        || response.getResultsList().stream().anyMatch(result -> !result.equals("NONE"))) {
-                    obstacle = "Millrace rejects the offsets of group " + name + "; stop its members there";
-                }
-            }
-            if (group.getValue()) {
-                obstacle = "group " + name + " still has members in Kafka";
-            }
+    String copy(Map<TopicPartition, PartitionCopy> copies, boolean thorough) {
+        SourceGroups groups = source.groups(
+                copies.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet())::contains);
+        written.keySet()
+                .retainAll(thorough ? Set.<String>of() : groups.offsets().keySet());
+        List<String> obstacles = new ArrayList<>(Parallel.map(
+                groups.offsets().entrySet(), executor, group -> store(group.getKey(), group.getValue(), copies)));
+        if (!groups.active().isEmpty()) {
+            obstacles.add(0, "Kafka still has members of " + Names.some("group", groups.active()));
         }
-        return obstacle;
+        if (thorough) {
+            List<Finding> findings = leftBehind(groups);
+            Finding.requireNoError(findings);
+            List<String> lines = new ArrayList<>(
+                    List.of("Groups whose offsets were copied: " + Names.all(groups.withOffsets()) + "."));
+            findings.forEach(finding -> lines.add(finding.text()));
+            for (KafkaGroupSummary own : calls.call(
+                            KafkaGroupServiceGrpc.getListKafkaGroupsMethod(),
+                            ListKafkaGroupsRequest.getDefaultInstance())
+                    .getGroupsList()) {
+                String name = own.getGroupName();
+                if (groups.offsets().containsKey(name) || stored(name, copies).isEmpty()) {
+                    continue;
+                }
+                if (own.getProtocolType().isEmpty() && !visibleOnly) {
+                    obstacles.add(store(name, Map.of(), copies));
+                    lines.add("Kafka does not have group " + name + ", so its offsets in the copies were removed.");
+                } else {
+                    lines.add("Kafka does not show group " + name + ", which keeps the offsets that it has here.");
+                }
+            }
+            summary = lines;
+        }
+        return obstacles.stream().filter(text -> !text.isEmpty()).findFirst().orElse("");
+    }
+
+    private List<Finding> leftBehind(SourceGroups groups) {
+        List<Finding> findings = new ArrayList<>();
+        Consumer<String> hidden = text -> findings.add(visibleOnly ? Finding.warning(text) : Finding.error(text + FIX));
+        Optional<Boolean> complete = source.listsAllGroups();
+        if (complete.isEmpty()) {
+            findings.add(Finding.warning(
+                    "Kafka does not say whether this user may see all groups. Check that the list is complete."));
+        } else if (!complete.get()) {
+            hidden.accept("Kafka may hide groups from this user, and those are not copied.");
+        }
+        if (!groups.denied().isEmpty()) {
+            hidden.accept("This user may not read the offsets of these groups, which are not copied: "
+                    + Names.all(groups.denied()) + ".");
+        }
+        if (!groups.shareGroups().isEmpty()) {
+            findings.add(Finding.warning("Share groups are not copied: " + Names.all(groups.shareGroups()) + "."));
+        }
+        return findings;
+    }
+
+    private String store(
+            String group, Map<TopicPartition, OffsetAndMetadata> committed, Map<TopicPartition, PartitionCopy> copies) {
+        Map<TopicPartition, Position> wanted = new HashMap<>();
+        committed.forEach((partition, offset) -> {
+            PartitionCopy copy = copies.get(partition);
+            if (copy != null) {
+                wanted.put(partition, new Position(Math.min(offset.offset(), copy.end()), offset.metadata()));
+            }
+        });
+        if (wanted.equals(written.get(group))) {
+            return "";
+        }
+        written.remove(group);
+        Map<TopicPartition, Position> stored = stored(group, copies);
+        CommitOffsetsRequest.Builder commit =
+                CommitOffsetsRequest.newBuilder().setGroupName(group).setGeneration(-1);
+        wanted.forEach((partition, position) -> {
+            if (!position.equals(stored.remove(partition))) {
+                commit.addOffsetsBuilder()
+                        .setTopicName(partition.topic())
+                        .setPartition(partition.partition())
+                        .setOffset(position.offset())
+                        .setLeaderEpoch(-1)
+                        .setMetadata(position.metadata());
+            }
+        });
+        DeleteOffsetsRequest.Builder delete = DeleteOffsetsRequest.newBuilder().setGroupName(group);
+        stored.keySet()
+                .forEach(partition -> delete.addOffsetsBuilder()
+                        .setTopicName(partition.topic())
+                        .setPartition(partition.partition()));
+        List<KafkaGroupResponse> responses = new ArrayList<>();
+        if (commit.getOffsetsCount() > 0) {
+            responses.add(calls.call(KafkaGroupServiceGrpc.getCommitOffsetsMethod(), commit.build()));
+        }
+        if (delete.getOffsetsCount() > 0) {
+            responses.add(calls.call(KafkaGroupServiceGrpc.getDeleteOffsetsMethod(), delete.build()));
+        }
+        Optional<String> error = responses.stream()
+                .flatMap(response -> response.hasError()
+                        ? Stream.of(response.getError().getCode())
+                        : response.getResultsList().stream())
+                .filter(result -> !result.equals("NONE"))
+                .findFirst();
+        if (error.isPresent()) {
+            return "Millrace rejects the offsets of group " + group + " with " + error.get()
+                    + "; stop any members that it has there";
+        }
+        written.put(group, wanted);
+        return "";
+    }
+
+    private Map<TopicPartition, Position> stored(String group, Map<TopicPartition, PartitionCopy> copies) {
+        Map<TopicPartition, Position> stored = new HashMap<>();
+        calls.call(
+                        KafkaGroupServiceGrpc.getFetchOffsetsMethod(),
+                        FetchOffsetsRequest.newBuilder()
+                                .setGroupName(group)
+                                .setAll(true)
+                                .setEpoch(-1)
+                                .build())
+                .getOffsetsList()
+                .forEach(offset -> stored.put(
+                        new TopicPartition(offset.getTopicName(), offset.getPartition()),
+                        new Position(offset.getOffset(), offset.getMetadata())));
+        stored.keySet().retainAll(copies.keySet());
+        return stored;
     }
 }

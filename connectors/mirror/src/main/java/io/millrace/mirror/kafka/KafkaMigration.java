@@ -1,75 +1,61 @@
 package io.millrace.mirror.kafka;
 
 import io.millrace.client.MillraceClient;
+import io.millrace.common.batch.BatchCompression;
 import io.millrace.common.env.TimeSource;
-import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.Acls;
-import io.millrace.common.metadata.TopicConfigs;
 import io.millrace.mirror.ClusterCalls;
-import io.millrace.mirror.Imports;
 import io.millrace.mirror.Parallel;
+import io.millrace.mirror.UnmatchedKeys;
 import io.millrace.mirror.migration.Finding;
 import io.millrace.mirror.migration.Migration;
 import io.millrace.mirror.migration.MigrationException;
+import io.millrace.mirror.migration.Names;
 import io.millrace.mirror.migration.Progress;
 import io.millrace.mirror.schemas.SchemaCopy;
 import io.millrace.mirror.schemas.SourceRegistry;
 import io.millrace.proto.api.v1.AccessServiceGrpc;
 import io.millrace.proto.api.v1.CreateAclsRequest;
-import io.millrace.proto.api.v1.DescribeLayoutRequest;
-import io.millrace.proto.api.v1.FollowSourceRequest;
-import io.millrace.proto.api.v1.ImportState;
-import io.millrace.proto.api.v1.LayoutShard;
-import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
-import io.millrace.proto.api.v1.Partitioning;
-import io.millrace.proto.api.v1.PromoteStreamRequest;
-import io.millrace.proto.api.v1.StreamLayout;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.apache.kafka.clients.admin.ConfigEntry;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.LogTruncationException;
-import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /** Copies Kafka topics with their configs, their committed records at the same offsets, and the offsets of their groups. */
 public final class KafkaMigration implements Migration {
-    private static final String OWNER = "the migration from Kafka";
-    private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration IDLE_PAUSE = Duration.ofMillis(300);
+    private static final long RETENTION_CHECK_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final KafkaSource source;
-    private final KafkaConsumer<byte[], byte[]> consumer;
     private final Predicate<String> selected;
     private final Scope scope;
     private final ExecutorService importers;
     private final ClusterCalls calls;
-    private final Imports imports;
     private final TimeSource time;
-    private final Map<String, StreamLayout> mirrors = new TreeMap<>();
-    private final Map<TopicPartition, PartitionCopy> copies = new HashMap<>();
+    private final Consumer<String> notices;
+    private final TopicCopies copies;
+    private final GroupOffsets groups;
 
-    private List<String> preparedTopics = List.of();
-    private boolean prepared;
-    private boolean hasSchemas;
-    private long records;
-    private long bytes;
+    private List<String> schemaProblems = List.of();
+    private List<String> skippedSubjects = List.of();
+    private List<Finding> retention = List.of();
+    private long retentionCheckedNanos;
+    private Map<TopicPartition, Long> blocked = Map.of();
+    private boolean verifiesAll = true;
+    private boolean verifying;
     private String obstacle = "";
 
     /**
@@ -77,30 +63,47 @@ public final class KafkaMigration implements Migration {
      *
      * @param topics selects topics by name
      * @param registry the schema registry, if its schemas are copied
+     * @param keepDeleted selects the copies that are promoted although Kafka no longer has their topics
+     * @param visibleGroupsOnly whether groups that Kafka hides from the user may be left behind
+     * @param skipLargeRecords whether records that Millrace cannot store become gaps
+     * @param compression the codec for topics whose configs name none
      */
-    public record Scope(Predicate<String> topics, boolean acls, Optional<SourceRegistry> registry) {}
+    public record Scope(
+            Predicate<String> topics,
+            boolean acls,
+            Optional<SourceRegistry> registry,
+            Predicate<String> keepDeleted,
+            boolean visibleGroupsOnly,
+            boolean skipLargeRecords,
+            BatchCompression compression) {}
 
     /**
-     * Connects to Kafka.
+     * Connects to Kafka. Its clients find login classes through the thread's context class loader.
      *
      * @param properties the settings of Kafka's clients, such as those for TLS and SASL
-     * @param importers imports partitions in parallel, and is shut down with the migration
+     * @param importers works on partitions in parallel, and is shut down with the migration
+     * @param notices receives sentences for the user, on any thread
      */
     public KafkaMigration(
             String address,
             Map<String, String> properties,
             Scope scope,
             MillraceClient client,
-            ExecutorService importers) {
+            ExecutorService importers,
+            Consumer<String> notices) {
         this.scope = scope;
         this.importers = importers;
+        this.notices = notices;
         selected = scope.topics();
         calls = ClusterCalls.of(client);
-        imports = new Imports(calls);
         time = client.environment().time();
+        retentionCheckedNanos = time.monotonicNanos();
         source = translated(() -> new KafkaSource(address, properties));
+        groups = new GroupOffsets(source, calls, scope.visibleGroupsOnly(), importers);
+        PartitionCopy.Context context = new PartitionCopy.Context(
+                scope.compression(), scope.skipLargeRecords(), UnmatchedKeys.room(), time, notices);
         try {
-            consumer = translated(source::consumer);
+            copies = translated(() -> new TopicCopies(source, scope, calls, context, importers));
         } catch (RuntimeException e) {
             source.close();
             throw e;
@@ -109,40 +112,56 @@ public final class KafkaMigration implements Migration {
 
     @Override
     public List<Finding> check() {
-        List<Finding> findings = new ArrayList<>();
-        Map<String, TopicDescription> topics;
+        Map<String, SourceTopic> topics;
         try {
             topics = source.topics(selected);
         } catch (MillraceException e) {
             throw new MigrationException(
                     e.getMessage() + " Check the address, and the TLS and SASL settings in --kafka-config.", e);
         }
+        List<Finding> findings = new ArrayList<>(copies.check(topics));
         findings.add(
-                topics.isEmpty()
-                        ? Finding.error("Kafka has no matching topic.")
-                        : Finding.note("Topics to copy: " + String.join(", ", topics.keySet()) + "."));
-        topics.forEach((name, topic) -> {
-            configs(name, findings::add);
-            if (layout(name).filter(layout -> !isCopyOf(layout, topic)).isPresent()) {
-                findings.add(Finding.error("Stream " + name
-                        + " exists and is not a copy of this topic. Delete it, or exclude the topic."));
-            }
-        });
+                0,
+                topics.isEmpty() && copies.topics().isEmpty()
+                        ? Finding.error("Kafka shows this user no matching topic.")
+                        : Finding.note("Topics to copy: " + Names.all(topics.keySet()) + "."));
+        List<String> others =
+                source.topicNames().stream().filter(selected.negate()).toList();
+        if (!others.isEmpty()) {
+            findings.add(1, Finding.note("Topics that are left out: " + Names.all(others) + "."));
+        }
+        findings.addAll(groups.check(topics::containsKey));
         findings.addAll(acls().findings());
         findings.add(scope.registry()
-                .map(KafkaMigration::check)
+                .map(this::check)
                 .orElseGet(() -> Finding.note("Schemas are copied only with --registry URL.")));
+        contexts().map(Finding::warning).ifPresent(findings::add);
         findings.add(Finding.warning("Users and quotas are not copied."));
         return findings;
     }
 
-    private static Finding check(SourceRegistry registry) {
+    private Finding check(SourceRegistry registry) {
         try {
             return Finding.note(
-                    "Subjects of the registry to copy: " + registry.subjects().size() + ".");
+                    "Subjects of the registry to copy: " + subjects(registry).size() + ".");
         } catch (MillraceException e) {
             return Finding.error(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Returns the subjects of the default context. Other contexts have IDs of their own, which would collide. */
+    private List<String> subjects(SourceRegistry registry) {
+        Map<Boolean, List<String>> inContext =
+                registry.subjects().stream().collect(Collectors.partitioningBy(subject -> subject.startsWith(":.")));
+        skippedSubjects = inContext.getOrDefault(true, List.of());
+        return inContext.getOrDefault(false, List.of());
+    }
+
+    private Optional<String> contexts() {
+        return Optional.of(skippedSubjects)
+                .filter(names -> !names.isEmpty())
+                .map(names -> "Subjects in contexts are not copied, so their applications must keep the old registry: "
+                        + Names.all(names) + ".");
     }
 
     private AclPlan acls() {
@@ -169,242 +188,202 @@ public final class KafkaMigration implements Migration {
     }
 
     private void copySchemas() {
-        List<String> problems = scope.registry()
-                .map(registry -> new SchemaCopy(registry, calls).copy(registry.subjects()))
+        schemaProblems = scope.registry()
+                .map(registry -> new SchemaCopy(registry, calls).copy(subjects(registry)))
                 .orElse(List.of());
-        if (!problems.isEmpty()) {
-            throw new MigrationException(String.join(" ", problems));
-        }
-        hasSchemas = true;
     }
 
     @Override
-    public void prepare() {
-        if (!hasSchemas) {
-            copySchemas();
-        }
-        prepared = false;
-        mirrors.clear();
-        copies.clear();
-        Map<String, TopicDescription> topics = source.topics(selected);
-        topics.values().forEach(this::follow);
-        Map<TopicPartition, Long> firsts = source.offsets(copies.keySet(), OffsetSpec.earliest());
-        Map<TopicPartition, Long> ends = source.offsets(copies.keySet(), OffsetSpec.latest());
-        consumer.assign(copies.keySet());
-        copies.forEach((partition, copy) -> {
-            long first = firsts.getOrDefault(partition, 0L);
-            long end = ends.getOrDefault(partition, 0L);
-            copy.startAt(first, imports);
-            if (copy.end() < first || copy.end() > end) {
-                throw new MigrationException("The copy of " + copy + " ends at offset " + copy.end()
-                        + ", but Kafka has the offsets from " + first + " to " + end
-                        + ", because it has deleted records. Delete the stream, and copy it again.");
-            }
-            consumer.seek(partition, copy.end());
-        });
-        preparedTopics = identities(topics);
-        prepared = true;
-    }
-
-    private void follow(TopicDescription topic) {
-        String name = topic.name();
-        if (layout(name)
-                .filter(layout -> isCopyOf(layout, topic) && layout.getOwner().isEmpty())
-                .isPresent()) {
-            return;
-        }
-        FollowSourceRequest.Builder request = FollowSourceRequest.newBuilder()
-                .setStreamName(name)
-                .setOwner(OWNER)
-                .setPartitionCount(topic.partitions().size());
-        request.getLineageBuilder().setOrigin(origin(topic));
-        request.getSettingsBuilder()
-                .setTopic(true)
-                .setPartitioning(Partitioning.PARTITIONING_FIXED)
-                .putAllConfigs(configs(name, finding -> {}));
-        StreamLayout layout = calls.call(MirrorStreamServiceGrpc.getFollowSourceMethod(), request.build());
-        while (!layout.getReady()
-                || layout.getShardsList().stream()
-                                .filter(shard -> !shard.getClosed())
-                                .count()
-                        < topic.partitions().size()) {
-            calls.pause(Duration.ofMillis(50));
-            layout = calls.call(MirrorStreamServiceGrpc.getFollowSourceMethod(), request.build());
-        }
-        mirrors.put(name, layout);
-        Map<Integer, ImportState> states = imports.describe(name, layout.getStreamUid());
-        for (LayoutShard shard : layout.getShardsList()) {
-            if (!shard.getClosed()) {
-                copies.put(
-                        new TopicPartition(name, shard.getPartition()),
-                        new PartitionCopy(layout, shard, Objects.requireNonNull(states.get(shard.getNumber()))));
-            }
-        }
+    public void prepare(boolean verify) {
+        verifiesAll = verify;
+        copySchemas();
     }
 
     @Override
     public Progress copy() {
-        return translated(() -> {
-            if (!prepared) {
-                prepare();
+        return guarded(() -> {
+            if (copies.isStale()) {
+                copies.refresh();
             }
-            if (copies.isEmpty()) {
-                calls.pause(POLL);
-                return new Progress(records, bytes, "", "");
+            Set<String> active = copies.readEnds();
+            if (!verifying && behind().isEmpty()) {
+                calls.pause(IDLE_PAUSE);
             }
-            // After a failure, the consumer's positions are ahead of the copy.
-            prepared = false;
-            ConsumerRecords<byte[], byte[]> polled = poll();
-            List<LongSupplier> appends = new ArrayList<>();
-            long behind = 0;
-            for (Map.Entry<TopicPartition, PartitionCopy> entry : copies.entrySet()) {
-                long position = consumer.position(entry.getKey());
-                if (position < entry.getValue().end()) {
-                    throw new MigrationException(
-                            "Kafka has truncated " + entry.getValue() + ". Delete the stream, and copy it again.");
-                }
-                if (position > entry.getValue().end()) {
-                    appends.add(() -> entry.getValue()
-                            .append(polled.records(entry.getKey()), position, time.wallMillis(), imports));
-                }
-                behind += consumer.currentLag(entry.getKey()).orElse(1);
+            copies.copy();
+            Map<TopicPartition, PartitionCopy> behind = behind();
+            String remaining = behind.isEmpty()
+                    ? ""
+                    : behind.values().stream().mapToLong(PartitionCopy::behind).sum() + " offsets of "
+                            + topicsOf(behind.keySet());
+            return new Progress(copies.records(), copies.bytes(), remaining, obstacle, Names.some("topic", active));
+        });
+    }
+
+    @Override
+    public long verify() {
+        long remaining = guarded(() -> copies.verify(verifiesAll));
+        verifying = remaining > 0 && !copies.isStale();
+        return remaining;
+    }
+
+    @Override
+    public void synchronize(boolean last) {
+        obstacle = guarded(() -> {
+            copies.refresh();
+            copies.save(last);
+            if (last || time.monotonicNanos() - retentionCheckedNanos >= RETENTION_CHECK_NANOS) {
+                checkRetention();
             }
-            bytes += Parallel.map(appends, importers, LongSupplier::getAsLong).stream()
-                    .mapToLong(Long::longValue)
+            String ofGroups = groups.copy(copies.running(), last);
+            if (last) {
+                (ofGroups.isEmpty()
+                                ? groups.summary()
+                                : List.of("The offsets of groups are not final, because " + ofGroups + "."))
+                        .forEach(notices);
+            }
+            return openTransaction().orElse(ofGroups);
+        });
+    }
+
+    private void checkRetention() {
+        List<Finding> known = retention;
+        retention = RetentionCheck.of(source, copies.running(), time.wallMillis());
+        retention.stream()
+                .filter(finding -> !known.contains(finding))
+                .map(Finding::text)
+                .forEach(notices);
+        retentionCheckedNanos = time.monotonicNanos();
+    }
+
+    /** Names a transaction that has held up its partition since the previous call. */
+    private Optional<String> openTransaction() {
+        Map<TopicPartition, PartitionCopy> behind = behind();
+        Map<TopicPartition, Long> before = blocked;
+        blocked = source.stableOffsets(behind.keySet());
+        return behind.entrySet().stream()
+                .filter(entry -> Stream.of(before, blocked)
+                        .allMatch(stable -> stable.getOrDefault(entry.getKey(), -1L)
+                                == entry.getValue().end()))
+                .findFirst()
+                .map(entry -> source.transactions(entry.getKey()).stream()
+                                .findFirst()
+                                .map(id -> "transaction " + id)
+                                .orElse("a transaction")
+                        + " is open at offset " + entry.getValue().end() + " of " + entry.getValue());
+    }
+
+    @Override
+    public List<String> problems() {
+        return Stream.concat(copies.problems().stream(), schemaProblems.stream())
+                .toList();
+    }
+
+    @Override
+    public Optional<List<String>> promote() {
+        return guarded(() -> {
+            copySchemas();
+            // The decision rests on what the cluster has now, and not on what this run remembers.
+            copies.invalidate();
+            copies.refresh();
+            checkRetention();
+            Finding.requireNoError(retention);
+            obstacle = groups.copy(copies.running(), true);
+            if (!copies.readEnds().isEmpty()
+                    || !behind().isEmpty()
+                    || copies.verify(verifiesAll) > 0
+                    || !obstacle.isEmpty()
+                    || !problems().isEmpty()) {
+                return Optional.empty();
+            }
+            List<String> summary = summary();
+            List<TopicCopy> mirrors =
+                    copies.topics().stream().filter(TopicCopy::isMirror).toList();
+            if (!mirrors.isEmpty()) {
+                copyAcls();
+            }
+            Parallel.each(mirrors, importers, TopicCopy::promote);
+            Parallel.each(copies.topics(), importers, TopicCopy::awaitWritable);
+            requireNoLateRecords();
+            return Optional.of(summary);
+        });
+    }
+
+    /** Nothing can stop Kafka's producers, so the last step is to look for what they have written since. */
+    private void requireNoLateRecords() {
+        Map<TopicPartition, Long> promoted = new HashMap<>();
+        copies.topics().forEach(topic -> promoted.putAll(topic.promotedEnds()));
+        List<String> late = source.offsets(promoted.keySet(), OffsetSpec.latest()).entrySet().stream()
+                .filter(end -> end.getValue() > promoted.getOrDefault(end.getKey(), 0L))
+                .map(end -> end.getKey() + " from offset " + promoted.get(end.getKey()))
+                .toList();
+        if (!late.isEmpty()) {
+            throw new MigrationException(
+                    "The streams are promoted, but Kafka has later records that they lack: " + Names.all(late)
+                            + ". Stop the producers that still use Kafka, and send those records to Millrace.");
+        }
+    }
+
+    private List<String> summary() {
+        List<String> lines = new ArrayList<>();
+        List<String> earlier = new ArrayList<>();
+        for (TopicCopy topic : copies.topics()) {
+            long skipped = topic.partitions().values().stream()
+                    .mapToLong(PartitionCopy::skipped)
                     .sum();
-            records += polled.count();
-            prepared = true;
-            behind = polled.isEmpty() ? behind() : behind;
-            return new Progress(records, bytes, behind == 0 ? "" : behind + " offsets", obstacle);
-        });
-    }
-
-    private ConsumerRecords<byte[], byte[]> poll() {
-        try {
-            return consumer.poll(POLL);
-        } catch (OffsetOutOfRangeException e) {
-            if (!(e instanceof LogTruncationException)
-                    && e.partitions().stream().allMatch(partition -> PartitionCopy.isPurged(partition.topic()))) {
-                throw new MillraceException(
-                        ErrorCode.UNAVAILABLE,
-                        "Kafka Streams has deleted the processed records of " + e.partitions() + ".",
-                        e);
+            if (skipped > 0) {
+                lines.add("Records of more than 11 MiB that topic " + topic.name() + " lacks: " + skipped + ".");
             }
-            throw e;
-        }
-    }
-
-    @Override
-    public void synchronize() {
-        prepared = prepared && identities(source.topics(selected)).equals(preparedTopics);
-        obstacle = GroupOffsets.copy(source, calls, copies);
-    }
-
-    @Override
-    public String verify(LongConsumer progress) {
-        return translated(() -> {
-            long equal = 0;
-            Map<TopicPartition, Long> firsts = source.offsets(copies.keySet(), OffsetSpec.earliest());
-            try (KafkaConsumer<byte[], byte[]> reader = source.consumer()) {
-                for (StreamLayout layout : mirrors.values()) {
-                    boolean compacted = layout.getSettings()
-                            .getConfigsOrDefault(TopicConfigs.CLEANUP_POLICY, "")
-                            .contains("compact");
-                    Map<Integer, ImportState> states = imports.describe(layout.getStreamName(), layout.getStreamUid());
-                    for (LayoutShard shard : layout.getShardsList()) {
-                        TopicPartition partition = new TopicPartition(layout.getStreamName(), shard.getPartition());
-                        ImportState state = states.getOrDefault(shard.getNumber(), ImportState.getDefaultInstance());
-                        long from = Math.max(
-                                firsts.getOrDefault(partition, 0L), shard.getBaseOffset() + state.getFirstOffset());
-                        long end = shard.getBaseOffset() + state.getEndOffset();
-                        equal += from < end
-                                ? new CopyVerifier(reader, calls, partition, shard, end).compare(from, compacted)
-                                : 0;
-                        progress.accept(equal);
-                    }
-                }
-            }
-            return "Verified the offset, key, value, headers and timestamp of " + equal + " records.";
-        });
-    }
-
-    @Override
-    public boolean promote() {
-        copySchemas();
-        synchronize();
-        if (!prepared || !obstacle.isEmpty() || behind() != 0) {
-            return false;
-        }
-        if (!mirrors.isEmpty()) {
-            copyAcls();
-        }
-        for (StreamLayout layout : mirrors.values()) {
-            PromoteStreamRequest request = PromoteStreamRequest.newBuilder()
-                    .setStreamName(layout.getStreamName())
-                    .setOwner(OWNER)
-                    .setPromotions(layout.getLineage().getPromotions())
-                    .build();
-            while (!calls.call(MirrorStreamServiceGrpc.getPromoteStreamMethod(), request)
-                    .getReady()) {
-                calls.pause(Duration.ofMillis(50));
+            if (topic.isOrphan()) {
+                lines.add(
+                        "Stream " + topic.name()
+                                + " was promoted as it was, without a verification or a retention limit. A new topic of that name is not copied.");
+            } else if (!topic.isMirror()) {
+                earlier.add(topic.name());
             }
         }
-        return true;
+        contexts().ifPresent(lines::add);
+        Set<TopicPartition> partitions = copies.running().keySet();
+        if (!partitions.isEmpty()) {
+            lines.add(
+                    verifiesAll
+                            ? (lines.isEmpty() ? "Verified" : "Apart from that, verified")
+                                    + " the first and end offsets, and the offset, key, value, headers and timestamp of the records in "
+                                    + topicsOf(partitions) + "."
+                            : "The first and end offsets are equal to Kafka's. The records were not compared.");
+            lines.addAll(groups.summary());
+        }
+        if (!earlier.isEmpty()) {
+            lines.add("Topics that were promoted earlier: " + Names.all(earlier) + ".");
+        }
+        return lines;
     }
 
     @Override
     public void close() {
         importers.shutdownNow();
-        consumer.close();
+        copies.close();
         source.close();
     }
 
-    private long behind() {
-        return source.offsets(copies.keySet(), OffsetSpec.latest()).entrySet().stream()
-                .mapToLong(end -> Math.abs(end.getValue()
-                        - Objects.requireNonNull(copies.get(end.getKey())).end()))
-                .sum();
+    private Map<TopicPartition, PartitionCopy> behind() {
+        Map<TopicPartition, PartitionCopy> behind = new HashMap<>(copies.running());
+        behind.values().removeIf(copy -> copy.behind() == 0);
+        return behind;
     }
 
-    private Map<String, String> configs(String topic, Consumer<Finding> findings) {
-        Map<String, String> configs = new TreeMap<>();
-        for (ConfigEntry entry : source.configs(topic)) {
-            try {
-                configs.putAll(TopicConfigs.checked(Map.of(entry.name(), entry.value())));
-            } catch (MillraceException rejected) {
-                findings.accept(Finding.warning("The config " + entry.name() + " of topic " + topic + " is not copied: "
-                        + rejected.getMessage()));
-            }
-        }
-        return configs;
+    private static String topicsOf(Set<TopicPartition> partitions) {
+        return Names.some(
+                "topic", partitions.stream().map(TopicPartition::topic).toList());
     }
 
-    private Optional<StreamLayout> layout(String name) {
+    /** After a failure, the outcome of an import may be unknown. */
+    private <T> T guarded(Supplier<T> work) {
         try {
-            return Optional.of(calls.call(
-                    MirrorStreamServiceGrpc.getDescribeLayoutMethod(),
-                    DescribeLayoutRequest.newBuilder().setStreamName(name).build()));
+            return translated(work);
         } catch (MillraceException e) {
-            if (e.code() != ErrorCode.RESOURCE_NOT_FOUND) {
-                throw e;
-            }
-            return Optional.empty();
+            copies.invalidate();
+            throw e;
         }
-    }
-
-    private static boolean isCopyOf(StreamLayout layout, TopicDescription topic) {
-        return layout.getLineage().getOrigin().equals(origin(topic));
-    }
-
-    private static String origin(TopicDescription topic) {
-        return "kafka/" + topic.topicId();
-    }
-
-    private static List<String> identities(Map<String, TopicDescription> topics) {
-        return topics.values().stream()
-                .map(topic ->
-                        topic.name() + origin(topic) + "/" + topic.partitions().size())
-                .toList();
     }
 
     private static <T> T translated(Supplier<T> work) {

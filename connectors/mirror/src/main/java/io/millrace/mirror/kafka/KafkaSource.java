@@ -2,7 +2,6 @@ package io.millrace.mirror.kafka;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.metadata.TopicConfigs;
 import io.millrace.mirror.migration.MigrationException;
 import java.time.Duration;
 import java.util.Collection;
@@ -10,31 +9,45 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.serialization.Deserializer;
 
 /** Reads from the Kafka cluster. It changes nothing there, and joins no group. One thread. */
 final class KafkaSource implements AutoCloseable {
+    /** Kafka's client keeps asking for the offsets of a deleted topic until this has passed. */
+    private static final int OFFSETS_TIMEOUT_MILLIS = 10_000;
+
+    private static final int MAX_CAUSES = 5;
+
     private final Map<String, Object> properties;
     private final Admin admin;
 
@@ -46,7 +59,7 @@ final class KafkaSource implements AutoCloseable {
     }
 
     /** Returns a consumer of committed records that fails instead of skipping any. */
-    KafkaConsumer<byte[], byte[]> consumer() {
+    KafkaConsumer<byte[], byte[]> consumer(Deserializer<byte[]> keys, Deserializer<byte[]> values) {
         Map<String, Object> all = new HashMap<>(properties);
         all.keySet().removeIf(name -> name.startsWith("group."));
         all.putAll(Map.of(
@@ -59,61 +72,142 @@ final class KafkaSource implements AutoCloseable {
                 "allow.auto.create.topics",
                 "false",
                 "max.poll.records",
-                "20000",
+                "50000",
                 "fetch.max.bytes",
-                "16777216"));
+                "8388608",
+                "fetch.max.wait.ms",
+                "100"));
         // Kafka's default of 64 KiB limits the rate of a connection to a distant broker.
         all.putIfAbsent("receive.buffer.bytes", "-1");
-        return new KafkaConsumer<>(all, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        return new KafkaConsumer<>(all, keys, values);
     }
 
-    SortedMap<String, TopicDescription> topics(Predicate<String> selected) {
-        List<String> names =
-                get(admin.listTopics().names()).stream().filter(selected).toList();
-        return new TreeMap<>(get(admin.describeTopics(names).allTopicNames()));
+    Set<String> topicNames() {
+        return get(admin.listTopics().names());
     }
 
-    /** Returns the configs that are set on the topic or its brokers, and the retention in any case. */
-    List<ConfigEntry> configs(String topic) {
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        return Objects.requireNonNull(
-                        get(admin.describeConfigs(List.of(resource)).all()).get(resource))
-                .entries()
-                .stream()
-                .filter(entry -> entry.value() != null
-                        && (!entry.isDefault() || entry.name().equals(TopicConfigs.RETENTION_MS)))
-                .toList();
+    /** Describes those of the topics that exist. */
+    Map<String, TopicDescription> describe(Collection<String> names) {
+        Map<String, TopicDescription> topics = new HashMap<>();
+        if (!names.isEmpty()) {
+            admin.describeTopics(names)
+                    .topicNameValues()
+                    .forEach((name, future) -> ifExists(future).ifPresent(topic -> topics.put(name, topic)));
+        }
+        return topics;
     }
 
-    /** The latest offsets include open transactions. */
+    SortedMap<String, SourceTopic> topics(Predicate<String> selected) {
+        Map<String, TopicDescription> described =
+                describe(topicNames().stream().filter(selected).toList());
+        SortedMap<String, SourceTopic> topics = new TreeMap<>();
+        admin.describeConfigs(described.keySet().stream()
+                        .map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name))
+                        .toList())
+                .values()
+                .forEach((resource, future) -> {
+                    String name = resource.name();
+                    try {
+                        ifExists(future)
+                                .ifPresent(config -> topics.put(
+                                        name,
+                                        SourceTopic.of(Objects.requireNonNull(described.get(name)), config.entries())));
+                    } catch (MigrationException e) {
+                        throw new MigrationException(
+                                "The configs of topic " + name + " cannot be read. " + e.getMessage(), e);
+                    }
+                });
+        return topics;
+    }
+
+    /** Returns offsets of those partitions that exist. The latest offsets include open transactions. */
     Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, OffsetSpec spec) {
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        get(admin.listOffsets(partitions.stream().collect(Collectors.toMap(partition -> partition, partition -> spec)))
-                        .all())
-                .forEach((partition, info) -> offsets.put(partition, info.offset()));
-        return offsets;
+        return list(partitions, spec, IsolationLevel.READ_UNCOMMITTED, ListOffsetsResultInfo::offset);
     }
 
-    /** Returns the groups that commit offsets, and whether each has members. */
-    Map<String, Boolean> groups() {
-        Map<String, Boolean> groups = new TreeMap<>();
-        for (GroupListing group : get(admin.listGroups().all())) {
-            if (Set.of("", "consumer", "streams").contains(group.protocol())) {
-                groups.put(
-                        group.groupId(),
-                        group.groupState()
-                                .filter(state -> state != GroupState.EMPTY && state != GroupState.DEAD)
-                                .isPresent());
+    /** Returns where the oldest open transaction of each partition begins, or else where the partition ends. */
+    Map<TopicPartition, Long> stableOffsets(Collection<TopicPartition> partitions) {
+        return list(partitions, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED, ListOffsetsResultInfo::offset);
+    }
+
+    Map<TopicPartition, Long> firstTimestamps(Collection<TopicPartition> partitions) {
+        return list(
+                partitions,
+                OffsetSpec.forTimestamp(1),
+                IsolationLevel.READ_UNCOMMITTED,
+                ListOffsetsResultInfo::timestamp);
+    }
+
+    private Map<TopicPartition, Long> list(
+            Collection<TopicPartition> partitions,
+            OffsetSpec spec,
+            IsolationLevel isolation,
+            ToLongFunction<ListOffsetsResultInfo> field) {
+        ListOffsetsResult result = admin.listOffsets(
+                partitions.stream().collect(Collectors.toMap(partition -> partition, partition -> spec)),
+                new ListOffsetsOptions(isolation).timeoutMs(OFFSETS_TIMEOUT_MILLIS));
+        Map<TopicPartition, Long> values = new HashMap<>();
+        for (TopicPartition partition : partitions) {
+            try {
+                ifExists(result.partitionResult(partition))
+                        .ifPresent(info -> values.put(partition, field.applyAsLong(info)));
+            } catch (MillraceException e) {
+                throw new MillraceException(
+                        e.code(), "The offsets of " + partition + " cannot be read. " + e.getMessage(), e);
             }
         }
-        return groups;
+        return values;
     }
 
-    Map<TopicPartition, OffsetAndMetadata> committed(String group) {
-        Map<TopicPartition, OffsetAndMetadata> offsets =
-                new HashMap<>(get(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata()));
-        offsets.values().removeIf(Objects::isNull);
-        return offsets;
+    /** Returns the size of each partition's largest replica, or nothing if Kafka does not tell this user. */
+    Map<TopicPartition, Long> sizes() {
+        Map<TopicPartition, Long> sizes = new HashMap<>();
+        try {
+            get(admin.describeLogDirs(get(admin.describeCluster().nodes()).stream()
+                                    .map(Node::id)
+                                    .toList())
+                            .allDescriptions())
+                    .values()
+                    .stream()
+                    .flatMap(broker -> broker.values().stream())
+                    .forEach(directory -> directory
+                            .replicaInfos()
+                            .forEach((partition, replica) -> sizes.merge(partition, replica.size(), Math::max)));
+            return sizes;
+        } catch (MigrationException notTold) {
+            return Map.of();
+        }
+    }
+
+    /** Returns the IDs of a partition's open transactions, as far as Kafka tells this user. */
+    List<String> transactions(TopicPartition partition) {
+        try {
+            List<Long> producers =
+                    get(admin.describeProducers(List.of(partition)).partitionResult(partition))
+                            .activeProducers()
+                            .stream()
+                            .filter(producer ->
+                                    producer.currentTransactionStartOffset().isPresent())
+                            .map(ProducerState::producerId)
+                            .toList();
+            return producers.isEmpty()
+                    ? List.of()
+                    : get(admin.listTransactions(new ListTransactionsOptions().filterProducerIds(producers))
+                                    .all())
+                            .stream()
+                            .map(TransactionListing::transactionalId)
+                            .toList();
+        } catch (MigrationException notTold) {
+            return List.of();
+        }
+    }
+
+    SourceGroups groups(Predicate<String> topics) {
+        return SourceGroups.read(admin, get(admin.listGroups().all()), topics);
+    }
+
+    Optional<Boolean> listsAllGroups() {
+        return SourceGroups.areAllListed(admin);
     }
 
     /** Returns all ACLs. A cluster without an authorizer has none. */
@@ -132,14 +226,39 @@ final class KafkaSource implements AutoCloseable {
 
     /** Makes a failure of Kafka's clients either transient or final. */
     static RuntimeException failure(Throwable cause) {
-        String text = "Kafka reports: " + cause.getMessage()
-                + (cause.getCause() == null ? "" : " (" + cause.getCause().getMessage() + ")");
+        List<Throwable> causes = Stream.iterate(cause, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .toList();
+        String text = "Kafka reports: "
+                + causes.stream()
+                        .map(it -> Objects.requireNonNullElse(it.getMessage(), it.toString()))
+                        .distinct()
+                        .collect(Collectors.joining(": "));
+        if (cause instanceof AuthorizationException) {
+            text +=
+                    " The migration needs Read and DescribeConfigs on the topics, and Describe on the groups and the cluster.";
+        } else if (causes.stream().anyMatch(NoClassDefFoundError.class::isInstance)
+                || text.contains("No LoginModule found")
+                || text.contains("could not be found")) {
+            text += " Name the jar that has this class with --login-jar.";
+        }
         return cause instanceof RetriableException
                 ? new MillraceException(ErrorCode.UNAVAILABLE, text, cause)
                 : new MigrationException(text, cause);
     }
 
-    private static <T> T get(KafkaFuture<T> future) {
+    private static <T> Optional<T> ifExists(KafkaFuture<T> future) {
+        try {
+            return Optional.of(get(future));
+        } catch (MillraceException e) {
+            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    static <T> T get(KafkaFuture<T> future) {
         try {
             return future.get();
         } catch (ExecutionException e) {

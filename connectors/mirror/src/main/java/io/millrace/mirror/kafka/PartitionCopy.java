@@ -1,138 +1,286 @@
 package io.millrace.mirror.kafka;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.millrace.common.batch.BatchBuilder;
 import io.millrace.common.batch.BatchCompression;
 import io.millrace.common.batch.BatchRecord;
-import io.millrace.common.batch.RecordBatch;
-import io.millrace.common.batch.RecordHeader;
-import io.millrace.common.batch.RecordHeaders;
-import io.millrace.common.error.ErrorCode;
-import io.millrace.common.error.MillraceException;
+import io.millrace.common.env.TimeSource;
+import io.millrace.common.metadata.MirrorStreams;
+import io.millrace.common.metadata.TopicConfigs;
+import io.millrace.common.metadata.TopicInfo;
 import io.millrace.common.record.BatchBlocks;
-import io.millrace.mirror.Imports;
 import io.millrace.mirror.migration.MigrationException;
-import io.millrace.proto.api.v1.ImportBlocksRequest;
-import io.millrace.proto.api.v1.ImportState;
-import io.millrace.proto.api.v1.LayoutShard;
-import io.millrace.proto.api.v1.StreamLayout;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
-/** The copy of one partition into its open shard. Its offsets are those of the partition. One thread at a time. */
+/**
+ * The copy of one partition, with the partition's offsets. Methods throw {@link MigrationException} if it cannot continue. After
+ * any other failure, it must be loaded again. One thread at a time.
+ */
 final class PartitionCopy {
     private static final int BLOCK_BYTES = 256 << 10;
     private static final int REQUEST_BYTES = 1 << 20;
     private static final int MAX_BLOCKS = 1000;
     private static final long GRACE_MILLIS = Duration.ofDays(1).toMillis();
+    private static final long MIN_MARK_MILLIS = Duration.ofMinutes(1).toMillis();
 
-    private final StreamLayout stream;
-    private final LayoutShard shard;
-    private long end;
+    /**
+     * What all partitions share.
+     *
+     * @param compression the codec for topics that name none
+     * @param room limits the memory of the verification
+     */
+    record Context(
+            BatchCompression compression,
+            boolean skipsLarge,
+            Semaphore room,
+            TimeSource time,
+            Consumer<String> notices) {}
 
-    PartitionCopy(StreamLayout stream, LayoutShard shard, ImportState state) {
-        this.stream = stream;
-        this.shard = shard;
-        end = shard.getBaseOffset() + state.getEndOffset();
+    private final Context context;
+    private final CopyVerifier verifier;
+    private ShardChain chain;
+    private TopicInfo topic;
+    private int leaderEpoch;
+    private long completeMillis;
+    private boolean doubted;
+    private long bytes;
+    private long skipped;
+    private long sourceEnd = -1;
+    private long sourceEndMillis;
+    private boolean hasCaughtUp;
+
+    /** @param topic has the configs of the topic in Kafka */
+    PartitionCopy(Context context, ShardChain chain, TopicInfo topic) {
+        this.context = context;
+        this.chain = chain;
+        this.topic = topic;
+        verifier = new CopyVerifier(context.room());
+        resume();
     }
 
-    long end() {
-        return end;
-    }
-
-    /** Returns whether Kafka Streams deletes the records of a topic as soon as it has processed them. */
-    static boolean isPurged(String topic) {
-        return topic.endsWith("-repartition");
-    }
-
-    /** Lets a copy continue at the source's first offset if it has nothing yet, or if the records before it were purged. */
-    void startAt(long offset, Imports imports) {
-        if (offset > end && (end == 0 || isPurged(stream.getStreamName()))) {
-            send(request().setFirstOffset(offset - shard.getBaseOffset()), imports);
+    /** Takes over the shards as the cluster has them now, and keeps unsaved progress if they end where they did. */
+    void load(ShardChain stored, TopicInfo configs) {
+        boolean moved = stored.end() != end();
+        chain = stored;
+        topic = configs;
+        if (moved) {
+            resume();
         }
     }
 
-    /** Imports the records of a poll, and a gap up to the consumer's position. Returns the size of the blocks. */
-    long append(List<ConsumerRecord<byte[], byte[]>> records, long position, long nowMillis, Imports imports) {
+    private void resume() {
+        CopyMark mark = chain.mark();
+        // Earlier versions of the command store no marks.
+        boolean current = mark.end() == end();
+        leaderEpoch = current ? mark.leaderEpoch() : -1;
+        doubted = mark.doubted() || (!current && topic.isCompacted());
+        completeMillis = first() == end() ? context.time().wallMillis() : mark.completeMillis();
+        // They also left the size limit in effect, which is all that is known about the size of their copies.
+        bytes = current ? mark.bytes() : Math.max(mark.bytes(), topic.retentionBytes());
+        skipped = mark.skipped();
+        verifier.restartAt(Math.max(first(), current ? mark.verified() : 0));
+    }
+
+    long first() {
+        return chain.first();
+    }
+
+    long end() {
+        return chain.end();
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    long skipped() {
+        return skipped;
+    }
+
+    TopicInfo topic() {
+        return topic;
+    }
+
+    long behind() {
+        return Math.max(0, sourceEnd - end());
+    }
+
+    /** Returns the number of offsets that remain to be verified. Without {@code all}, only a doubted copy has any. */
+    long unverified(boolean all) {
+        return all || doubted ? end() - verifier.verified() : 0;
+    }
+
+    OffsetAndMetadata copyFrom() {
+        return new OffsetAndMetadata(end(), Optional.of(leaderEpoch).filter(epoch -> epoch >= 0), "");
+    }
+
+    /** The first copy goes before its verification, because it races against Kafka's retention. */
+    Optional<OffsetAndMetadata> verifyFrom(boolean all) {
+        return hasCaughtUp && (all || doubted) && verifier.position() < end()
+                ? Optional.of(new OffsetAndMetadata(verifier.position()))
+                : Optional.empty();
+    }
+
+    /** Notes Kafka's end offset, which was read at or after a time. Returns whether it has moved. */
+    boolean followEnd(long offset, long readMillis) {
+        if (offset < end()) {
+            throw truncated();
+        }
+        boolean moved = sourceEnd >= 0 && offset != sourceEnd;
+        // A busy partition may always be a little behind its latest end.
+        hasCaughtUp |= sourceEnd >= 0 && sourceEnd - end() <= (end() - first()) / 10;
+        sourceEnd = offset;
+        sourceEndMillis = readMillis;
+        verifier.endWasRead();
+        noteCompletion();
+        return moved;
+    }
+
+    MigrationException truncated() {
+        return new MigrationException("Kafka has lost records before offset " + end() + " of " + this
+                + ", which the copy has. " + MirrorStreams.KEEP_THE_COPY);
+    }
+
+    /** Deletes what Kafka has deleted. */
+    void followFirst(long offset) {
+        if (offset < first()) {
+            throw new MigrationException("The copy of " + this + " begins at offset " + first()
+                    + ", but Kafka's records begin at " + offset + ". " + MirrorStreams.KEEP_THE_COPY);
+        }
+        if (offset == first()) {
+            return;
+        }
+        if (offset > end() && end() > 0) {
+            context.notices()
+                    .accept("Kafka has deleted the offsets " + end() + " to " + (offset - 1) + " of " + this
+                            + " before they were copied. The copy now begins where Kafka does.");
+        }
+        long kept =
+                offset >= end() ? 0 : (long) ((double) bytes * (double) (end() - offset) / (double) (end() - first()));
+        leaderEpoch = offset >= end() ? -1 : leaderEpoch;
+        verifier.trimmed(offset);
+        chain.trim(offset, mark(Math.max(offset, end()), leaderEpoch, kept, skipped));
+        bytes = kept;
+    }
+
+    /** Imports records that were read from the copy's end on. Returns the size of the blocks. */
+    long append(Fetched fetched) {
+        long now = context.time().wallMillis();
+        List<Fetched.Entry> entries = fetched.entries();
+        if (topic.isCompacted()
+                && entries.size() < fetched.end() - end()
+                && now - completeMillis >= topic.deleteRetentionMillis()) {
+            // A gap may have held the tombstone of a record that has been verified already.
+            doubted = true;
+            verifier.restartAt(first());
+        }
         // Kafka deletes whole segments, so it may hold records that are older than the retention.
-        long retention = stream.getSettings().getRetentionMillis();
-        long earliest = Math.max(1, nowMillis - retention + Math.min(retention, GRACE_MILLIS));
-        ImportBlocksRequest.Builder request = request();
-        long bytes = 0;
-        int pending = 0;
+        long retention = TopicConfigs.retention(topic).toMillis();
+        long earliest = Math.max(1, now - retention + Math.min(retention, GRACE_MILLIS));
+        long before = bytes;
+        Map<Long, byte[]> blocks = new TreeMap<>();
         int next = 0;
-        while (next < records.size()) {
-            long base = records.get(next).offset();
+        while (next < entries.size()) {
+            long base = entries.get(next).offset();
+            if (entries.get(next).isTooLarge()) {
+                skip(blocks, base);
+                next++;
+                continue;
+            }
             BatchBuilder batch = new BatchBuilder(4096, false);
             long arrival = earliest;
-            for (; next < records.size(); next++) {
-                BatchRecord record = convert(records.get(next));
-                long delta = records.get(next).offset() - base;
-                if (BatchBuilder.maxSize(record) > RecordBatch.MAX_RECORDS_BYTES - REQUEST_BYTES) {
-                    throw new MigrationException("The record at offset " + (base + delta) + " of " + this
-                            + " is larger than 11 MiB, so it cannot be copied.");
-                }
+            for (; next < entries.size(); next++) {
+                BatchRecord record = entries.get(next).record();
+                long delta = entries.get(next).offset() - base;
                 if (delta > 0 && (delta >= 1 << 30 || batch.size() + BatchBuilder.maxSize(record) > BLOCK_BYTES)) {
                     break;
                 }
                 batch.add((int) delta, record);
-                arrival = Math.max(arrival, record.timestampMillis());
+                arrival = Math.max(arrival, record.timestampMillis() <= 0 ? now : record.timestampMillis());
             }
-            byte[] block = BatchBlocks.of(batch, BatchCompression.NONE, arrival);
-            if (pending > 0 && (pending + block.length > REQUEST_BYTES || request.getBlocksCount() == MAX_BLOCKS)) {
-                send(request.setToOffset(base - shard.getBaseOffset()), imports);
-                request = request();
-                pending = 0;
+            byte[] block = BatchBlocks.of(batch, topic.compression().orElse(context.compression()), arrival);
+            if (!blocks.isEmpty() && (size(blocks) + block.length > REQUEST_BYTES || blocks.size() == MAX_BLOCKS)) {
+                store(blocks, base, -1, 0);
             }
-            request.addBlocksBuilder()
-                    .setBaseOffset(base - shard.getBaseOffset())
-                    .setBlock(UnsafeByteOperations.unsafeWrap(block));
-            pending += block.length;
-            bytes += block.length;
+            blocks.put(base, block);
         }
-        send(request.setToOffset(position - shard.getBaseOffset()), imports);
-        return bytes;
+        store(blocks, fetched.end(), fetched.leaderEpoch(), 0);
+        noteCompletion();
+        return bytes - before;
     }
 
-    static BatchRecord convert(ConsumerRecord<byte[], byte[]> record) {
-        List<RecordHeader> headers = new ArrayList<>();
-        record.headers()
-                .forEach(header -> headers.add(
-                        new RecordHeader(StandardCharsets.UTF_8.encode(header.key()), wrap(header.value()))));
-        return new BatchRecord(
-                wrap(record.key()),
-                wrap(record.value()),
-                headers.isEmpty() ? RecordHeaders.NONE : RecordHeaders.of(headers),
-                record.timestamp());
+    /** Compares records that were read from {@link #verifyFrom} on. */
+    void verify(Fetched fetched) {
+        verifier.compare(fetched, chain, topic.isCompacted(), skipped > 0);
     }
 
-    private static @Nullable ByteBuffer wrap(byte @Nullable [] bytes) {
-        return bytes == null ? null : ByteBuffer.wrap(bytes);
+    /** Throws if the verification has reached the end, and has found that tombstones are missing. */
+    void conclude() {
+        verifier.conclude(Math.max(sourceEnd, end()), chain);
+        doubted &= verifier.verified() < end();
     }
 
-    private ImportBlocksRequest.Builder request() {
-        return ImportBlocksRequest.newBuilder()
-                .setStreamName(stream.getStreamName())
-                .setStreamUid(stream.getStreamUid())
-                .setShardNumber(shard.getNumber())
-                .setFromOffset(end - shard.getBaseOffset());
+    /** Returns whether a later run would verify at least this many offsets again unless the mark is saved. */
+    boolean hasUnsavedProgress(long offsets) {
+        CopyMark stored = chain.mark();
+        return verifier.verified() - stored.verified() >= offsets
+                || (topic.isCompacted()
+                        && completeMillis - stored.completeMillis()
+                                > Math.max(MIN_MARK_MILLIS, topic.deleteRetentionMillis() / 10));
     }
 
-    private void send(ImportBlocksRequest.Builder request, Imports imports) {
-        end = shard.getBaseOffset() + imports.append(request.build());
-        if (end - shard.getBaseOffset() != Math.max(request.getToOffset(), request.getFirstOffset())) {
-            throw new MillraceException(
-                    ErrorCode.OUT_OF_ORDER_SEQUENCE, "Another program has copied records into " + this + ".");
+    void save() {
+        chain.append(Map.of(), mark(end(), leaderEpoch, bytes, skipped));
+    }
+
+    /** Frees the memory of the verification. */
+    void release() {
+        verifier.restartAt(verifier.verified());
+    }
+
+    private void skip(Map<Long, byte[]> pending, long offset) {
+        String large = "The record at offset " + offset + " of " + this + " is larger than 11 MiB, so it ";
+        if (!context.skipsLarge()) {
+            store(pending, offset, -1, 0);
+            throw new MigrationException(
+                    large + "cannot be copied. To leave such records out, add --skip-large-records.");
         }
+        context.notices().accept(large + "is left out.");
+        store(pending, offset + 1, -1, 1);
+    }
+
+    private void store(Map<Long, byte[]> blocks, long to, int epoch, int leftOut) {
+        CopyMark mark = mark(to, epoch, bytes + size(blocks), skipped + leftOut);
+        chain.append(blocks, mark);
+        blocks.clear();
+        leaderEpoch = epoch;
+        bytes = mark.bytes();
+        skipped = mark.skipped();
+    }
+
+    private CopyMark mark(long to, int epoch, long size, long leftOut) {
+        return new CopyMark(to, epoch, verifier.verified(), completeMillis, doubted, size, leftOut);
+    }
+
+    private void noteCompletion() {
+        if (sourceEnd >= 0 && end() >= sourceEnd) {
+            hasCaughtUp = true;
+            completeMillis = sourceEndMillis;
+        }
+    }
+
+    private static long size(Map<Long, byte[]> blocks) {
+        return blocks.values().stream().mapToLong(block -> block.length).sum();
     }
 
     @Override
     public String toString() {
-        return "partition " + shard.getPartition() + " of topic " + stream.getStreamName();
+        return chain.toString();
     }
 }

@@ -2,9 +2,12 @@ package io.millrace.mirror.kinesis;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
+import io.millrace.client.EncryptionClient;
 import io.millrace.client.MillraceClient;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.HashKey;
 import io.millrace.common.id.ShardId;
+import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.common.record.BlockEncoder;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.mirror.ClusterCalls;
@@ -14,6 +17,7 @@ import io.millrace.mirror.kinesis.SourceCursor.SourceRecord;
 import io.millrace.mirror.migration.Finding;
 import io.millrace.mirror.migration.Migration;
 import io.millrace.mirror.migration.MigrationException;
+import io.millrace.mirror.migration.Names;
 import io.millrace.mirror.migration.Progress;
 import io.millrace.proto.api.v1.DescribeLayoutRequest;
 import io.millrace.proto.api.v1.FollowSourceRequest;
@@ -26,18 +30,19 @@ import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
 import io.millrace.proto.api.v1.MirroredSettings;
 import io.millrace.proto.api.v1.PromoteStreamRequest;
 import io.millrace.proto.api.v1.StreamLayout;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.LongConsumer;
+import java.util.function.Consumer;
 
 /**
  * Copies one Kinesis stream. Each record takes one offset, and each import stores the source's sequence number of its last
@@ -48,6 +53,10 @@ public final class KinesisMigration implements Migration {
     private static final String OWNER = "millrace migrate";
     private static final Duration IDLE_PAUSE = Duration.ofMillis(100);
     private static final Duration EXPIRY_MARGIN = Duration.ofHours(1);
+
+    /** Until its promotion, the copy keeps records this much longer, in case the source's retention is raised during a pause. */
+    private static final Duration EXTRA_RETENTION = Duration.ofDays(1);
+
     private static final int MAX_BLOCK_RECORDS = 500;
     private static final int MAX_BLOCK_BYTES = 512 * 1024;
 
@@ -57,11 +66,19 @@ public final class KinesisMigration implements Migration {
     private final Imports imports;
     private final Source source;
     private final Map<Integer, SourceCursor> cursors = new HashMap<>();
-    private SortedMap<Integer, ImportState> states = new TreeMap<>();
+    private Map<Integer, ImportState> states = new TreeMap<>();
     private List<LayoutShard> shards = List.of();
     private StreamLayout layout = StreamLayout.getDefaultInstance();
     private List<KclLeases> leases = List.of();
-    private boolean applicationsStopped;
+    private final Map<Integer, ShardComparison> comparisons = new HashMap<>();
+
+    /** The shards that were polled since their last comparison. The two take turns, because they share the read rate. */
+    private final Set<Integer> polled = new HashSet<>();
+
+    private List<String> runningApplications;
+    private Duration retention = Duration.ZERO;
+    private boolean verifies;
+    private boolean storesVerification;
     private long records;
     private long bytes;
 
@@ -71,6 +88,8 @@ public final class KinesisMigration implements Migration {
      * @param bytesPerSecond the read rate for each shard
      * @param leaseTables the lease tables of the KCL applications that move with the stream
      * @param storeLeases stores a table, given its name and its items as {@code aws dynamodb scan} prints them
+     * @param keyId the master key of the copy; if it is empty, the copy of an encrypted stream gets the default key
+     * @param notices receives sentences for the user
      */
     public record Settings(
             String stream,
@@ -78,7 +97,9 @@ public final class KinesisMigration implements Migration {
             AwsService dynamo,
             double bytesPerSecond,
             List<String> leaseTables,
-            BiConsumer<String, String> storeLeases) {}
+            BiConsumer<String, String> storeLeases,
+            String keyId,
+            Consumer<String> notices) {}
 
     public KinesisMigration(Settings settings, MillraceClient client) {
         this.settings = settings;
@@ -90,8 +111,9 @@ public final class KinesisMigration implements Migration {
                 settings.stream(),
                 settings.bytesPerSecond(),
                 client.environment().time(),
-                calls::pause);
-        applicationsStopped = settings.leaseTables().isEmpty();
+                calls::pause,
+                new HashMap<>());
+        runningApplications = settings.leaseTables();
     }
 
     @Override
@@ -101,14 +123,31 @@ public final class KinesisMigration implements Migration {
                 "The stream " + settings.stream() + " has " + listShards().size() + " shards, including closed ones."));
         findings.add(Finding.warning(
                 "Sequence numbers change. Tags, the capacity mode, policies and registered consumers are not copied."));
-        if (summary().path("EncryptionType").asText().equals("KMS")) {
-            findings.add(Finding.error(
-                    "The stream is encrypted at the source, and the migration of encrypted streams is not supported."));
+        String key = keyId(summary());
+        if (!key.isEmpty()) {
+            findings.add(Finding.note("A new copy is encrypted with this cluster's master key " + key
+                    + ". Reading an encrypted source needs kms:Decrypt."));
         }
-        scanLeases()
-                .forEach(table -> findings.add(
-                        Finding.note("The checkpoints of " + table.table() + " are translated at the promotion.")));
+        for (KclLeases table : scanLeases()) {
+            findings.add(Finding.note("The checkpoints of " + table.table() + " are translated at the promotion."));
+            if (!table.checkpointsIn(calls).isEmpty()) {
+                findings.add(Finding.warning(occupied(table)));
+            }
+        }
         return findings;
+    }
+
+    private static String occupied(KclLeases table) {
+        return "This cluster already has a lease table " + table.table()
+                + ", whose checkpoints could make the application skip records."
+                + " If it is left from a rehearsal, remove it with DeleteTable at Millrace's endpoint before the promotion.";
+    }
+
+    private String keyId(JsonNode summary) {
+        return settings.keyId().isEmpty()
+                        && summary.path("EncryptionType").asText().equals("KMS")
+                ? EncryptionClient.DEFAULT_KEY_ID
+                : settings.keyId();
     }
 
     private JsonNode summary() {
@@ -157,13 +196,20 @@ public final class KinesisMigration implements Migration {
     }
 
     @Override
-    public void prepare() {
+    public void prepare(boolean verify) {
+        verifies = verify;
+        storesVerification = client.admin().clusterStatus().featureLevel() >= FeatureLevels.VERIFIED_POSITIONS;
         follow();
     }
 
     /** Takes the next step toward the source's shards. */
     private void follow() {
+        follow(EXTRA_RETENTION);
+    }
+
+    private void follow(Duration extraRetention) {
         JsonNode summary = summary();
+        retention = Duration.ofHours(summary.path("RetentionPeriodHours").asLong());
         shards = listShards();
         FollowSourceRequest.Builder request = FollowSourceRequest.newBuilder()
                 .setStreamName(settings.stream())
@@ -172,24 +218,32 @@ public final class KinesisMigration implements Migration {
                         .setOrigin(summary.path("StreamARN").asText() + "@"
                                 + summary.path("StreamCreationTimestamp").asLong()))
                 .setSettings(MirroredSettings.newBuilder()
-                        .setRetentionMillis(Duration.ofHours(
-                                        summary.path("RetentionPeriodHours").asLong())
-                                .toMillis())
+                        .setRetentionMillis(retention.plus(extraRetention).toMillis())
+                        .setEncryptionKeyId(keyId(summary))
                         .setMaxRecordSizeKib(summary.path("MaxRecordSizeInKiB").asInt(1024)))
                 .addAllShards(shards);
         for (LayoutShard shard : shards) {
             SourceCursor cursor = cursors.get(shard.getNumber());
-            if (shard.getClosed() && (state(shard.getNumber()).getClosed() || (cursor != null && cursor.hasEnded()))) {
+            // A closed shard cannot store how far it is verified, so it stays open until it is.
+            if (shard.getClosed()
+                    && (state(shard.getNumber()).getClosed()
+                            || (cursor != null && cursor.hasEnded() && unverified(shard.getNumber()) == 0))) {
+                save(shard.getNumber());
                 request.addCopiedShards(shard.getNumber());
             }
         }
         layout = calls.call(MirrorStreamServiceGrpc.getFollowSourceMethod(), request.build());
         awaitReady();
+        if (!keyId(summary).isEmpty()
+                && layout.getSettings().getEncryptionKeyId().isEmpty()) {
+            throw new MigrationException("The copy must be encrypted, but is not. Run 'millrace stream encrypt "
+                    + settings.stream() + "', and then this command again.");
+        }
         states = imports.describe(settings.stream(), layout.getStreamUid());
         states.forEach((number, state) -> {
             if (!state.getClosed() && shards.stream().noneMatch(shard -> shard.getNumber() == number)) {
                 throw new MigrationException("The shard " + id(number)
-                        + " expired at the source before it was copied to its end. Delete the copy and start again.");
+                        + " expired at the source before it was copied to its end. " + MirrorStreams.KEEP_THE_COPY);
             }
         });
     }
@@ -213,10 +267,15 @@ public final class KinesisMigration implements Migration {
     public Progress copy() {
         boolean read = false;
         boolean ended = false;
+        List<String> active = new ArrayList<>();
         for (int number : openShards()) {
             if (cursor(number).isDue()) {
                 read = true;
+                long before = records;
                 copyPage(number);
+                if (records > before) {
+                    active.add(id(number));
+                }
                 ended |= cursor(number).hasEnded();
             }
         }
@@ -230,7 +289,10 @@ public final class KinesisMigration implements Migration {
                 records,
                 bytes,
                 behind == 0 ? "" : behind + (behind == 1 ? " shard" : " shards"),
-                applicationsStopped ? "" : "a KCL application may still be running at the source");
+                runningApplications.isEmpty()
+                        ? ""
+                        : Names.some("KCL application", runningApplications) + " may still be running at the source",
+                Names.some("shard", active));
     }
 
     private List<Integer> openShards() {
@@ -241,9 +303,62 @@ public final class KinesisMigration implements Migration {
     }
 
     private SourceCursor cursor(int number) {
-        return cursors.computeIfAbsent(
+        return cursors.computeIfAbsent(number, key -> new SourceCursor(source, id(number), copied(number)));
+    }
+
+    private String copied(int number) {
+        return ShardMark.parse(state(number).getSourcePosition()).copied();
+    }
+
+    private LayoutShard copyOf(int number) {
+        return layout.getShardsList().stream()
+                .filter(shard -> shard.getNumber() == number)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private ShardComparison comparison(int number) {
+        return comparisons.computeIfAbsent(
                 number,
-                key -> new SourceCursor(source, id(number), state(number).getSourcePosition()));
+                key -> new ShardComparison(
+                        source,
+                        calls,
+                        copyOf(number),
+                        ShardMark.parse(state(number).getSourcePosition())));
+    }
+
+    private long unverified(int number) {
+        return verifies && state(number).getEndOffset() > 0
+                ? state(number).getEndOffset() - comparison(number).offset()
+                : 0;
+    }
+
+    private String position(int number, String copied) {
+        return storesVerification ? comparison(number).mark(copied).format() : copied;
+    }
+
+    /** Stores how far an open shard is verified, unless an import has done so. */
+    private void save(int number) {
+        ImportState state = state(number);
+        if (!state.getClosed() && !position(number, copied(number)).equals(state.getSourcePosition())) {
+            ImportBlocksRequest request = request(number, copied(number)).build();
+            if (imports.append(request) == state.getEndOffset()) {
+                states.put(
+                        number,
+                        state.toBuilder()
+                                .setSourcePosition(request.getSourcePosition())
+                                .build());
+            }
+        }
+    }
+
+    private ImportBlocksRequest.Builder request(int number, String copied) {
+        return ImportBlocksRequest.newBuilder()
+                .setStreamName(settings.stream())
+                .setStreamUid(layout.getStreamUid())
+                .setShardNumber(number)
+                .setFromOffset(state(number).getEndOffset())
+                .setSourcePosition(position(number, copied));
     }
 
     private long shardsBehind() {
@@ -259,8 +374,15 @@ public final class KinesisMigration implements Migration {
     private void copyPage(int number) {
         SourceCursor cursor = cursor(number);
         List<SourceRecord> page = cursor.next();
+        polled.add(number);
         if (page.isEmpty()) {
             return;
+        }
+        if (cursor.takeJump()) {
+            settings.notices()
+                    .accept(
+                            "The last copied record of " + id(number)
+                                    + " has expired at the source, and later ones may have too. The copy continues with the oldest record that the source has.");
         }
         // Unless the import is confirmed, the next cursor starts from what the copy is known to have.
         cursors.remove(number);
@@ -279,12 +401,8 @@ public final class KinesisMigration implements Migration {
     /** A block has one arrival time, so each new time begins a block. */
     private ImportBlocksRequest request(int number, List<SourceRecord> page) {
         long from = state(number).getEndOffset();
-        ImportBlocksRequest.Builder request = ImportBlocksRequest.newBuilder()
-                .setStreamName(settings.stream())
-                .setStreamUid(layout.getStreamUid())
-                .setShardNumber(number)
-                .setFromOffset(from)
-                .setSourcePosition(page.get(page.size() - 1).sequenceNumber());
+        ImportBlocksRequest.Builder request =
+                request(number, page.get(page.size() - 1).sequenceNumber());
         int next = 0;
         while (next < page.size()) {
             long arrival = page.get(next).arrivalMillis();
@@ -304,11 +422,15 @@ public final class KinesisMigration implements Migration {
     }
 
     @Override
-    public void synchronize() {
+    public void synchronize(boolean last) {
+        openShards().forEach(this::save);
         follow();
         List<KclLeases> current = scanLeases();
         // A running worker renews its leases every few seconds.
-        applicationsStopped = current.equals(leases);
+        runningApplications = current.stream()
+                .filter(table -> !leases.contains(table))
+                .map(KclLeases::table)
+                .toList();
         leases = current;
     }
 
@@ -319,25 +441,48 @@ public final class KinesisMigration implements Migration {
     }
 
     @Override
-    public String verify(LongConsumer progress) {
-        long compared = 0;
+    public long verify() {
+        long expiring = source.time().wallMillis() - retention.toMillis() + EXPIRY_MARGIN.toMillis();
+        long remaining = 0;
+        boolean ended = false;
         for (LayoutShard shard : shards) {
-            String last = state(shard.getNumber()).getSourcePosition();
-            if (!last.isEmpty()) {
-                long since = source.time().wallMillis()
-                        - layout.getSettings().getRetentionMillis()
-                        + EXPIRY_MARGIN.toMillis();
-                compared += ShardComparison.compare(source, client, id(shard.getNumber()), last, since);
-                progress.accept(compared);
+            int number = shard.getNumber();
+            if (unverified(number) > 0
+                    && comparison(number).isDue()
+                    && (state(number).getClosed()
+                            || cursor(number).hasEnded()
+                            || (cursor(number).isCaughtUp() && polled.remove(number)))) {
+                comparison(number).step(state(number), expiring);
+                ended |= shard.getClosed() && unverified(number) == 0;
             }
+            remaining += unverified(number);
         }
-        return "The partition keys, data and order of " + compared + " records are equal to the source's.";
+        if (ended) {
+            follow();
+        }
+        return remaining;
     }
 
     @Override
-    public boolean promote() {
-        Map<String, String> translated = new TreeMap<>();
-        leases.forEach(table -> translated.put(table.table(), table.translated(this::translate)));
+    public List<String> problems() {
+        return List.of();
+    }
+
+    @Override
+    public Optional<List<String>> promote() {
+        List<KclLeases> translated =
+                leases.stream().map(table -> table.translated(this::translate)).toList();
+        for (KclLeases table : translated) {
+            if (!table.checkpoints()
+                    .entrySet()
+                    .containsAll(table.checkpointsIn(calls).entrySet())) {
+                throw new MigrationException(occupied(table));
+            }
+        }
+        shards.stream()
+                .map(LayoutShard::getNumber)
+                .filter(states::containsKey)
+                .forEach(number -> comparison(number).requireBeginning(state(number)));
         long before = records;
         for (int number : openShards()) {
             if (!cursor(number).hasEnded()) {
@@ -345,10 +490,14 @@ public final class KinesisMigration implements Migration {
             }
         }
         follow();
-        if (records != before || shardsBehind() > 0 || !scanLeases().equals(leases)) {
-            return false;
+        if (records != before
+                || shardsBehind() > 0
+                || verify() > 0
+                || !scanLeases().equals(leases)) {
+            return Optional.empty();
         }
-        translated.forEach(settings.storeLeases());
+        translated.forEach(table -> settings.storeLeases().accept(table.table(), table.export()));
+        follow(Duration.ZERO);
         var unused = calls.call(
                 MirrorStreamServiceGrpc.getPromoteStreamMethod(),
                 PromoteStreamRequest.newBuilder()
@@ -358,37 +507,51 @@ public final class KinesisMigration implements Migration {
                         .build());
         layout = StreamLayout.getDefaultInstance();
         awaitReady();
-        return true;
+        return Optional.of(List.of(
+                verifies
+                        ? "Verified the partition keys, data and order of the records."
+                        : "The records were not compared."));
     }
 
-    /** Counts the source's records between a checkpoint and the end of the copy. */
+    /**
+     * Counts the source's records between a checkpoint and the end of the copy. An application whose checkpoint has expired thus
+     * continues with the oldest record of the source, as it would there.
+     */
     private String translate(String shardId, String checkpoint) {
         int number = number(shardId);
-        ImportState state = state(number);
-        BigInteger last = new BigInteger(state.getSourcePosition().isEmpty() ? "-1" : state.getSourcePosition());
-        BigInteger position = new BigInteger(checkpoint);
-        if (position.compareTo(last) > 0) {
-            throw new MigrationException("The checkpoint " + checkpoint + " of " + shardId
-                    + " is not in the copy. Stop the application, check that it reads this stream, and try again.");
+        if (shards.stream().noneMatch(shard -> shard.getNumber() == number)) {
+            if (shards.stream().noneMatch(shard -> shard.getNumber() > number)) {
+                throw foreign(shardId, checkpoint);
+            }
+            return "SHARD_END";
         }
-        long offset = state.getEndOffset() - 1;
+        String last = copied(number);
+        long offset = state(number).getEndOffset() - 1;
         SourceCursor cursor = new SourceCursor(source, shardId, checkpoint);
-        while (position.compareTo(last) < 0 && !cursor.isCaughtUp()) {
+        for (String position = checkpoint; SourceCursor.isAfter(last, position) && !cursor.isCaughtUp(); ) {
             for (SourceRecord later : cursor.next()) {
-                position = new BigInteger(later.sequenceNumber());
-                offset -= position.compareTo(last) <= 0 ? 1 : 0;
+                position = later.sequenceNumber();
+                offset -= SourceCursor.isAfter(position, last) ? 0 : 1;
             }
         }
-        if (position.compareTo(last) < 0 || offset < 0) {
-            throw new MigrationException("The checkpoint " + checkpoint + " of " + shardId
-                    + " cannot be found in the copy. Let the application catch up, and try again.");
+        if (cursor.takeJump() || SourceCursor.isAfter(checkpoint, last)) {
+            if (SourceCursor.oldest(source, shardId)
+                    .filter(oldest -> !SourceCursor.isAfter(oldest.sequenceNumber(), checkpoint))
+                    .isPresent()) {
+                throw foreign(shardId, checkpoint);
+            }
+            settings.notices()
+                    .accept("The record of the checkpoint " + checkpoint + " of " + shardId
+                            + " has expired, so its application continues with the next record that the source has.");
         }
-        long epoch = layout.getShardsList().stream()
-                .filter(shard -> shard.getNumber() == number)
-                .findFirst()
-                .orElseThrow()
-                .getEpochSeconds();
-        return new SequenceNumber(epoch, number, offset).toString();
+        return offset < 0
+                ? "TRIM_HORIZON"
+                : new SequenceNumber(copyOf(number).getEpochSeconds(), number, offset).toString();
+    }
+
+    private static MigrationException foreign(String shardId, String checkpoint) {
+        return new MigrationException("The checkpoint " + checkpoint + " of " + shardId
+                + " is not in the copy. Stop the application, check that it reads this stream, and try again.");
     }
 
     @Override

@@ -1,82 +1,124 @@
 package io.millrace.mirror.kinesis;
 
-import com.google.common.hash.Hasher;
-import com.google.common.hash.Hashing;
-import io.millrace.client.MillraceClient;
-import io.millrace.client.RecordsPage;
-import io.millrace.client.StartPosition;
-import io.millrace.common.error.MillraceException;
+import io.millrace.common.id.ShardId;
+import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.mirror.ClusterCalls;
+import io.millrace.mirror.ShardRecords;
 import io.millrace.mirror.kinesis.SourceCursor.Source;
 import io.millrace.mirror.kinesis.SourceCursor.SourceRecord;
 import io.millrace.mirror.migration.MigrationException;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.Optional;
+import io.millrace.proto.api.v1.ImportState;
+import io.millrace.proto.api.v1.LayoutShard;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Compares the partition keys, data and order of the records in a shard with those in its copy. */
+/** Reads a shard a second time, and compares the partition keys, data and order of its records with the copy's. One thread. */
 final class ShardComparison {
+    private final Source source;
+    private final ClusterCalls calls;
+    private final LayoutShard shard;
+    private final String id;
+    private @Nullable SourceCursor cursor;
+    private long offset;
+    private String last;
 
-    private final Hasher hash = Hashing.sha256().newHasher();
-    private long count;
+    /** Whether the copy's next records may have expired at the source, because the reading did not begin at a known record. */
+    private boolean seeking;
 
-    private ShardComparison() {}
+    ShardComparison(Source source, ClusterCalls calls, LayoutShard shard, ShardMark mark) {
+        this.source = source;
+        this.calls = calls;
+        this.shard = shard;
+        id = new ShardId(shard.getNumber()).toString();
+        offset = mark.verifiedOffset();
+        last = mark.verified();
+        seeking = last.isEmpty();
+    }
+
+    /** Returns the offset up to which the copy is verified. */
+    long offset() {
+        return offset;
+    }
+
+    /** Returns whether a step would not have to wait for the source's read limit. */
+    boolean isDue() {
+        return cursor == null ? source.debtNanos(id) <= 0 : cursor.isDue();
+    }
+
+    ShardMark mark(String copied) {
+        return new ShardMark(copied, offset, last);
+    }
 
     /**
-     * Returns the number of records that were compared.
+     * Compares one page of the source.
      *
-     * @param last the source's sequence number of the last record in the copy
-     * @param sinceMillis older records are left out, because either side may delete them meanwhile
+     * @param expiringMillis the source may delete records that arrived before this time while they are read
+     * @throws MigrationException if they differ
      */
-    static long compare(Source source, MillraceClient client, String shardId, String last, long sinceMillis) {
-        ShardComparison original = new ShardComparison();
-        SourceCursor cursor = new SourceCursor(source, shardId, "");
-        long arrival = 0;
-        boolean done = false;
-        while (!done && !cursor.isCaughtUp()) {
-            for (SourceRecord next : cursor.next()) {
-                arrival = Math.max(arrival, next.arrivalMillis());
-                if (!done && arrival >= sinceMillis) {
-                    original.add(next.partitionKey(), next.data());
+    void step(ImportState state, long expiringMillis) {
+        String copied = ShardMark.parse(state.getSourcePosition()).copied();
+        SourceCursor reading = cursor == null ? new SourceCursor(source, id, last) : cursor;
+        // The cursor is kept only if all of its page was compared.
+        cursor = null;
+        List<SourceRecord> page = reading.next();
+        seeking |= reading.takeJump();
+        ShardRecords copy = new ShardRecords(
+                calls, source.stream(), shard, Math.max(offset, state.getFirstOffset()), state.getEndOffset());
+        List<SourceRecord> covered = page.stream()
+                .filter(original -> !SourceCursor.isAfter(original.sequenceNumber(), copied))
+                .toList();
+        covered.forEach(original -> find(original, copy, expiringMillis));
+        if (covered.size() < page.size() || reading.isCaughtUp() || last.equals(copied)) {
+            for (ShardRecords.Entry rest = copy.next(); rest != null; rest = copy.next()) {
+                if (!seeking && rest.arrivalMillis() >= expiringMillis) {
+                    throw differs("The record at offset " + rest.offset(), "exists only in the copy");
                 }
-                done |= next.sequenceNumber().equals(last);
             }
+            offset = state.getEndOffset();
+            last = copied;
         }
-        ShardComparison copy = ofCopy(source, client, shardId, sinceMillis);
-        if (!original.hash.hash().equals(copy.hash.hash())) {
-            throw new MigrationException("The copy of " + shardId + " differs from the source: it has " + copy.count
-                    + " records, and the source has " + original.count + ". Delete the copy and start again.");
-        }
-        return copy.count;
+        cursor = covered.size() == page.size() && !reading.hasEnded() ? reading : null;
     }
 
-    private static ShardComparison ofCopy(Source source, MillraceClient client, String shardId, long sinceMillis) {
-        ShardComparison copy = new ShardComparison();
-        Optional<String> iterator = Optional.of(
-                client.getShardIterator(source.stream(), shardId, StartPosition.at(Instant.ofEpochMilli(sinceMillis))));
-        while (iterator.isPresent()) {
-            try {
-                RecordsPage page = client.getRecords(iterator.get(), 10_000, Duration.ZERO);
-                page.records().forEach(stored -> copy.add(stored.partitionKey(), stored.data()));
-                iterator = page.records().isEmpty() && page.millisBehindLatest() == 0
-                        ? Optional.empty()
-                        : page.nextShardIterator();
-            } catch (MillraceException e) {
-                if (!ClusterCalls.isTransient(e)) {
-                    throw e;
-                }
-                source.pause().accept(Duration.ofSeconds(1));
+    private void find(SourceRecord original, ShardRecords copy, long expiringMillis) {
+        ByteBuffer data = ByteBuffer.wrap(original.data());
+        for (ShardRecords.Entry next = copy.next(); next != null; next = copy.next()) {
+            boolean expiring = next.arrivalMillis() < expiringMillis;
+            if (next.stored().data().equals(data)
+                    && next.stored().partitionKey().equals(original.partitionKey())
+                    && !(expiring && next.arrivalMillis() < original.arrivalMillis())) {
+                offset = next.offset() + 1;
+                last = original.sequenceNumber();
+                seeking = false;
+                return;
+            }
+            if (!seeking && !expiring) {
+                break;
             }
         }
-        return copy;
+        throw differs("The record " + original.sequenceNumber(), "is missing or different in the copy");
     }
 
-    private void add(String key, byte[] data) {
-        hash.putInt(key.length())
-                .putString(key, StandardCharsets.UTF_8)
-                .putInt(data.length)
-                .putBytes(data);
-        count++;
+    /** Throws if the copy's own retention has deleted records that the source still has. */
+    void requireBeginning(ImportState state) {
+        if (state.getFirstOffset() == 0) {
+            return;
+        }
+        ShardRecords.Entry first =
+                new ShardRecords(calls, source.stream(), shard, state.getFirstOffset(), state.getEndOffset()).peek();
+        SourceCursor.oldest(source, id)
+                .filter(oldest -> !SourceCursor.isAfter(
+                        oldest.sequenceNumber(),
+                        ShardMark.parse(state.getSourcePosition()).copied()))
+                .filter(oldest -> first == null || oldest.arrivalMillis() < first.arrivalMillis())
+                .ifPresent(oldest -> {
+                    throw differs(
+                            "The record " + oldest.sequenceNumber(), "has expired in the copy, but not at the source");
+                });
+    }
+
+    private MigrationException differs(String record, String how) {
+        return new MigrationException(record + " of " + id + " " + how + ". " + MirrorStreams.KEEP_THE_COPY);
     }
 }

@@ -4,12 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.mirror.migration.MigrationException;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Reads one shard of the source, at most once per second and at a limited rate. One thread. */
@@ -26,12 +27,28 @@ final class SourceCursor {
     private String iterator = "";
     private int limit = FIRST_LIMIT;
     private long dueNanos;
+    private boolean jumped;
     private boolean ended;
     private boolean caughtUp;
 
-    /** @param bytesPerSecond the read rate for each shard */
+    /**
+     * The stream that is read.
+     *
+     * @param bytesPerSecond the read rate for each shard, which all its cursors share
+     * @param paidNanos by shard, the time at which that rate has paid for all reads so far
+     */
     record Source(
-            AwsService kinesis, String stream, double bytesPerSecond, TimeSource time, Consumer<Duration> pause) {}
+            AwsService kinesis,
+            String stream,
+            double bytesPerSecond,
+            TimeSource time,
+            Consumer<Duration> pause,
+            Map<String, Long> paidNanos) {
+        long debtNanos(String shardId) {
+            long now = time.monotonicNanos();
+            return paidNanos.getOrDefault(shardId, now) - now;
+        }
+    }
 
     /** A record as Kinesis stores it, so a KPL aggregate is one. */
     record SourceRecord(String sequenceNumber, String partitionKey, String base64, long arrivalMillis) {
@@ -40,7 +57,7 @@ final class SourceCursor {
         }
     }
 
-    /** @param last the record after which to read, which must still exist; empty for the oldest record */
+    /** @param last the record after which to read; empty for the oldest record */
     SourceCursor(Source source, String shardId, String last) {
         this.source = source;
         this.shardId = shardId;
@@ -48,8 +65,33 @@ final class SourceCursor {
         dueNanos = source.time().monotonicNanos();
     }
 
+    /** Returns whether a sequence number follows another, which is empty for the beginning of the shard. */
+    static boolean isAfter(String number, String other) {
+        return !number.isEmpty() && (other.isEmpty() || new BigInteger(number).compareTo(new BigInteger(other)) > 0);
+    }
+
+    static Optional<SourceRecord> oldest(Source source, String shardId) {
+        SourceCursor cursor = new SourceCursor(source, shardId, "");
+        List<SourceRecord> page = List.of();
+        while (page.isEmpty() && !cursor.isCaughtUp()) {
+            page = cursor.next();
+        }
+        return page.stream().findFirst();
+    }
+
     boolean isDue() {
-        return !ended && source.time().monotonicNanos() - dueNanos >= 0;
+        return !ended && waitNanos() <= 0;
+    }
+
+    /** Returns, once, that the source no longer has the record after which the cursor should have continued. */
+    boolean takeJump() {
+        boolean result = jumped;
+        jumped = false;
+        return result;
+    }
+
+    private long waitNanos() {
+        return Math.max(dueNanos - source.time().monotonicNanos(), source.debtNanos(shardId));
     }
 
     /** Returns whether the shard is closed and all its records have been read. */
@@ -63,7 +105,7 @@ final class SourceCursor {
 
     /** Waits until the next read is due, and returns its records. */
     List<SourceRecord> next() {
-        long wait = dueNanos - source.time().monotonicNanos();
+        long wait = waitNanos();
         if (wait > 0) {
             source.pause().accept(Duration.ofNanos(wait));
         }
@@ -77,11 +119,10 @@ final class SourceCursor {
                     stored.path("Data").asText(),
                     Math.round(stored.path("ApproximateArrivalTimestamp").asDouble() * 1000));
             bytes += next.partitionKey().length() + next.base64().length() * 3L / 4;
-            if (!mustFindLast) {
+            if (!mustFindLast || !next.sequenceNumber().equals(last)) {
+                jumped |= mustFindLast;
                 records.add(next);
                 last = next.sequenceNumber();
-            } else if (!next.sequenceNumber().equals(last)) {
-                throw expired();
             }
             mustFindLast = false;
         }
@@ -90,16 +131,15 @@ final class SourceCursor {
                 ? page.get("NextShardIterator").asText()
                 : "";
         ended = iterator.isEmpty();
-        if (ended && mustFindLast) {
-            throw expired();
-        }
         caughtUp = ended || (count < limit && page.path("MillisBehindLatest").asLong() == 0);
+        jumped |= caughtUp && mustFindLast;
         if (count > 0) {
             // One large response would use up the shard's read limit for several seconds, and stall the applications.
             limit = (int) Math.max(2, Math.min(MAX_RECORDS, source.bytesPerSecond() * count / Math.max(1, bytes)));
         }
-        dueNanos =
-                source.time().monotonicNanos() + (long) (Math.max(1, bytes / source.bytesPerSecond()) * SECOND_NANOS);
+        long now = source.time().monotonicNanos();
+        dueNanos = now + SECOND_NANOS;
+        source.paidNanos().put(shardId, now + (long) (bytes / source.bytesPerSecond() * SECOND_NANOS));
         return records;
     }
 
@@ -136,11 +176,5 @@ final class SourceCursor {
 
     private JsonNode records() {
         return source.kinesis().call("GetRecords", Map.of("ShardIterator", iterator, "Limit", limit));
-    }
-
-    private MigrationException expired() {
-        return new MigrationException("The record " + last + " of " + shardId
-                + " has expired at the source, so later ones may have expired too. "
-                + "If it is a checkpoint, let its application catch up. Otherwise, delete the copy and start again.");
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.mirror.migration;
 
+import java.util.List;
+
 /**
  * A result of the check that precedes a migration.
  *
@@ -14,6 +16,17 @@ public record Finding(Kind kind, String text) {
         WARNING,
         /** The migration does not start. */
         ERROR
+    }
+
+    /** Throws a {@link MigrationException} with the errors among the findings, if there are any. */
+    public static void requireNoError(List<Finding> findings) {
+        List<String> errors = findings.stream()
+                .filter(finding -> finding.kind() == Kind.ERROR)
+                .map(Finding::text)
+                .toList();
+        if (!errors.isEmpty()) {
+            throw new MigrationException(String.join("\n", errors));
+        }
     }
 
     public static Finding note(String text) {

@@ -2,42 +2,48 @@ package io.millrace.mirror.migration;
 
 import io.millrace.common.error.MillraceException;
 import java.util.List;
-import java.util.function.LongConsumer;
+import java.util.Optional;
 
 /**
  * The copy of one source into a cluster. It keeps no state outside the two, so a new instance continues where a killed one
  * stopped. One thread calls its methods, in the order of their declaration.
  *
  * <p>A method throws {@link MigrationException} if the migration cannot continue. After a transient
- * {@link MillraceException}, the same method is called again.
+ * {@link MillraceException}, the run continues with {@link #copy}, unless it is not prepared yet.
  */
 public interface Migration extends AutoCloseable {
     /** Lists what would be copied and what would not carry over. It changes nothing. */
     List<Finding> check();
 
-    /** Creates what is missing at the destination, and finds out where to continue. */
-    void prepare();
+    /**
+     * Does what precedes the copying.
+     *
+     * @param verify whether all records are compared with the source
+     */
+    void prepare(boolean verify);
 
-    /** Copies for about a second at most, and waits for a moment if there is nothing to copy. */
+    /** Copies for a few seconds at most, and waits for a moment if there is nothing to do. */
     Progress copy();
 
-    /** Stores the positions of the source's consumers, and whatever else is copied only now and then. */
-    void synchronize();
+    /** Compares more of the copy with the source, for a few seconds at most. Returns the number of offsets that remain. */
+    long verify();
 
     /**
-     * Compares the copy with the source, and returns a sentence that says what was compared.
+     * Stores the positions of the source's consumers, and whatever else is copied only now and then.
      *
-     * @param progress receives the number of records that have been compared so far
-     * @throws MigrationException if they differ
+     * @param last whether the run ends afterward
      */
-    String verify(LongConsumer progress);
+    void synchronize(boolean last);
+
+    /** Returns why parts of the source are not being copied, while the others continue. Each prevents a promotion. */
+    List<String> problems();
 
     /**
      * Stores the final positions and makes the streams writable.
      *
-     * @return false, with nothing promoted, if the source has changed since the last {@link #copy}
+     * @return sentences that say what was verified and copied; empty, with nothing promoted, if the source has changed
      */
-    boolean promote();
+    Optional<List<String>> promote();
 
     @Override
     void close();

@@ -167,6 +167,9 @@ public final class FeatureLevels {
     /** Mirror streams take their shards from a source, and can be promoted and demoted. */
     public static final int MIRROR_STREAMS = 7;
 
+    /** The copy of a Kinesis shard remembers how far it is verified, in a form that earlier commands cannot read. */
+    public static final int VERIFIED_POSITIONS = 8;
+
     /** The cleaner compacts streams, and keys can be erased. */
     public static final int COMPACTION = 7;
 
