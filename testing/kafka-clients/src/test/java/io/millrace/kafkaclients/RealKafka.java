@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 
 /** One broker of Apache Kafka in its own JVM. */
@@ -62,7 +63,33 @@ record RealKafka(Program broker, int port) implements AutoCloseable {
                 """.formatted(port, port + 1, port + 2, PlainLoginModule.class.getName(), keys));
     }
 
-    private static RealKafka start(Path directory, int port, String moreSettings) throws IOException {
+    /** Starts one with a cleaner and ACLs, whose {@link #saslPort} accepts alice's password, and tokens that the given keys have signed. */
+    static RealKafka startWithTokens(Path directory, Path keys) throws IOException {
+        int port = TestPorts.row(3);
+        return start(
+                directory,
+                port,
+                """
+                listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d,SASL://127.0.0.1:%3$d
+                listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL:SASL_PLAINTEXT
+                sasl.enabled.mechanisms=PLAIN,OAUTHBEARER
+                listener.name.sasl.plain.sasl.jaas.config=%4$s.plain.PlainLoginModule required user_alice="secret";
+                listener.name.sasl.oauthbearer.sasl.jaas.config=%4$s.oauthbearer.OAuthBearerLoginModule required;
+                listener.name.sasl.oauthbearer.sasl.server.callback.handler.class=%4$s.oauthbearer.OAuthBearerValidatorCallbackHandler
+                sasl.oauthbearer.jwks.endpoint.url=file:%5$s
+                sasl.oauthbearer.expected.audience=kafka
+                sasl.oauthbearer.expected.issuer=test
+                authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+                super.users=User:admin;User:ANONYMOUS
+                auto.create.topics.enable=false
+                log.cleaner.enable=true
+                log.cleaner.backoff.ms=200
+                """.formatted(port, port + 1, port + 2, "org.apache.kafka.common.security", keys),
+                "-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=file:" + keys);
+    }
+
+    private static RealKafka start(Path directory, int port, String moreSettings, String... jvmOptions)
+            throws IOException {
         String settings = Files.writeString(
                         directory.resolve("kafka.properties"),
                         """
@@ -83,13 +110,20 @@ record RealKafka(Program broker, int port) implements AutoCloseable {
                 group.initial.rebalance.delay.ms=0
                 """.formatted(port, port + 1, directory.resolve("kafka-logs")) + moreSettings)
                 .toString();
-        try (Program format =
-                run(directory, "kafka.tools.StorageTool", "format", "-t", "A".repeat(21) + "w", "-c", settings)) {
+        try (Program format = run(
+                directory,
+                List.of(),
+                "kafka.tools.StorageTool",
+                "format",
+                "-t",
+                "A".repeat(21) + "w",
+                "-c",
+                settings)) {
             if (format.exitCode(Duration.ofMinutes(2)) != 0) {
                 throw new AssertionError("Kafka's storage was not formatted" + format.logTail());
             }
         }
-        RealKafka kafka = new RealKafka(run(directory, "kafka.Kafka", settings), port);
+        RealKafka kafka = new RealKafka(run(directory, List.of(jvmOptions), "kafka.Kafka", settings), port);
         try (RawClient client = new RawClient(port)) {
             Await.until(
                     "Kafka responds",
@@ -111,9 +145,10 @@ record RealKafka(Program broker, int port) implements AutoCloseable {
         return "127.0.0.1:" + port;
     }
 
-    private static Program run(Path directory, String mainClass, String... arguments) {
-        return Program.start(
-                directory.resolve(mainClass + ".log"), directory, MavenLibraries.java("kafka-4", mainClass, arguments));
+    private static Program run(Path directory, List<String> jvmOptions, String mainClass, String... arguments) {
+        List<String> command = MavenLibraries.java("kafka-4", mainClass, arguments);
+        command.addAll(1, jvmOptions);
+        return Program.start(directory.resolve(mainClass + ".log"), directory, command);
     }
 
     @Override

@@ -26,6 +26,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Moves a KCL application on a resharded stream from kinesalite to a cluster, with the command of docs/migrate-from-kinesis.md, and from
@@ -90,6 +92,32 @@ class KclMoveIT {
         }
     }
 
+    /** A cluster stands in for Kinesis, because the clients of these versions need HTTP/2. An empty version is the newest. */
+    @ParameterizedTest
+    @ValueSource(strings = {"2", ""})
+    void laterVersionsContinueAtTheirCheckpoints(String version) {
+        System.setProperty("aws.accessKeyId", Libraries.ACCESS_KEY);
+        System.setProperty("aws.secretAccessKey", Libraries.SECRET_KEY);
+        try (LeaseStore leases = LeaseStore.start();
+                KinesisServers source = KinesisServers.start("kcl-source" + version, 1, Map.of());
+                KinesisServers copy = KinesisServers.start("kcl-copy" + version, 1, Map.of())) {
+            source.create(STREAM, 2);
+            put(source.url(0));
+            process("before" + version, Map.of("kcl", version, "kinesis", source.url(0), "dynamodb", leases.url()), 0);
+            put(source.url(0));
+            run(
+                    "migrate --from kinesis://" + STREAM
+                            + " --aws-region us-east-1 --kcl-table billing --promote --kinesis-url " + source.url(0)
+                            + " --dynamodb-url " + leases.url(),
+                    copy);
+            put(copy.url(0));
+            process("migrated" + version, Map.of("kcl", version, "kinesis", copy.url(0)), 1, 2);
+        } finally {
+            System.clearProperty("aws.accessKeyId");
+            System.clearProperty("aws.secretAccessKey");
+        }
+    }
+
     /** What one worker has reported. */
     private static final class Reports implements Turns {
         final List<Delivery> checkpointed = new CopyOnWriteArrayList<>();
@@ -129,9 +157,10 @@ class KclMoveIT {
         Reports reports = new Reports();
         try (Collector collector = new Collector(reports)) {
             Map<String, String> options = new HashMap<>(addresses);
+            options.putIfAbsent("kcl", "1");
             options.putAll(Map.of(
-                    "kcl",
-                    "1",
+                    "retrieval",
+                    "polling",
                     "application",
                     "billing",
                     "worker",

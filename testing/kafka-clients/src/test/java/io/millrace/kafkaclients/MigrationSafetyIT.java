@@ -1,0 +1,491 @@
+package io.millrace.kafkaclients;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.crypto.RSASSASigner;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import com.sun.net.httpserver.HttpServer;
+import io.millrace.cli.Commands;
+import io.millrace.mirror.ClusterCalls;
+import io.millrace.mirror.Imports;
+import io.millrace.proto.api.v1.ImportBlocksRequest;
+import io.millrace.testkit.Await;
+import io.millrace.testkit.Program;
+import io.millrace.testkit.Seeds;
+import io.millrace.testkit.TestSettings;
+import io.millrace.testkit.cluster.TestCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A migration from a real Kafka either ends with an equal copy, or fails and says why. Each test has topics of its own. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+class MigrationSafetyIT {
+    private static final Duration LIMIT = Duration.ofMinutes(3);
+
+    private Path directory;
+    private RSAKey tokenKey;
+    private RealKafka kafka;
+    private TestCluster cluster;
+    private Admin source;
+    private Admin copy;
+    private KafkaProducer<String, String> producer;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) throws Exception {
+        directory = temporary;
+        tokenKey = new RSAKeyGenerator(2048).keyID("key").generate();
+        kafka = RealKafka.startWithTokens(
+                directory, Files.writeString(directory.resolve("keys.json"), new JWKSet(tokenKey).toString()));
+        cluster = TestCluster.builder(directory.resolve("millrace"))
+                .unlimited()
+                .settings(TestSettings.withStableLeaders(Map.of()))
+                .start();
+        source = cluster.kafka().admin(Map.of("bootstrap.servers", kafka.bootstrap()));
+        copy = cluster.kafka().admin(Map.of());
+        producer = cluster.kafka()
+                .producer(Map.of(
+                        "bootstrap.servers",
+                        kafka.bootstrap(),
+                        "compression.type",
+                        "zstd",
+                        "max.request.size",
+                        20 << 20,
+                        "batch.size",
+                        128 << 10,
+                        "max.in.flight.requests.per.connection",
+                        1));
+    }
+
+    @AfterAll
+    void stop() {
+        producer.close();
+        copy.close();
+        source.close();
+        cluster.close();
+        kafka.close();
+    }
+
+    @Test
+    void followsAChangingKafkaThroughKills() throws Exception {
+        changeAndKill(Seeds.shifted(0), 1);
+    }
+
+    @Test
+    @Tag("long")
+    void manySeeds() throws Exception {
+        for (int seed = 1; seed <= Integer.getInteger("migration.kafka-seeds", 10); seed++) {
+            changeAndKill(Seeds.shifted(seed), 4);
+        }
+    }
+
+    private void changeAndKill(int seed, int kills) throws Exception {
+        String prefix = "seed" + seed + "-";
+        KafkaChanges changes = new KafkaChanges(prefix, seed, source, producer);
+        for (int kill = 0; kill < kills; kill++) {
+            changes.round();
+            try (Program migration = CommandProcess.start(directory, "256m", command(prefix + ".*"))) {
+                awaitOutput(migration, "has caught up");
+                changes.round();
+                assertThat(migration.isAlive()).as(migration::logTail).isTrue();
+                migration.kill();
+            }
+        }
+        Set<String> orphans = new HashSet<>(copy.listTopics().names().get());
+        orphans.retainAll(changes.deleted());
+        if (!orphans.isEmpty()) {
+            assertThat(promote(prefix + ".*"))
+                    .startsWith("1:")
+                    .contains(orphans.stream()
+                            .map(name -> "--keep-deleted " + name)
+                            .toList());
+        }
+        assertThat(promote(prefix + ".*", "--keep-deleted", ".*"))
+                .startsWith("0:")
+                .containsIgnoringCase("verified");
+        changes.assertCopied(kafka.bootstrap(), cluster.bootstrap(), copy);
+    }
+
+    @Test
+    void compressedRecordsFitTheirSizeLimitAndASmallHeap() throws Exception {
+        create("packed", Map.of("retention.bytes", "2000000"));
+        for (int i = 0; i < 300; i++) {
+            producer.send(new ProducerRecord<>("packed", "k" + i, " ".repeat(500_000)));
+        }
+        producer.flush();
+        try (Program migration = CommandProcess.start(directory, "128m", command("packed", "--promote"))) {
+            assertThat(migration.exitCode(LIMIT)).as(migration::logTail).isZero();
+            assertThat(migration.output())
+                    .contains("Verified", "copied 300 records")
+                    .doesNotContain("ERROR");
+        }
+
+        create("unpacked", Map.of("retention.bytes", "100000"));
+        producer.send(new ProducerRecord<>("unpacked", " ".repeat(500_000))).get();
+        assertThat(promote("unpacked", "--compression", "none"))
+                .startsWith("1:")
+                .contains("would delete records that Kafka keeps");
+        assertThat(KafkaChanges.configs(copy, "unpacked"))
+                .containsEntry("retention.bytes", "-1")
+                .containsEntry("retention.ms", "-1");
+    }
+
+    @Test
+    void theVerificationFindsAMissingBeginningMiddleAndEnd() throws Exception {
+        for (String topic : List.of("lost-beginning", "lost-middle", "lost-end")) {
+            create(topic, Map.of());
+            write(topic, 10);
+        }
+        assertThat(migrate("lost-.*", "--once")).startsWith("0:");
+        write("lost-middle", 10);
+        write("lost-end", 1);
+        Imports imports = new Imports(ClusterCalls.of(cluster.client()));
+        imports.append(ImportBlocksRequest.newBuilder()
+                .setStreamName("lost-beginning")
+                .setFromOffset(10)
+                .setFirstOffset(1)
+                .build());
+        for (String topic : List.of("lost-middle", "lost-end")) {
+            imports.append(ImportBlocksRequest.newBuilder()
+                    .setStreamName(topic)
+                    .setFromOffset(10)
+                    .setToOffset(11)
+                    .build());
+        }
+
+        assertThat(promote("lost-.*"))
+                .startsWith("1:")
+                .contains(
+                        "lost-beginning begins at offset 1",
+                        "10 of partition 0 of topic lost-middle is missing",
+                        "10 of partition 0 of topic lost-end is missing")
+                .doesNotContain("Verified");
+    }
+
+    @Test
+    void aTombstoneThatExpiresDuringAPauseIsNoticed() throws Exception {
+        create(
+                "table",
+                Map.of(
+                        "cleanup.policy",
+                        "compact",
+                        "segment.ms",
+                        "1",
+                        "delete.retention.ms",
+                        "1",
+                        "min.cleanable.dirty.ratio",
+                        "0"));
+        producer.send(new ProducerRecord<>("table", "deleted", "old")).get();
+        assertThat(migrate("table", "--once")).startsWith("0:");
+        producer.send(new ProducerRecord<>("table", "deleted", null)).get();
+        Await.until(
+                "the tombstone is gone",
+                LIMIT,
+                () -> {
+                    write("table", 1);
+                    return TopicContents.read(kafka.bootstrap(), "table").stream()
+                            .noneMatch(line -> line.contains("deleted"));
+                },
+                () -> "");
+
+        assertThat(promote("table", "--skip-verification"))
+                .startsWith("1:")
+                .contains("missed the tombstones", "offset 0");
+        producer.send(new ProducerRecord<>("table", "deleted", null)).get();
+        assertThat(promote("table")).startsWith("0:");
+    }
+
+    @Test
+    void aRecreatedTopicAndALargeRecordStopNothingElse() throws Exception {
+        create("odd-recreated", Map.of());
+        write("odd-recreated", 3);
+        assertThat(migrate("odd-.*", "--once")).startsWith("0:");
+        source.deleteTopics(List.of("odd-recreated")).all().get();
+        create("odd-recreated", Map.of());
+        create("odd-large", Map.of("max.message.bytes", "20000000"));
+        create("odd-plain", Map.of());
+        producer.send(new ProducerRecord<>("odd-large", "x".repeat(15 << 20))).get();
+        write("odd-large", 2);
+        write("odd-plain", 4);
+
+        assertThat(promote("odd-.*"))
+                .startsWith("1:")
+                .contains("warning: Topic odd-large allows", "offset 0 of partition 0 of topic odd-large", "only copy");
+        assertThat(TopicContents.read(cluster.bootstrap(), "odd-plain")).hasSize(4);
+        assertThat(promote("odd-.*", "--skip-large-records", "--keep-deleted", "odd-recreated"))
+                .startsWith("0:")
+                .contains("odd-large lacks: 1")
+                .doesNotContain("Verified");
+        assertThat(TopicContents.read(cluster.bootstrap(), "odd-large")).hasSize(2);
+        assertThat(TopicContents.read(cluster.bootstrap(), "odd-recreated")).hasSize(3);
+
+        write("odd-plain", 1);
+        assertThat(promote("odd-plain")).startsWith("1:").contains("odd-plain-0 from offset 4");
+    }
+
+    @Test
+    void groupsAndFirstOffsetsEndUpAsInKafka() throws Exception {
+        TopicPartition first = new TopicPartition("read", 0);
+        create("read", Map.of());
+        write("read", 100);
+        for (String group : List.of("reset", "rehearsed", "dropped")) {
+            commit(source, group, first, 50);
+        }
+        assertThat(migrate("read", "--once")).startsWith("0:");
+        source.createPartitions(Map.of("read", NewPartitions.increaseTo(2)))
+                .all()
+                .get();
+        producer.send(new ProducerRecord<>("read", 1, "k", "v")).get();
+        source.deleteRecords(Map.of(first, RecordsToDelete.beforeOffset(7)))
+                .all()
+                .get();
+        assertThat(migrate("read", "--once")).startsWith("0:");
+        commit(source, "reset", first, 20);
+        commit(copy, "rehearsed", first, 100);
+        commit(copy, "rehearsed", new TopicPartition("read", 1), 1);
+        source.deleteConsumerGroups(List.of("dropped")).all().get();
+
+        assertThat(promote("read")).startsWith("0:").contains("were copied: rehearsed, reset");
+        assertThat(KafkaChanges.offset(copy, first, OffsetSpec.earliest())).isEqualTo(7);
+        for (String group : List.of("reset", "rehearsed", "dropped")) {
+            assertThat(copy.listConsumerGroupOffsets(group)
+                            .partitionsToOffsetAndMetadata()
+                            .get())
+                    .isEqualTo(source.listConsumerGroupOffsets(group)
+                            .partitionsToOffsetAndMetadata()
+                            .get());
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aWaitingPromotionNamesTheTransactionAndTheGroup() throws Exception {
+        create("busy", Map.of());
+        write("busy", 1);
+        try (var open = cluster.kafka()
+                        .producer(Map.of(
+                                "bootstrap.servers",
+                                kafka.bootstrap(),
+                                "transactional.id",
+                                "payments",
+                                "transaction.timeout.ms",
+                                600_000));
+                var member = cluster.kafka()
+                        .consumer(Map.of(
+                                "bootstrap.servers",
+                                kafka.bootstrap(),
+                                "group.id",
+                                "never-committed",
+                                "enable.auto.commit",
+                                false))) {
+            member.subscribe(List.of("busy"));
+            Await.until(
+                    "the member reads",
+                    LIMIT,
+                    () -> !member.poll(Duration.ofMillis(100)).isEmpty(),
+                    () -> "");
+            open.initTransactions();
+            open.beginTransaction();
+            open.send(new ProducerRecord<>("busy", "v")).get();
+            try (Program migration = CommandProcess.start(directory, "256m", command("busy", "--promote"))) {
+                awaitOutput(migration, "transaction payments is open at offset 1 of partition 0 of topic busy");
+                open.abortTransaction();
+                awaitOutput(migration, "members of group never-committed");
+                member.unsubscribe();
+                assertThat(migration.exitCode(LIMIT)).as(migration::logTail).isZero();
+            }
+        }
+    }
+
+    @Test
+    void aUserWithALoginJarLearnsWhichRightsAreMissing() throws Exception {
+        create("guarded", Map.of());
+        write("guarded", 1);
+        commit(source, "secret", new TopicPartition("guarded", 0), 1);
+        Path code = Files.writeString(
+                directory.resolve("Login.java"),
+                "public class Login extends " + PlainLoginModule.class.getName() + " {}");
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(
+                                null,
+                                null,
+                                null,
+                                "-proc:none",
+                                "-cp",
+                                MavenLibraries.classPath("kafka-4"),
+                                code.toString()))
+                .isZero();
+        Path jar = directory.resolve("login.jar");
+        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar))) {
+            out.putNextEntry(new JarEntry("Login.class"));
+            Files.copy(directory.resolve("Login.class"), out);
+        }
+        String check =
+                login("sasl.mechanism=PLAIN\nsasl.jaas.config=Login required username=\"alice\" password=\"secret\";")
+                        + " --topics guarded --skip-acls";
+        assertThat(Commands.run(check.split(" ", -1))).startsWith("1:").contains("--login-jar");
+        UnaryOperator<String> run = more -> Commands.run((check + " --login-jar " + jar + more).split(" ", -1));
+
+        allow(ResourceType.TOPIC, "guarded", AclOperation.ALL);
+        assertThat(run.apply("")).startsWith("1:").contains("may hide groups", "Allow Describe");
+        assertThat(run.apply(" --visible-groups-only")).startsWith("0:").contains("Groups to copy: none");
+        allow(ResourceType.CLUSTER, "kafka-cluster", AclOperation.DESCRIBE);
+        assertThat(run.apply("")).startsWith("1:").containsPattern("may not read.*secret");
+        allow(ResourceType.GROUP, "*", AclOperation.DESCRIBE);
+        assertThat(run.apply("")).startsWith("0:").contains("Groups to copy: secret");
+    }
+
+    @Test
+    void signsInWithOAuthAndLeavesOutProviderTopicsAndContexts() throws Exception {
+        create("__amazon_msk_canary", Map.of());
+        create("hosted", Map.of());
+        write("hosted", 1);
+        long now = Instant.now().getEpochSecond();
+        SignedJWT token = new SignedJWT(
+                new JWSHeader.Builder(JWSAlgorithm.RS256).keyID("key").build(),
+                JWTClaimsSet.parse(
+                        Map.of("sub", "admin", "iss", "test", "aud", "kafka", "iat", now, "exp", now + 3600)));
+        token.sign(new RSASSASigner(tokenKey));
+        Map<String, String> pages = Map.of(
+                "/token",
+                "{\"access_token\":\"" + token.serialize() + "\"}",
+                "/subjects",
+                "[\":.staging:orders-value\"]");
+        HttpServer provider = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        pages.forEach((path, body) -> provider.createContext(path, exchange -> {
+            exchange.sendResponseHeaders(200, body.length());
+            exchange.getResponseBody().write(body.getBytes(UTF_8));
+            exchange.close();
+        }));
+        provider.start();
+        String url = "http://127.0.0.1:" + provider.getAddress().getPort();
+        String command = login("""
+                sasl.mechanism=OAUTHBEARER
+                sasl.login.callback.handler.class=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler
+                sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required clientId="a" clientSecret="b";
+                sasl.oauthbearer.token.endpoint.url=%s/token
+                """.formatted(url)).replace("--check", "--once")
+                + " --exclude [^_h].* --skip-acls --registry " + url;
+        try (Program migration = CommandProcess.start(directory, "256m", List.of(command.split(" ", -1)))) {
+            assertThat(migration.exitCode(LIMIT)).as(migration::logTail).isZero();
+            assertThat(migration.output())
+                    .contains(
+                            "Topics to copy: hosted.",
+                            "left out: __amazon_msk_canary",
+                            ":.staging:orders-value",
+                            "copied 1 record");
+        } finally {
+            provider.stop(0);
+        }
+    }
+
+    private String login(String properties) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("client.properties"), "security.protocol=SASL_PLAINTEXT\n" + properties);
+        return "migrate --check --from kafka://127.0.0.1:" + kafka.saslPort() + " --kafka-config " + file
+                + " --timeout 2m --endpoint " + cluster.endpoint();
+    }
+
+    private void allow(ResourceType type, String name, AclOperation operation) throws Exception {
+        AclBinding acl = new AclBinding(
+                new ResourcePattern(type, name, PatternType.LITERAL),
+                new AccessControlEntry("User:alice", "*", operation, AclPermissionType.ALLOW));
+        source.createAcls(List.of(acl)).all().get();
+        Await.until(
+                "the broker has the ACL",
+                () -> !source.describeAcls(acl.toFilter())
+                        .values()
+                        .toCompletionStage()
+                        .toCompletableFuture()
+                        .join()
+                        .isEmpty());
+    }
+
+    private static void awaitOutput(Program program, String text) {
+        Await.until(
+                "the command says " + text,
+                LIMIT,
+                () -> program.output().contains(text) || !program.isAlive(),
+                program::logTail);
+        assertThat(program.output()).contains(text);
+    }
+
+    private static void commit(Admin side, String group, TopicPartition partition, long offset) throws Exception {
+        side.alterConsumerGroupOffsets(group, Map.of(partition, new OffsetAndMetadata(offset)))
+                .all()
+                .get();
+    }
+
+    private void create(String topic, Map<String, String> configs) throws Exception {
+        source.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(configs)))
+                .all()
+                .get();
+    }
+
+    private void write(String topic, int count) {
+        IntStream.range(0, count).forEach(i -> producer.send(new ProducerRecord<>(topic, "k" + i, "v" + i)));
+        producer.flush();
+    }
+
+    private List<String> command(String topics, String... more) {
+        String common = "migrate --skip-acls --idle-time 0s --timeout 2m --from kafka://" + kafka.bootstrap()
+                + " --endpoint " + cluster.endpoint() + " --topics " + topics;
+        return Stream.concat(Stream.of(common.split(" ", -1)), Stream.of(more)).toList();
+    }
+
+    private String migrate(String topics, String... more) {
+        return Commands.run(command(topics, more).toArray(String[]::new));
+    }
+
+    private String promote(String topics, String... more) {
+        return migrate(
+                topics, Stream.concat(Stream.of("--promote"), Stream.of(more)).toArray(String[]::new));
+    }
+}

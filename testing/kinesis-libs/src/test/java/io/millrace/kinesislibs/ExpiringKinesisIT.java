@@ -1,0 +1,164 @@
+package io.millrace.kinesislibs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpServer;
+import io.millrace.cli.Commands;
+import io.millrace.common.record.SequenceNumber;
+import io.millrace.mirror.kinesis.AwsService;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Migrates from a mock of an encrypted Kinesis stream with one shard, whose records expire on demand. */
+class ExpiringKinesisIT {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String SHARD = KinesisServers.shard(0);
+
+    private final KinesisServers servers = KinesisServers.shared();
+    private final String stream = "expiring-" + UUID.randomUUID();
+    private final NavigableMap<Integer, String> records = new ConcurrentSkipListMap<>();
+    private final Set<Integer> served = ConcurrentHashMap.newKeySet();
+    private final long arrivalSeconds = Instant.now().getEpochSecond();
+    private HttpServer mock;
+
+    @BeforeEach
+    void start() throws IOException {
+        System.setProperty("aws.accessKeyId", Libraries.ACCESS_KEY);
+        System.setProperty("aws.secretAccessKey", Libraries.SECRET_KEY);
+        IntStream.range(100, 110).forEach(number -> records.put(number, "record " + number));
+        mock = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        mock.createContext("/", exchange -> {
+            byte[] body = JSON.writeValueAsBytes(respond(
+                    exchange.getRequestHeaders().getFirst("X-Amz-Target").replaceFirst(".*[.]", ""),
+                    JSON.readTree(exchange.getRequestBody())));
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        mock.start();
+    }
+
+    @AfterEach
+    void stop() {
+        mock.stop(0);
+        System.clearProperty("aws.accessKeyId");
+        System.clearProperty("aws.secretAccessKey");
+    }
+
+    @Test
+    void aPromotionDoesNotReadVerifiedRecordsAgain() {
+        assertThat(migrate("--once")).startsWith("0:");
+        served.clear();
+        records.put(110, "late");
+
+        assertThat(migrate("--promote")).startsWith("0:").contains("Verified");
+        assertThat(served).containsOnly(109, 110);
+        assertThat(copy().call("DescribeStreamSummary", Map.of("StreamName", stream))
+                        .toString())
+                .contains("KMS", "\"RetentionPeriodHours\":24");
+    }
+
+    @Test
+    void aRecordThatTheCopyLacksPreventsThePromotion() {
+        String hidden = records.remove(105);
+        assertThat(migrate("--once --skip-verification")).startsWith("0:");
+        records.put(105, hidden);
+
+        assertThat(migrate("--promote")).startsWith("1:").contains("105 of " + SHARD + " is missing");
+    }
+
+    @Test
+    void anExpiredCheckpointContinuesWithTheOldestRecordOfTheSource() {
+        assertThat(migrate("--once --skip-verification")).startsWith("0:");
+        records.clear();
+        records.put(120, "after a quiet day");
+
+        assertThat(migrate("--promote --kcl-table " + stream))
+                .startsWith("0:")
+                .contains("checkpoint 103", "has expired");
+        String checkpoint = KinesisMigrationIT.service(AwsService.Api.DYNAMODB, servers.url(0))
+                .call("Scan", Map.of("TableName", stream))
+                .at("/Items/0/checkpoint/S")
+                .asText();
+        assertThat(SequenceNumber.parse(checkpoint).offset()).isEqualTo(9);
+        assertThat(migrate("--check --kcl-table " + stream)).contains("already has a lease table");
+    }
+
+    private AwsService copy() {
+        return KinesisMigrationIT.service(AwsService.Api.KINESIS, servers.url(0));
+    }
+
+    private String migrate(String options) {
+        String url = "http://127.0.0.1:" + mock.getAddress().getPort();
+        return Commands.run(("migrate --from kinesis://" + stream
+                        + " --aws-region us-east-1 --idle-time 0s --timeout 2m --kinesis-url " + url
+                        + " --dynamodb-url " + url + " --endpoint "
+                        + servers.endpoints().get(0) + " " + options)
+                .split(" ", -1));
+    }
+
+    private Map<String, ?> respond(String operation, JsonNode request) {
+        return switch (operation) {
+            case "DescribeStreamSummary" ->
+                Map.of(
+                        "StreamDescriptionSummary",
+                        Map.of("StreamARN", stream, "RetentionPeriodHours", 24, "EncryptionType", "KMS"));
+            case "ListShards" ->
+                Map.of(
+                        "Shards",
+                        List.of(Map.of(
+                                "ShardId",
+                                SHARD,
+                                "HashKeyRange",
+                                Map.of(
+                                        "StartingHashKey",
+                                        "0",
+                                        "EndingHashKey",
+                                        BigInteger.TWO
+                                                .pow(128)
+                                                .subtract(BigInteger.ONE)
+                                                .toString()))));
+            case "GetShardIterator" ->
+                Map.of("ShardIterator", request.path("StartingSequenceNumber").asText("0"));
+            case "GetRecords" -> {
+                Map<Integer, String> page =
+                        records.tailMap(request.get("ShardIterator").asInt());
+                served.addAll(page.keySet());
+                yield Map.of(
+                        "NextShardIterator",
+                        String.valueOf(records.lastKey() + 1),
+                        "Records",
+                        page.entrySet().stream()
+                                .map(entry -> Map.of(
+                                        "SequenceNumber",
+                                        entry.getKey().toString(),
+                                        "PartitionKey",
+                                        "key",
+                                        "Data",
+                                        entry.getValue().getBytes(UTF_8),
+                                        "ApproximateArrivalTimestamp",
+                                        arrivalSeconds))
+                                .toList());
+            }
+            default ->
+                Map.of("Items", List.of(Map.of("leaseKey", Map.of("S", SHARD), "checkpoint", Map.of("S", "103"))));
+        };
+    }
+}
