@@ -71,7 +71,7 @@ final class KafkaRole implements AutoCloseable {
                     .or(() -> certificates.ofServers().filter(files -> !kafka.plaintext()))
                     .map(files -> new KafkaSettings.Tls(
                             files.keys().orElseThrow(),
-                            certificates.ofServers().flatMap(TlsFiles::trust),
+                            certificates.ofServers().flatMap(TlsFiles::clientTrust),
                             config.tls().maxConnectionAge()))
                     .ifPresent(keys -> tls.put(listener, keys));
         }

@@ -4,6 +4,7 @@ import io.grpc.ServerServiceDefinition;
 import io.millrace.access.service.PublicService.Handler;
 import io.millrace.access.service.PublicServices;
 import io.millrace.common.file.SpaceBudget;
+import io.millrace.common.metadata.NodeInfo;
 import io.millrace.common.tls.TlsFiles;
 import io.millrace.node.cluster.ControllerCalls;
 import io.millrace.node.cluster.NodeCluster;
@@ -172,6 +173,7 @@ public final class Server implements AutoCloseable {
         closing.push(raft::stop);
         roles.controller().ifPresent(role -> closing.push(role::close));
         roles.node().ifPresent(role -> closing.push(role::withdraw));
+        raft.admit(() -> roles.image(cluster).get().nodes().values().stream().map(NodeInfo::raftEndpoint));
         raft.start();
         roles.node().ifPresent(NodeRole::start);
         if (config.has(Role.GATEWAY)) {

@@ -29,7 +29,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer.Division;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,7 +68,8 @@ public final class RaftHost implements AutoCloseable {
     private final MemberChange memberChange;
     private final DeadLeaders deadLeaders;
     private boolean started;
-    private List<RaftMember> configured = List.of();
+    private volatile List<RaftMember> configured = List.of();
+    private volatile Supplier<Stream<String>> registered = Stream::empty;
 
     /**
      * Creates a host without opening anything.
@@ -211,6 +215,24 @@ public final class RaftHost implements AutoCloseable {
         configured = List.copyOf(members);
     }
 
+    /**
+     * Also admits these servers to the Raft port, because a group may have elected a member that the local replica has not heard of.
+     *
+     * @param addresses returns the Raft addresses of the cluster's nodes, without blocking
+     */
+    public void admit(Supplier<Stream<String>> addresses) {
+        registered = addresses;
+    }
+
+    private Stream<String> peerAddresses() {
+        Stream<String> ofGroups = groups.values().stream()
+                .flatMap(hosted -> Stream.concat(
+                        hosted.members().stream().map(RaftMember::raftAddress),
+                        hosted.handle().voters().stream().map(RaftPeer::getAddress)));
+        return Stream.concat(
+                Stream.concat(configured.stream().map(RaftMember::raftAddress), registered.get()), ofGroups);
+    }
+
     /** Returns the members of each local group, as last given to {@link #create}, {@link #join} or {@link #membersAre}. */
     public Map<GroupId, Set<NodeId>> members() {
         Map<GroupId, Set<NodeId>> members = new TreeMap<>();
@@ -270,7 +292,7 @@ public final class RaftHost implements AutoCloseable {
         Files.createDirectories(config.storageDir());
         fetcher.recover(groups.keySet());
         starter.makeNamesDurable();
-        server.start(deadLeaders::suspect);
+        server.start(deadLeaders::suspect, new PeersOnly(this::peerAddresses));
         started = true;
         server.useAddresses(configured);
         for (HostedGroup<?> hosted : new TreeMap<>(groups).values()) {

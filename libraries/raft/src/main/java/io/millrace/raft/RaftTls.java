@@ -5,7 +5,7 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * TLS between the members' Raft ports. Certificates are always asked of both sides: a Raft port trusts whoever it talks to.
+ * TLS between the members' Raft ports. Certificates are always asked of both sides, and each must be valid for a member's host.
  *
  * @param keys this server's certificate and key, asked for at each new connection
  * @param trust checks the other members' certificates

@@ -65,7 +65,7 @@ final class RatisServer {
     }
 
     /** @param ended hears when a leader's stream of appends ends */
-    synchronized void start(EndedStreams.Heard ended) throws IOException {
+    synchronized void start(EndedStreams.Heard ended, PeersOnly peers) throws IOException {
         keepRatisFromEndingTheProcess();
         ReplacedClasses.load();
         Files.createDirectories(logs());
@@ -73,7 +73,7 @@ final class RatisServer {
         RatisSettings.storageDir(properties, config.storageDir().resolve("none"));
         RatisSettings.removedDir(properties, config.storageDir().resolve("removed"));
         Parameters parameters =
-                RatisSettings.parameters(config, new EndedStreams(ended, monitors::get), starting::contains);
+                RatisSettings.parameters(config, peers, new EndedStreams(ended, monitors::get), starting::contains);
         ObservedGrpc.checks(parameters, checks);
         RaftServer built = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(config.self().value()))

@@ -52,14 +52,15 @@ final class RatisSettings {
     }
 
     /** @param isStarting groups whose logs are being opened */
-    static Parameters parameters(RaftHostConfig config, EndedStreams appends, Predicate<RaftGroupId> isStarting) {
+    static Parameters parameters(
+            RaftHostConfig config, PeersOnly peers, EndedStreams appends, Predicate<RaftGroupId> isStarting) {
         Parameters parameters = new Parameters();
         RaftTls tls = config.tls();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             // The last one is asked first.
             builder.intercept(new InstallsAfterStart(isStarting))
                     .intercept(appends)
-                    .intercept(new PeersOnly());
+                    .intercept(peers);
             return aged(builder, tls);
         });
         if (tls != null) {

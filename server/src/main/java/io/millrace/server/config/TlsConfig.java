@@ -19,6 +19,11 @@ public record TlsConfig(
         Optional<Path> trustedCertificates,
 
         @Setting(
+                doc = "Further CA certificates that verify only [clients](security.md#client-certificates), on"
+                        + " the gRPC and Kafka ports. They never identify a server.")
+        Optional<Path> clientAuthorities,
+
+        @Setting(
                 doc = "The age at which a connection stops accepting new requests and the peer opens a new one,"
                         + " so that no certificate remains in use long after it expires. Set it to less than the"
                         + " validity that certificates have left when they are renewed.",
@@ -32,6 +37,10 @@ public record TlsConfig(
                 all || none,
                 certificate.isEmpty() ? "certificate" : privateKey.isEmpty() ? "private-key" : "trusted-certificates",
                 "is not set but other tls files are; set certificate, private-key and trusted-certificates");
+        Check.that(
+                all || clientAuthorities.isEmpty(),
+                "client-authorities",
+                "needs TLS; set certificate, private-key and trusted-certificates");
         Check.between(Duration.ofSeconds(1), Duration.ofDays(30), "max-connection-age", maxConnectionAge);
     }
 
@@ -47,7 +56,8 @@ public record TlsConfig(
      */
     public Optional<TlsFiles> open(TimeSource machine) throws UnusableFileException {
         return isEnabled()
-                ? Optional.of(new TlsFiles(new TlsFiles.Paths(certificate, privateKey, trustedCertificates), machine))
+                ? Optional.of(new TlsFiles(
+                        new TlsFiles.Paths(certificate, privateKey, trustedCertificates), clientAuthorities, machine))
                 : Optional.empty();
     }
 }

@@ -24,7 +24,7 @@ final class TlsContexts {
     static SslContext server(TlsFiles files) throws SSLException {
         return GrpcSslContexts.configure(
                         SslContextBuilder.forServer(files.keys().orElseThrow()))
-                .trustManager(files.trust().orElseThrow())
+                .trustManager(files.clientTrust().orElseThrow())
                 .clientAuth(ClientAuth.OPTIONAL)
                 .sessionTimeout(SHORTEST_SESSION)
                 .build();

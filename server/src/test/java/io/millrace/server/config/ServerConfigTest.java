@@ -52,7 +52,8 @@ class ServerConfigTest {
         assertThat(config.delivery())
                 .isEqualTo(new DeliveryConfig(List.of(), List.of(), List.of(), DataSize.mib(256), NO_CATALOG));
         assertThat(config.tls())
-                .isEqualTo(new TlsConfig(Optional.empty(), Optional.empty(), Optional.empty(), Duration.ofHours(1)));
+                .isEqualTo(new TlsConfig(
+                        Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Duration.ofHours(1)));
         assertThat(config.data()).isEqualTo(new DataConfig(Path.of("data"), Durability.FSYNC, 1024, 2, 85, 92));
         assertThat(config.limits().toLimits()).isEqualTo(Limits.AWS_2026);
         assertThat(config.memory())
@@ -184,6 +185,7 @@ class ServerConfigTest {
             tls.certificate: /c.pem
             tls.private-key: /k.pem
             tls.trusted-certificates: /t.pem
+            tls.client-authorities: /clients.pem
             tls.max-connection-age: 20m
             data.dir: /var/lib/millrace
             data.durability: relaxed
@@ -310,6 +312,7 @@ class ServerConfigTest {
                         Optional.of(Path.of("/c.pem")),
                         Optional.of(Path.of("/k.pem")),
                         Optional.of(Path.of("/t.pem")),
+                        Optional.of(Path.of("/clients.pem")),
                         Duration.ofMinutes(20)));
         assertThat(config.data())
                 .isEqualTo(new DataConfig(Path.of("/var/lib/millrace"), Durability.RELAXED, 99, 3, 70, 80));

@@ -16,6 +16,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.Base64;
+import javax.security.auth.x500.X500Principal;
 
 /**
  * An authority that certifies this machine for as long as a test likes, to the second. The JDK's keytool counts in days, and takes a
@@ -63,7 +64,7 @@ public final class TestAuthority {
     /** An authority that vouches for itself. */
     public TestAuthority(String name) {
         this.name = name;
-        certificate = certificate(name, keys, IS_AUTHORITY, LONG_AGO, FAR_AWAY);
+        certificate = certificate(name(name), keys, IS_AUTHORITY, LONG_AGO, FAR_AWAY);
     }
 
     /**
@@ -98,11 +99,26 @@ public final class TestAuthority {
     /** A certificate of a given key for {@code localhost} and {@code 127.0.0.1}. */
     public Certified certify(String subject, KeyPair own, Instant from, Instant until) {
         return new Certified(
-                certificate(subject, own, THIS_MACHINE, from, until),
+                certificate(name(subject), own, THIS_MACHINE, from, until),
                 pem("PRIVATE KEY", own.getPrivate().getEncoded()));
     }
 
-    private String certificate(String subject, KeyPair certified, byte[] extension, Instant from, Instant until) {
+    /** Returns a new key with a certificate for a distinguished name, such as {@code CN=app,OU=prod}, and these DNS names. */
+    public Certified certifySubject(String subject, String... hosts) {
+        KeyPair own = keyPair();
+        byte[][] names = Arrays.stream(hosts)
+                .map(host -> der(0x82, host.getBytes(StandardCharsets.US_ASCII)))
+                .toArray(byte[][]::new);
+        byte[] extension = der(
+                SEQUENCE,
+                hosts.length == 0 ? BASIC_CONSTRAINTS : ALTERNATIVE_NAMES,
+                der(OCTET_STRING, der(SEQUENCE, names)));
+        return new Certified(
+                certificate(new X500Principal(subject).getEncoded(), own, extension, LONG_AGO, FAR_AWAY),
+                pem("PRIVATE KEY", own.getPrivate().getEncoded()));
+    }
+
+    private String certificate(byte[] subject, KeyPair certified, byte[] extension, Instant from, Instant until) {
         byte[] statement = der(
                 SEQUENCE,
                 VERSION_3,
@@ -110,7 +126,7 @@ public final class TestAuthority {
                 ECDSA_WITH_SHA256,
                 name(name),
                 der(SEQUENCE, time(from), time(until)),
-                name(subject),
+                subject,
                 certified.getPublic().getEncoded(),
                 der(0xa3, der(SEQUENCE, extension)));
         return pem("CERTIFICATE", der(SEQUENCE, statement, ECDSA_WITH_SHA256, bits(sign(statement))));

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.slf4j.Logger;
@@ -29,6 +30,7 @@ public final class TlsFiles {
     private final TimeSource time;
     private final Optional<KeyPair> own;
     private final Optional<Trust> trust;
+    private final Optional<Trust> clients;
     private long lookedNanos;
 
     private record KeyPair(Path certificate, Renewed<CertifiedKey> key, X509ExtendedKeyManager manager) {}
@@ -59,6 +61,11 @@ public final class TlsFiles {
      * @throws UnusableFileException when there is nothing to begin with. A certificate that has expired is something.
      */
     public TlsFiles(Paths paths, TimeSource time) throws UnusableFileException {
+        this(paths, Optional.empty(), time);
+    }
+
+    /** Reads the files, and the certificates of further authorities that only {@link #clientTrust} accepts. */
+    public TlsFiles(Paths paths, Optional<Path> clientAuthorities, TimeSource time) throws UnusableFileException {
         this.time = time;
         lookedNanos = time.monotonicNanos();
         own = paths.certificate().isPresent() && paths.privateKey().isPresent()
@@ -66,6 +73,7 @@ public final class TlsFiles {
                         keyPair(paths.certificate().get(), paths.privateKey().get()))
                 : Optional.empty();
         trust = paths.trusted().isPresent() ? Optional.of(trust(paths.trusted().get())) : Optional.empty();
+        clients = clientAuthorities.isPresent() ? Optional.of(trust(clientAuthorities.get())) : Optional.empty();
     }
 
     /** Shows this side's certificate; empty when there is none. */
@@ -78,6 +86,23 @@ public final class TlsFiles {
         return trust.map(Trust::manager);
     }
 
+    /** Like {@link #trust}, but it also accepts the authorities of clients. */
+    public Optional<X509ExtendedTrustManager> clientTrust() {
+        if (clients.isEmpty()) {
+            return trust();
+        }
+        return Optional.of(new CurrentTrust(() -> {
+            lookWhenOld();
+            return authorities()
+                    .flatMap(one -> one.certificates().value().stream())
+                    .toList();
+        }));
+    }
+
+    private Stream<Trust> authorities() {
+        return Stream.concat(trust.stream(), clients.stream());
+    }
+
     /**
      * Reads the files again; what is new and good is used for all connections that begin from now on. Blocks.
      *
@@ -87,7 +112,7 @@ public final class TlsFiles {
         lookedNanos = time.monotonicNanos();
         List<Path> renewed = new ArrayList<>();
         own.filter(pair -> pair.key().look()).ifPresent(pair -> renewed.add(pair.certificate()));
-        trust.filter(one -> one.certificates().look()).ifPresent(one -> renewed.add(one.file()));
+        authorities().filter(one -> one.certificates().look()).forEach(one -> renewed.add(one.file()));
         renewed.forEach(file -> LOG.info("New connections use the new {}", file));
         return renewed;
     }
@@ -118,8 +143,9 @@ public final class TlsFiles {
                 pair.certificate(),
                 Optional.of(pair.key().value().expires()),
                 pair.key().problem())));
-        trust.ifPresent(one -> states.add(
-                new State(one.file(), Optional.empty(), one.certificates().problem())));
+        authorities()
+                .forEach(one -> states.add(new State(
+                        one.file(), Optional.empty(), one.certificates().problem())));
         return states;
     }
 
