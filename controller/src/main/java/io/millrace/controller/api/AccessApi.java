@@ -6,6 +6,7 @@ import io.millrace.access.ClusterPolicies;
 import io.millrace.access.Permission;
 import io.millrace.access.RequestTags;
 import io.millrace.access.TagContext;
+import io.millrace.access.acl.KafkaUsers;
 import io.millrace.access.policy.Decision;
 import io.millrace.access.policy.PolicyDocument;
 import io.millrace.access.policy.PolicyType;
@@ -56,6 +57,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -270,7 +272,8 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
     private SimulatePolicyResponse simulate(SimulatePolicyRequest request) {
         ClusterPolicies policies = ClusterPolicies.of(
                 account(request.getResource()), backend.image().access(), Map.of());
-        if (!policies.knows(request.getPrincipal())) {
+        Caller simulated = simulated(request.getPrincipal());
+        if (!policies.knows(simulated.getPrincipal())) {
             throw new MillraceException(
                     ErrorCode.RESOURCE_NOT_FOUND,
                     "There is no " + request.getPrincipal() + "; `millrace user list` shows the users.");
@@ -280,13 +283,24 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
                         entry -> entry.getKey().toLowerCase(Locale.ROOT), entry -> List.of(entry.getValue())));
         TagContext tags = new TagContext(backend.image(), request.getResource(), RequestTags.NONE);
         Decision decision = policies.decide(policies.request(
-                request.getPrincipal(),
+                simulated,
                 new Permission(request.getAction(), request.getResource()),
                 key -> context.getOrDefault(key, tags.values(key))));
         return SimulatePolicyResponse.newBuilder()
                 .setOutcome(decision.outcome().name().toLowerCase(Locale.ROOT).replace('_', ' '))
                 .setPolicy(decision.policy())
                 .setStatement(decision.statement())
+                .build();
+    }
+
+    /** A certificate can be given by its whole subject, as {@code certificate/CN=app,OU=prod}. */
+    private static Caller simulated(String principal) {
+        Optional<String> subject = principal.startsWith(Callers.CERTIFICATE)
+                ? KafkaUsers.subject(principal.substring(Callers.CERTIFICATE.length()))
+                : Optional.empty();
+        return Caller.newBuilder()
+                .setPrincipal(subject.flatMap(KafkaUsers::identity).orElse(principal))
+                .setCertificateSubject(subject.orElse(""))
                 .build();
     }
 

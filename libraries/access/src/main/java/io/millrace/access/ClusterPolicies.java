@@ -130,30 +130,29 @@ public final class ClusterPolicies {
      * @param groups that the provider counts it to; their policies count as those of the groups that the identity itself is in
      */
     public AccessRequest request(String principal, List<String> groups, Permission permission, RequestContext context) {
-        return request(principal, groups, "", permission, context);
+        return request(
+                Caller.newBuilder().setPrincipal(principal).addAllGroups(groups).build(), permission, context);
     }
 
-    /** Returns the request of a caller, whose groups and access key count too. */
+    /** Returns the request of a caller, whose groups, access key and certificate count too. */
     public AccessRequest request(Caller caller, Permission permission, RequestContext context) {
         // Without ACLs, all keys of a user share their cached decisions.
         String key = rules.acls().size() == 0 ? "" : caller.getAccessKeyId();
-        return request(caller.getPrincipal(), caller.getGroupsList(), key, permission, context);
-    }
-
-    private AccessRequest request(
-            String principal, List<String> groups, String accessKeyId, Permission permission, RequestContext context) {
         List<String> resources = new ArrayList<>(List.of(permission.resource()));
         if (WITHOUT_RESOURCE.contains(permission.action())) {
             resources.add("*");
         }
         Principal who = Principal.of(
-                account, principal, groups.stream().map(Callers.GROUP::concat).toList());
+                account,
+                caller.getPrincipal(),
+                caller.getGroupsList().stream().map(Callers.GROUP::concat).toList());
         return new AccessRequest(
                 who,
                 permission.action(),
                 resources,
                 context,
-                new AccessRequest.AclView(permission.aclAction(), accessKeyId));
+                new AccessRequest.AclView(
+                        permission.aclAction(), key, caller.getCertificateSubject(), caller.getExactSubject()));
     }
 
     /** Decides. */

@@ -1,5 +1,6 @@
 package io.millrace.server.auth;
 
+import io.millrace.common.auth.Callers;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.auth.StoredSecret;
 import io.millrace.common.error.ErrorCode;
@@ -79,6 +80,22 @@ public final class AccessKeys {
         return configured.containsKey(id)
                 ? ""
                 : image.get().accessKey(id).map(AccessKeyInfo::user).orElseThrow(() -> unknown(id));
+    }
+
+    boolean exists(String id) {
+        return configured.containsKey(id) || image.get().accessKey(id).isPresent();
+    }
+
+    /**
+     * Rejects a user whom a certificate or token has named after an access key, because the key's ACLs would apply to it.
+     *
+     * @throws MillraceException UNAUTHENTICATED
+     */
+    void rejectKeyName(String principal) {
+        if (principal.startsWith(Callers.USER) && exists(principal.substring(Callers.USER.length()))) {
+            throw new MillraceException(
+                    ErrorCode.UNAUTHENTICATED, principal + " has the name of an access key; use another name");
+        }
     }
 
     static MillraceException unknown(String id) {

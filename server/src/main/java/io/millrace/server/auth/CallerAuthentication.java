@@ -8,6 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
+import io.millrace.access.acl.PrincipalRules;
 import io.millrace.common.auth.CallSignature;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.env.Environment;
@@ -25,6 +26,7 @@ import io.millrace.server.grpc.ClusterSecret;
 import io.prometheus.client.CollectorRegistry;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -57,6 +59,7 @@ public final class CallerAuthentication implements ServerInterceptor {
     private final AccessLogging log;
     private final FailedAuthentications failed;
     private final Timers timers;
+    private final PrincipalRules rules;
 
     /**
      * What proofs are judged by.
@@ -90,6 +93,7 @@ public final class CallerAuthentication implements ServerInterceptor {
         this.log = log;
         this.failed = failed;
         timers = environment.timers();
+        rules = PrincipalRules.parse(config.tls().principalMappingRules());
         secret = new ClusterSecret(config.cluster().secret());
         check = new CallerCheck(cluster.keys(), environment.time());
         anonymous =
@@ -174,7 +178,7 @@ public final class CallerAuthentication implements ServerInterceptor {
                     .build();
         }
         return withoutKey(
-                caller, method, tokenOwner(headers), Optional.ofNullable(tls).flatMap(CertificateName::of));
+                caller, method, tokenOwner(headers), Optional.ofNullable(tls).flatMap(CertificateName::presentedIn));
     }
 
     /**
@@ -183,19 +187,25 @@ public final class CallerAuthentication implements ServerInterceptor {
      * @throws MillraceException UNAUTHENTICATED if it is anonymous and such calls are refused
      */
     Caller withoutKey(
-            Caller.Builder caller, String method, Optional<BearerTokens.Owner> owner, Optional<String> certificate) {
+            Caller.Builder caller,
+            String method,
+            Optional<BearerTokens.Owner> owner,
+            Optional<X509Certificate> certificate) {
         if (owner.isPresent() && (hasPolicies(owner.get()) || anonymous.areRefused())) {
             return caller.setPrincipal(owner.get().principal())
                     .addAllGroups(owner.get().groups())
                     .build();
         }
 
-        if (certificate.isPresent()) {
-            String name = "certificate/" + certificate.get();
+        Optional<Caller> holder = certificate.flatMap(presented -> CertificateName.holder(presented, rules));
+        if (holder.isPresent()) {
+            String name = holder.get().getPrincipal();
+            String bySubject = Callers.CERTIFICATE + holder.get().getCertificateSubject();
+            cluster.keys().rejectKeyName(name);
             // Where callers need no proof, a certificate that nobody has given policies takes nothing from them; as
             // with tokens.
-            if (cluster.hasPolicies().test(name) || anonymous.areRefused()) {
-                return caller.setPrincipal(name).build();
+            if (cluster.hasPolicies().test(name) || cluster.hasPolicies().test(bySubject) || anonymous.areRefused()) {
+                return caller.mergeFrom(holder.get()).build();
             }
         }
         anonymous.admit(method, caller.getSourceIp());

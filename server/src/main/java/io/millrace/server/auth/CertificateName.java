@@ -1,5 +1,11 @@
 package io.millrace.server.auth;
 
+import io.millrace.access.acl.KafkaUsers;
+import io.millrace.access.acl.PrincipalRules;
+import io.millrace.common.auth.Callers;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import io.millrace.proto.api.v1.Caller;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -20,18 +26,50 @@ final class CertificateName {
 
     private CertificateName() {}
 
-    /** The name, if the client has shown a certificate, which TLS has verified then. */
-    static Optional<String> of(SSLSession session) {
+    /** The certificate, if the client has shown one, which TLS has verified then. */
+    static Optional<X509Certificate> presentedIn(SSLSession session) {
         Certificate[] chain;
         try {
             chain = session.getPeerCertificates();
         } catch (SSLPeerUnverifiedException none) {
             return Optional.empty();
         }
-        return chain[0] instanceof X509Certificate certificate ? of(certificate) : Optional.empty();
+        return chain[0] instanceof X509Certificate certificate ? Optional.of(certificate) : Optional.empty();
     }
 
-    static Optional<String> of(X509Certificate certificate) {
+    /**
+     * Returns the principal and subject of a certificate's holder, or empty if the certificate has no name.
+     *
+     * @throws MillraceException UNAUTHENTICATED if there are rules, and they give it no usable name
+     */
+    static Optional<Caller> holder(X509Certificate certificate, PrincipalRules rules) {
+        String subject = certificate.getSubjectX500Principal().getName();
+        Caller.Builder holder = Caller.newBuilder().setCertificateSubject(subject);
+        if (rules.isEmpty()) {
+            return of(certificate)
+                    .map(name -> holder.setPrincipal(Callers.CERTIFICATE + name).build());
+        }
+        String name = rules.name(subject)
+                .orElseThrow(() -> new MillraceException(
+                        ErrorCode.UNAUTHENTICATED,
+                        "no rule of tls.principal-mapping-rules matches the certificate " + subject
+                                + "; add one, or DEFAULT"));
+        if (name.equals(subject)) {
+            return Optional.of(
+                    holder.setPrincipal(Callers.CERTIFICATE + of(certificate).orElse(subject))
+                            .setExactSubject(true)
+                            .build());
+        }
+        if (!KafkaUsers.isOrdinaryUser(name)) {
+            throw new MillraceException(
+                    ErrorCode.UNAUTHENTICATED,
+                    "tls.principal-mapping-rules turns the certificate " + subject + " into '" + name + "'; "
+                            + KafkaUsers.ORDINARY_NAMES);
+        }
+        return Optional.of(Caller.newBuilder().setPrincipal(Callers.USER + name).build());
+    }
+
+    private static Optional<String> of(X509Certificate certificate) {
         return uri(certificate).or(() -> commonName(certificate));
     }
 

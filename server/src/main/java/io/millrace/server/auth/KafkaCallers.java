@@ -9,6 +9,7 @@ import io.millrace.kafka.sasl.Peer;
 import io.millrace.kafka.sasl.Session;
 import io.millrace.proto.api.v1.Caller;
 import io.millrace.server.accesslog.AccessLogging;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -43,13 +44,13 @@ public final class KafkaCallers implements Authenticator {
     @Override
     public Session withoutSasl(Peer peer) {
         Caller anonymous = anonymous(peer);
-        Optional<String> certificate = peer.tls().flatMap(CertificateName::of);
+        Optional<X509Certificate> certificate = peer.tls().flatMap(CertificateName::presentedIn);
         return checked(
                 () -> {
                     try {
                         return authentication.withoutKey(anonymous.toBuilder(), EVENT, Optional.empty(), certificate);
                     } catch (MillraceException e) {
-                        throw e.code() != ErrorCode.UNAUTHENTICATED
+                        throw e.code() != ErrorCode.UNAUTHENTICATED || certificate.isPresent()
                                 ? e
                                 : new MillraceException(
                                         e.code(),

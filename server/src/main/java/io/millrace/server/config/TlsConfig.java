@@ -1,5 +1,6 @@
 package io.millrace.server.config;
 
+import io.millrace.access.acl.PrincipalRules;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.tls.TlsFiles;
 import io.millrace.common.tls.UnusableFileException;
@@ -24,6 +25,12 @@ public record TlsConfig(
         Optional<Path> clientAuthorities,
 
         @Setting(
+                doc = "Rules that [name client certificates as Kafka does](kafka-acls.md#certificates), in the"
+                        + " syntax of its `ssl.principal.mapping.rules`. Without rules, a certificate is known by"
+                        + " its URI or common name.")
+        String principalMappingRules,
+
+        @Setting(
                 doc = "The age at which a connection stops accepting new requests and the peer opens a new one,"
                         + " so that no certificate remains in use long after it expires. Set it to less than the"
                         + " validity that certificates have left when they are renewed.",
@@ -41,6 +48,11 @@ public record TlsConfig(
                 all || clientAuthorities.isEmpty(),
                 "client-authorities",
                 "needs TLS; set certificate, private-key and trusted-certificates");
+        try {
+            var unused = PrincipalRules.parse(principalMappingRules);
+        } catch (IllegalArgumentException e) {
+            throw new InvalidSetting("principal-mapping-rules", String.valueOf(e.getMessage()));
+        }
         Check.between(Duration.ofSeconds(1), Duration.ofDays(30), "max-connection-age", maxConnectionAge);
     }
 

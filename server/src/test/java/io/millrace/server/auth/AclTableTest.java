@@ -39,16 +39,27 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AclTableTest {
 
     private static final Map<String, Caller> CALLERS = Map.of(
-            "alice", caller("user/alice").setAccessKeyId("KEY").build(),
-            "admin", caller(Callers.ADMIN).build(),
-            "certificate", caller("certificate/shop").build(),
-            "workload", caller("certificate/spiffe://example.com/shop").build(),
+            "alice",
+            caller("user/alice").setAccessKeyId("KEY").build(),
+            "admin",
+            caller(Callers.ADMIN).build(),
+            "certificate",
+            caller("certificate/shop").setCertificateSubject("OU=it,CN=shop").build(),
+            "exact",
+            caller("certificate/shop")
+                    .setCertificateSubject("OU=it,CN=shop")
+                    .setExactSubject(true)
+                    .build(),
+            "workload",
+            caller("certificate/spiffe://example.com/shop")
+                    .setCertificateSubject("OU=it,CN=shop")
+                    .build(),
             "token",
-                    caller("oidc/login.example.com/alice")
-                            .addGroups("shops/berlin")
-                            .build(),
-            "anonymous", caller("anonymous").build(),
-            "server", caller(Callers.SERVER).build());
+            caller("oidc/login.example.com/alice").addGroups("shops/berlin").build(),
+            "anonymous",
+            caller("anonymous").build(),
+            "server",
+            caller(Callers.SERVER).build());
 
     private record Call(String name, String method, Message.Builder request) {}
 
@@ -104,6 +115,13 @@ class AclTableTest {
             alice       | Administrator | DENY User:* ALL CLUSTER kafka-cluster           | describe put subscribe tag checkpoint policy
             admin       |               | DENY User:* ALL CLUSTER kafka-cluster; DENY User:* ALL TOPIC * | checkpoint acls policy
             certificate |               | ALLOW User:OU=it,CN=shop WRITE TOPIC *          | describe put
+            certificate |               | ALLOW User:OU=hr,CN=shop WRITE TOPIC *          |
+            certificate |               | ALLOW User:OU=IT,CN=shop WRITE TOPIC *          |
+            certificate |               | ALLOW User:TEAM=it,CN=shop WRITE TOPIC *        |
+            certificate |               | ALLOW User:CN=shop WRITE TOPIC *                | describe put
+            exact       |               | ALLOW User:CN=shop WRITE TOPIC *                |
+            exact       |               | ALLOW User:OU=it,CN=shop WRITE TOPIC *          | describe put
+            workload    |               | ALLOW User:* WRITE TOPIC *; DENY User:OU=it,CN=shop WRITE TOPIC * | describe
             certificate |               | ALLOW User:shop WRITE TOPIC *                   |
             workload    |               | ALLOW User:spiffe://example.com/shop WRITE TOPIC * | describe put
             token       |               | ALLOW User:alice WRITE TOPIC *                  |

@@ -53,7 +53,12 @@ class ServerConfigTest {
                 .isEqualTo(new DeliveryConfig(List.of(), List.of(), List.of(), DataSize.mib(256), NO_CATALOG));
         assertThat(config.tls())
                 .isEqualTo(new TlsConfig(
-                        Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Duration.ofHours(1)));
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        "",
+                        Duration.ofHours(1)));
         assertThat(config.data()).isEqualTo(new DataConfig(Path.of("data"), Durability.FSYNC, 1024, 2, 85, 92));
         assertThat(config.limits().toLimits()).isEqualTo(Limits.AWS_2026);
         assertThat(config.memory())
@@ -186,6 +191,7 @@ class ServerConfigTest {
             tls.private-key: /k.pem
             tls.trusted-certificates: /t.pem
             tls.client-authorities: /clients.pem
+            tls.principal-mapping-rules: DEFAULT
             tls.max-connection-age: 20m
             data.dir: /var/lib/millrace
             data.durability: relaxed
@@ -313,6 +319,7 @@ class ServerConfigTest {
                         Optional.of(Path.of("/k.pem")),
                         Optional.of(Path.of("/t.pem")),
                         Optional.of(Path.of("/clients.pem")),
+                        "DEFAULT",
                         Duration.ofMinutes(20)));
         assertThat(config.data())
                 .isEqualTo(new DataConfig(Path.of("/var/lib/millrace"), Durability.RELAXED, 99, 3, 70, 80));

@@ -53,6 +53,7 @@ record AclPlan(List<Acl> acls, List<Finding> findings) {
             }
         }
         acls.sort(Comparator.comparing(acl -> acl.getEffect() == Acl.Effect.ALLOW));
+        findings.addAll(PrincipalFindings.of(acls));
         if (!acls.isEmpty()) {
             findings.add(Finding.note("ACLs to copy at the promotion: " + acls.size()
                     + ". Their wildcards and prefixes also cover this cluster's other streams and groups."));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.mirror.migration.Finding;
 import io.millrace.proto.api.v1.Acl;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -28,7 +29,7 @@ class AclPlanTest {
         assertThat(plan.acls()).map(Acl::getResourceName).containsExactly("secret", "orders");
         assertThat(plan.findings())
                 .map(Finding::kind)
-                .containsExactly(Finding.Kind.WARNING, Finding.Kind.WARNING, Finding.Kind.NOTE);
+                .containsExactly(Finding.Kind.WARNING, Finding.Kind.WARNING, Finding.Kind.NOTE, Finding.Kind.NOTE);
     }
 
     @Test
@@ -36,6 +37,20 @@ class AclPlanTest {
         AclPlan plan = AclPlan.of(
                 List.of(acl(ResourceType.TOPIC, "orders", "a-host-name", AclPermissionType.DENY)), any -> true);
         assertThat(plan.findings()).map(Finding::kind).containsExactly(Finding.Kind.ERROR);
+    }
+
+    @Test
+    void principalsThatCouldNameOtherCallersAreListed() {
+        List<Acl> acls = Stream.of("CN=app,OU=prod", "*", "CN=app", "CN=app, OU=test", "admin", "group/ops", "alice")
+                .map(name -> Acl.newBuilder().setPrincipal("User:" + name).build())
+                .toList();
+        assertThat(PrincipalFindings.of(acls))
+                .map(finding -> finding.kind() + finding.text().replaceFirst(".*: ", " "))
+                .containsExactly(
+                        "WARNING User:CN=app.",
+                        "WARNING User:CN=app, OU=test.",
+                        "WARNING User:admin; User:group/ops.",
+                        "NOTE User:alice.");
     }
 
     private static AclBinding acl(ResourceType type, String name, String host, AclPermissionType effect) {

@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -29,7 +30,12 @@ public final class AclPolicies {
     private static final Set<String> REPAIRS =
             Set.of("millrace:CreateAcls", "millrace:DescribeAcls", "millrace:DeleteAcls");
 
-    private record Owner(String arn, Acl.ResourceType type) {}
+    // The prefixes under which the ACLs with distinguished names are filed. All others are filed under an ARN.
+    private static final String SUBJECT = "subject ";
+    private static final String EXACT_SUBJECT = "exact subject ";
+    private static final String COMMON_NAME = "common name ";
+
+    private record Owner(String key, Acl.ResourceType type) {}
 
     private record Entry(Acl acl, PolicyDocument document) {}
 
@@ -53,20 +59,35 @@ public final class AclPolicies {
                     documents.computeIfAbsent(
                             acl.getEffect() + acl.getHost(), key -> document(acl.getEffect(), acl.getHost())));
             identities.add(state.getIdentity());
-            Patterns patterns = byOwner.computeIfAbsent(
-                    new Owner(arn(state.getIdentity()), acl.getResourceType()),
-                    owner -> new Patterns(new HashMap<>(), new ArrayList<>()));
-            if (acl.getPatternType() == Acl.PatternType.PREFIXED) {
-                patterns.prefixed().add(entry);
+            Optional<String> subject = AclValidation.user(acl).flatMap(KafkaUsers::subject);
+            subject.map(Callers.CERTIFICATE::concat).ifPresent(identities::add);
+            if (subject.filter(KafkaUsers::isCommonNameOnly).isPresent()) {
+                add(COMMON_NAME + arn(state.getIdentity()), entry);
+                add(EXACT_SUBJECT + subject.orElseThrow(), entry);
             } else {
-                patterns.literal()
-                        .computeIfAbsent(acl.getResourceName(), name -> new ArrayList<>())
-                        .add(entry);
+                subject.ifPresent(whole -> add(SUBJECT + whole, entry));
+                // A name such as OU=shop is also a valid user name.
+                if (subject.isEmpty() || state.getIdentity().startsWith(Callers.USER)) {
+                    add(arn(state.getIdentity()), entry);
+                }
             }
         }
     }
 
-    /** Returns whether an ACL names this identity, such as {@code user/alice}. */
+    private void add(String owner, Entry entry) {
+        Acl acl = entry.acl();
+        Patterns patterns = byOwner.computeIfAbsent(
+                new Owner(owner, acl.getResourceType()), absent -> new Patterns(new HashMap<>(), new ArrayList<>()));
+        if (acl.getPatternType() == Acl.PatternType.PREFIXED) {
+            patterns.prefixed().add(entry);
+        } else {
+            patterns.literal()
+                    .computeIfAbsent(acl.getResourceName(), name -> new ArrayList<>())
+                    .add(entry);
+        }
+    }
+
+    /** Returns whether an ACL names this identity, such as {@code user/alice} or {@code certificate/CN=app,OU=prod}. */
     public boolean names(String identity) {
         return identities.contains(identity);
     }
@@ -82,6 +103,8 @@ public final class AclPolicies {
         }
         String caller = request.principal().arn();
         Set<String> owners = new LinkedHashSet<>(List.of(caller, arn(Acls.WILDCARD)));
+        owners.add(SUBJECT + request.acl().subject());
+        owners.add(request.acl().exactSubject() ? EXACT_SUBJECT + request.acl().subject() : COMMON_NAME + caller);
         owners.addAll(groups);
         owners.addAll(request.principal().groups());
         if (!request.acl().accessKeyId().isEmpty()) {

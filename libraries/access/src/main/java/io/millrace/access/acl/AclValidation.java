@@ -46,6 +46,13 @@ public final class AclValidation {
                 .build();
     }
 
+    /** Returns what follows {@code User:} in the principal of an ACL, or empty for a principal of another type. */
+    public static Optional<String> user(Acl acl) {
+        return Optional.of(acl.getPrincipal())
+                .filter(name -> name.startsWith(USER))
+                .map(name -> name.substring(USER.length()));
+    }
+
     private static void checkResource(Acl acl) {
         if (acl.getResourceType() == Acl.ResourceType.RESOURCE_TYPE_UNSPECIFIED
                 || acl.getResourceType() == Acl.ResourceType.UNRECOGNIZED) {

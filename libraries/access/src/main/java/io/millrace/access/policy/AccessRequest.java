@@ -20,11 +20,13 @@ public record AccessRequest(
      *
      * @param action the action whose Kafka operation the request needs
      * @param accessKeyId the caller's access key, or empty
+     * @param subject the subject of the caller's certificate, or empty
+     * @param exactSubject whether an ACL with only a common name must match the whole subject too
      */
-    public record AclView(String action, String accessKeyId) {}
+    public record AclView(String action, String accessKeyId, String subject, boolean exactSubject) {}
 
     public AccessRequest(Principal principal, String action, List<String> resources, RequestContext context) {
-        this(principal, action, resources, context, new AclView(action, ""));
+        this(principal, action, resources, context, new AclView(action, "", "", false));
     }
 
     public AccessRequest {

@@ -29,6 +29,9 @@ public final class Callers {
     /** The same of users. */
     public static final String USER = "user/";
 
+    /** The prefix of the identities of client certificates. */
+    public static final String CERTIFICATE = "certificate/";
+
     /** Whose the access keys are that name no user: it may do everything, unless it is given policies of its own. */
     public static final String ADMIN = USER + "admin";
 
