@@ -4,15 +4,18 @@ import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.auth.StoredSecret;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.delivery.EndpointKeys;
+import io.millrace.common.delivery.SealedUrls;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.function.FunctionSecrets;
 import io.millrace.common.function.Functions;
 import io.millrace.common.metadata.AccessKeyInfo;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.Definitions;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.api.FunctionCommands;
 import io.millrace.controller.command.MetadataCommands;
+import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.DefinitionState;
 import io.millrace.proto.storage.v1.MetadataEntry;
@@ -38,17 +41,19 @@ final class AccessKeySealer {
     private final Supplier<SealingKeys> sealing;
     private final RandomSource random;
     private final EndpointKeys endpointKeys;
+    private final SealedUrls urls;
     private final FunctionSecrets functionSecrets;
     private List<String> closed = List.of();
     private @Nullable Seen settled;
 
     /** What the keys of endpoints depend on. */
-    private record Seen(Definitions definitions, SealingKeys keys, boolean sealsUrls) {}
+    private record Seen(Definitions definitions, SealingKeys keys, int featureLevel) {}
 
     AccessKeySealer(Supplier<SealingKeys> sealing, RandomSource random) {
         this.sealing = sealing;
         this.random = random;
         endpointKeys = new EndpointKeys(sealing, random);
+        urls = new SealedUrls(sealing, random);
         functionSecrets = new FunctionSecrets(sealing, random);
     }
 
@@ -76,37 +81,45 @@ final class AccessKeySealer {
         return Optional.of(MetadataCommands.sealAccessKeys(sealed));
     }
 
-    /** One delivery at a time gets a new version, and goes on with that. */
+    /** Seals the secrets of one delivery or function at a time. */
     private Optional<MetadataEntry> endpointKey(MetadataImage image, SealingKeys keys) {
-        Seen now = new Seen(image.definitions(), keys, image.cluster().allows(FeatureLevels.SEALED_FUNCTIONS));
+        Seen now = new Seen(image.definitions(), keys, image.cluster().featureLevel());
         if (now.equals(settled)) {
             return Optional.empty();
         }
-        Optional<MetadataEntry> due = endpointKey(image.definitions()).or(() -> functionSecret(image));
+        Optional<MetadataEntry> due = deliverySecret(image).or(() -> functionSecret(image));
         if (due.isEmpty()) {
             settled = now;
         }
         return due;
     }
 
-    private Optional<MetadataEntry> endpointKey(Definitions definitions) {
-        return definitions.of(Deliveries.KIND).stream()
-                .filter(delivery -> delivery.getStage() != DefinitionStage.DEFINITION_STAGE_DELETING)
-                .flatMap(delivery -> endpointKeys
-                        .sealedAnew(delivery.getId(), Deliveries.spec(delivery.getSpec()))
-                        .map(spec -> MetadataCommands.putDefinition(PutDefinitionCommand.newBuilder()
-                                .setKind(delivery.getKind())
-                                .setName(delivery.getName())
-                                .setSeenVersion(delivery.getVersion())
-                                .setSpec(spec.toByteString())
-                                .setStreamName(delivery.getStreamName())
-                                .build()))
-                        .stream())
+    private Optional<MetadataEntry> deliverySecret(MetadataImage image) {
+        return defined(image, Deliveries.KIND)
+                .flatMap(delivery -> resealed(delivery, image.cluster()).stream())
                 .findFirst();
     }
 
+    private Optional<MetadataEntry> resealed(DefinitionState delivery, ClusterInfo cluster) {
+        String id = delivery.getId();
+        DeliverySpec stored = Deliveries.spec(delivery.getSpec());
+        DeliverySpec next =
+                urls.resealed(id, endpointKeys.sealedAnew(id, stored).orElse(stored), cluster);
+        return next.equals(stored)
+                ? Optional.empty()
+                : Optional.of(MetadataCommands.putDefinition(PutDefinitionCommand.newBuilder()
+                        .setKind(delivery.getKind())
+                        .setName(delivery.getName())
+                        .setId(id)
+                        .setSeenVersion(delivery.getVersion())
+                        .setSpec(next.toByteString())
+                        .setStreamName(delivery.getStreamName())
+                        .setResealed(cluster.allows(FeatureLevels.SEALED_DELIVERIES))
+                        .build()));
+    }
+
     private Optional<MetadataEntry> functionSecret(MetadataImage image) {
-        return functions(image)
+        return defined(image, Functions.KIND)
                 .flatMap(function -> functionSecrets
                         .resealed(function.getId(), Functions.spec(function), image.cluster())
                         .map(spec -> FunctionCommands.put(
@@ -118,14 +131,17 @@ final class AccessKeySealer {
                 .findFirst();
     }
 
-    /** Returns whether the secret part of a function's URL is stored in clear. Thread-safe. */
+    /** Returns whether the secret part of a URL is stored in clear, although it could be sealed. Thread-safe. */
     static boolean hasClearUrls(MetadataImage image) {
-        return functions(image).map(Functions::spec).anyMatch(FunctionSecrets::hasClearUrl);
+        return defined(image, Functions.KIND).map(Functions::spec).anyMatch(FunctionSecrets::hasClearUrl)
+                || (image.cluster().allows(FeatureLevels.SEALED_DELIVERIES)
+                        && defined(image, Deliveries.KIND)
+                                .anyMatch(delivery -> SealedUrls.isClear(Deliveries.spec(delivery.getSpec()))));
     }
 
-    private static Stream<DefinitionState> functions(MetadataImage image) {
-        return image.definitions().of(Functions.KIND).stream()
-                .filter(function -> function.getStage() != DefinitionStage.DEFINITION_STAGE_DELETING);
+    private static Stream<DefinitionState> defined(MetadataImage image, String kind) {
+        return image.definitions().of(kind).stream()
+                .filter(definition -> definition.getStage() != DefinitionStage.DEFINITION_STAGE_DELETING);
     }
 
     private void tell(List<String> unknown) {

@@ -7,6 +7,7 @@ import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.delivery.DeliveryArns;
 import io.millrace.common.delivery.EndpointKeys;
+import io.millrace.common.delivery.SealedUrls;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.function.FunctionSecrets;
 import io.millrace.common.grpc.Channels;
@@ -65,6 +66,7 @@ final class DeliveryRole implements AutoCloseable {
         this.context = context;
         DeliveryArns names =
                 new DeliveryArns(config.gateway().region(), config.gateway().accountId());
+        SealedUrls urls = new SealedUrls(sealing, context.environment().random("delivery-urls"));
         engine = new DeliveryEngine(
                 new DeliveryEngine.Settings(
                         config.delivery().places(),
@@ -76,7 +78,9 @@ final class DeliveryRole implements AutoCloseable {
                         delivery -> EndpointKeys.open(delivery, sealing.get()),
                         delivery -> EndpointKeys.openDecoding(delivery, sealing.get())),
                 new DeliveryEngine.Cluster(
-                        () -> Deliveries.in(image.get()),
+                        () -> Deliveries.in(image.get()).stream()
+                                .map(urls::opened)
+                                .toList(),
                         report -> report(channels, config.advertisedEndpoint(), signed(report)),
                         () -> image.get().cluster().allows(FeatureLevels.FIREHOSE_LAYOUT),
                         () -> image.get().cluster().restore()),

@@ -2,6 +2,7 @@ package io.millrace.delivery;
 
 import io.millrace.client.MillraceClient;
 import io.millrace.common.delivery.Deliveries;
+import io.millrace.common.delivery.SealedUrls;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
@@ -247,6 +248,9 @@ public final class DeliveryEngine implements AutoCloseable {
     }
 
     private Target target(Delivery delivery) {
+        if (SealedUrls.isSealed(delivery.getSpec())) {
+            throw new IllegalArgumentException(SealedUrls.UNKNOWN_KEY);
+        }
         return decodings.target(delivery, it -> DeliveryTargets.of(it, settings.arn(), settings.accessKey()));
     }
 

@@ -7,6 +7,7 @@ import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.delivery.EndpointKeys;
 import io.millrace.common.delivery.Schemas;
+import io.millrace.common.delivery.SealedUrls;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.TimeSource;
@@ -71,6 +72,7 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
     private final AdminCalls calls;
     private final Supplier<CoordinationState> groups;
     private final EndpointKeys endpointKeys;
+    private final SealedUrls urls;
     private final Stalls stalls;
     private final TimeSource time;
     private final RandomSource random;
@@ -92,6 +94,7 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
         this.calls = new AdminCalls(backend, forwarding);
         this.groups = groups;
         this.endpointKeys = new EndpointKeys(sealing, env.random("endpoint-keys"));
+        this.urls = new SealedUrls(sealing, env.random("endpoint-urls"));
         this.stalls = stalls;
         this.time = env.time();
         this.random = env.random("delivery-ids");
@@ -105,7 +108,7 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
     /** A group of that name would tell the new delivery to go on where another one, or somebody's program, has stopped. */
     private MetadataEntry create(CreateDeliveryRequest request) {
         PutDefinitionCommand command = DeliveryRequests.create(
-                request, drawId(), endpointKeys, backend.image().cluster());
+                request, drawId(), endpointKeys, urls, backend.image().cluster());
         requireSchema(request.getSpec());
         String group = Deliveries.group(request.getName());
         boolean isNew = backend.image()
@@ -139,7 +142,11 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
 
     private MetadataEntry update(UpdateDeliveryRequest request) {
         PutDefinitionCommand command = DeliveryRequests.update(
-                request, find(request.getName()), endpointKeys, backend.image().cluster());
+                request,
+                find(request.getName()),
+                endpointKeys,
+                urls,
+                backend.image().cluster());
         requireSchema(request.getSpec());
         return MetadataCommands.putDefinition(command);
     }
@@ -283,7 +290,7 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
 
     /** Without secrets. One that waits for a worker which cannot come says so. */
     private Delivery shown(DefinitionState definition) {
-        Delivery stored = Deliveries.delivery(definition, backend.image());
+        Delivery stored = urls.opened(Deliveries.delivery(definition, backend.image()));
         Delivery delivery = stored.toBuilder()
                 .setSpec(EndpointKeys.hidden(stored.getSpec()))
                 .build();

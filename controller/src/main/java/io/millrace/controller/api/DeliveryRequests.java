@@ -14,6 +14,7 @@ import io.millrace.common.delivery.EndpointChecks;
 import io.millrace.common.delivery.EndpointKeys;
 import io.millrace.common.delivery.EndpointUrls;
 import io.millrace.common.delivery.FirehosePrefix;
+import io.millrace.common.delivery.SealedUrls;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
@@ -69,7 +70,7 @@ final class DeliveryRequests {
      * @param cluster its feature level decides the layout, which the delivery then keeps
      */
     static PutDefinitionCommand create(
-            CreateDeliveryRequest request, String id, EndpointKeys keys, ClusterInfo cluster) {
+            CreateDeliveryRequest request, String id, EndpointKeys keys, SealedUrls urls, ClusterInfo cluster) {
         if (!NAME.matcher(request.getName()).matches()) {
             throw invalid("name", request.getName(), "satisfy regular expression pattern: " + NAME);
         }
@@ -78,8 +79,10 @@ final class DeliveryRequests {
                 .build();
         DeliverySpec spec = keys.sealed(id, checked(request.getName(), given, cluster), Optional.empty());
         checkQueries(spec, DeliverySpec.getDefaultInstance());
-        PutDefinitionCommand.Builder command =
-                put(request.getName(), spec).setId(id).putAllTags(AdminCommands.tags(request.getTagsMap()));
+        PutDefinitionCommand.Builder command = put(
+                        request.getName(), urls.sealed(id, spec, DeliverySpec.getDefaultInstance(), cluster))
+                .setId(id)
+                .putAllTags(AdminCommands.tags(request.getTagsMap()));
         if (spec.getDeliveryStream().getDirectPut()) {
             command.setOwnStream(ownStream(spec));
         }
@@ -89,6 +92,9 @@ final class DeliveryRequests {
     /** Without the members that servers of the version before do not know, as long as the cluster may go back to it. */
     private static DeliverySpec.Builder storable(DeliverySpec given, ClusterInfo cluster) {
         DeliverySpec.Builder spec = given.toBuilder();
+        if (SealedUrls.isSealed(given)) {
+            spec.getHttpBuilder().clearSealedUrl();
+        }
         if (!cluster.allows(FeatureLevels.FIREHOSE_LAYOUT)) {
             if (spec.hasDeliveryStream()) {
                 spec.getDeliveryStreamBuilder().clearPartitionRetrySeconds();
@@ -121,11 +127,21 @@ final class DeliveryRequests {
 
     /** @param present the delivery as the leading controller knows it */
     static PutDefinitionCommand update(
-            UpdateDeliveryRequest request, DefinitionState present, EndpointKeys keys, ClusterInfo cluster) {
+            UpdateDeliveryRequest request,
+            DefinitionState present,
+            EndpointKeys keys,
+            SealedUrls urls,
+            ClusterInfo cluster) {
         if (request.getVersion() == 0) {
             throw invalid("version", 0, "be the version that was last read");
         }
-        DeliverySpec before = Deliveries.spec(present.getSpec());
+        DeliverySpec stored = Deliveries.spec(present.getSpec());
+        DeliverySpec before = urls.opened(present.getId(), stored);
+        if (SealedUrls.isSealed(before) && EndpointUrls.hasHiddenParts(request.getSpec())) {
+            throw new MillraceException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "The update cannot keep what is hidden, because " + SealedUrls.UNKNOWN_KEY + ".");
+        }
         DeliverySpec spec = checked(
                 request.getName(),
                 storable(EndpointUrls.restored(request.getSpec(), before), cluster)
@@ -153,7 +169,8 @@ final class DeliveryRequests {
                             + destination(before).description()
                             + ", and that cannot be changed. Create another delivery.");
         }
-        return put(request.getName(), keys.sealed(present.getId(), spec, Optional.of(before)))
+        DeliverySpec withKeys = keys.sealed(present.getId(), spec, Optional.of(before));
+        return put(request.getName(), urls.sealed(present.getId(), withKeys, stored, cluster))
                 .setSeenVersion(request.getVersion())
                 .build();
     }

@@ -31,6 +31,14 @@ final class DefinitionHandlers {
     private DefinitionHandlers() {}
 
     static Outcome put(MetadataImage image, Stamp stamp, PutDefinitionCommand command) {
+        if (command.getResealed()) {
+            return image.definitions()
+                    .find(command.getKind(), command.getName())
+                    .filter(it -> it.getId().equals(command.getId()) && it.getVersion() == command.getSeenVersion())
+                    .<Outcome>map(it ->
+                            defined(it.toBuilder().setSpec(command.getSpec()).build()))
+                    .orElse(Outcome.UNCHANGED);
+        }
         if (command.getSpec().size() > MAX_SPEC_BYTES) {
             return CommandRefusals.invalid("The specification of " + called(command.getKind(), command.getName())
                     + " has " + command.getSpec().size() + " bytes; the limit is " + MAX_SPEC_BYTES + ".");

@@ -381,7 +381,8 @@ public final class MetadataCommands {
 
     /** Makes a definition, or gives it another specification. */
     public static MetadataEntry putDefinition(PutDefinitionCommand definition) {
-        return entry().setFeatureLevel(FeatureLevels.DEFINITIONS)
+        return entry().setFeatureLevel(
+                        definition.getResealed() ? FeatureLevels.SEALED_DELIVERIES : FeatureLevels.DEFINITIONS)
                 .setPutDefinition(definition)
                 .build();
     }

@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.regex.Pattern;
@@ -195,6 +196,11 @@ public final class BearerTokens implements AutoCloseable {
 
     private List<String> groups(JWTClaimsSet claims) {
         Object groups = claims.getClaim(config.groupsClaim());
+        if (groups == null && hasOmittedGroups(claims)) {
+            throw refused(
+                    "the provider left the claim " + config.groupsClaim() + " out of the token, so a Deny on a group"
+                            + " could not be enforced; have it send fewer groups, such as only those assigned to this application");
+        }
         Collection<?> all =
                 groups instanceof Collection<?> several ? several : groups == null ? List.of() : List.of(groups);
         // Keycloak sends the path of a group, "/shops/berlin".
@@ -202,6 +208,14 @@ public final class BearerTokens implements AutoCloseable {
                 .filter(String.class::isInstance)
                 .map(group -> LEADING_SLASH.matcher((String) group).replaceFirst(""))
                 .toList();
+    }
+
+    /** Microsoft Entra sends one of these markers in place of a long list. */
+    private boolean hasOmittedGroups(JWTClaimsSet claims) {
+        return (claims.getClaim("_claim_names") instanceof Map<?, ?> elsewhere
+                        && elsewhere.containsKey(config.groupsClaim()))
+                || (config.groupsClaim().equals("groups")
+                        && String.valueOf(claims.getClaim("hasgroups")).equals("true"));
     }
 
     private static MillraceException refused(String why) {

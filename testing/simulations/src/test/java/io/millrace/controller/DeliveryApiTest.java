@@ -35,6 +35,7 @@ import io.millrace.proto.api.v1.DescribeStreamSummaryRequest;
 import io.millrace.proto.api.v1.FirehoseNames;
 import io.millrace.proto.api.v1.GroupServiceGrpc;
 import io.millrace.proto.api.v1.GroupStream;
+import io.millrace.proto.api.v1.HttpAttribute;
 import io.millrace.proto.api.v1.HttpDestination;
 import io.millrace.proto.api.v1.IndexRotation;
 import io.millrace.proto.api.v1.JoinGroup;
@@ -489,6 +490,27 @@ class DeliveryApiTest {
                         .build());
     }
 
+    @Test
+    void theUrlAndAttributesAreSealedAndFollowTheSealingKey() {
+        ready();
+        Delivery made = create(
+                "d",
+                endpoint(it -> it.setUrl("https://hooks.example/token-1")
+                        .addAttributes(HttpAttribute.newBuilder().setName("key").setValue("token-2"))));
+        assertThat(made.toString()).contains("token-1", "token-2");
+        assertThat(Deliveries.in(image()).toString()).doesNotContain("token-");
+        assertThat(update(made, it -> it)).isEqualTo(made);
+
+        cluster.sealing = SealingKeys.of(List.of("new", "old"));
+        cluster.env.runFor(Duration.ofSeconds(5));
+        cluster.sealing = SealingKeys.of(List.of("new"));
+        assertThat(describe("d")).isEqualTo(made);
+
+        cluster.sealing = SealingKeys.of(List.of("another"));
+        refused(ErrorCode.INVALID_ARGUMENT, "security.sealing-keys", () -> update(describe("d"), it -> it));
+        assertThat(update(made, it -> it).getSpec()).isEqualTo(made.getSpec());
+    }
+
     private String openedKey() {
         return EndpointKeys.open(Deliveries.in(image()).get(0), cluster.sealing);
     }
@@ -521,7 +543,7 @@ class DeliveryApiTest {
         cluster.env.runFor(Duration.ofSeconds(5));
         cluster.sealing = SealingKeys.of(List.of("new"));
         assertThat(openedKey()).isEqualTo("another");
-        assertThat(describe("d").getVersion()).isEqualTo(moved.getVersion() + 1);
+        assertThat(describe("d").getVersion()).isEqualTo(moved.getVersion());
 
         assertThat(update(describe("d"), HttpDestination.Builder::clearAccessKey)
                         .getSpec()

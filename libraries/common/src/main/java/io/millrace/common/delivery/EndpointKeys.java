@@ -106,6 +106,9 @@ public final class EndpointKeys {
     /** A specification as users see it. */
     public static DeliverySpec hidden(DeliverySpec stored) {
         DeliverySpec.Builder shown = stored.toBuilder();
+        if (SealedUrls.isSealed(stored)) {
+            shown.getHttpBuilder().clearSealedUrl();
+        }
         if (!stored.getHttp().getSealedAccessKey().isEmpty()) {
             shown.getHttpBuilder().clearSealedAccessKey().setAccessKey(HIDDEN);
         }

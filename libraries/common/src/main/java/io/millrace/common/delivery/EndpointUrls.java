@@ -52,6 +52,13 @@ public final class EndpointUrls {
         return url.equals(HIDDEN) || url.endsWith("/" + HIDDEN);
     }
 
+    /** Returns whether the URL or an attribute of a specification is hidden. */
+    public static boolean hasHiddenParts(DeliverySpec spec) {
+        return isHidden(spec.getHttp().getUrl())
+                || spec.getHttp().getAttributesList().stream()
+                        .anyMatch(attribute -> attribute.getValue().equals(HIDDEN));
+    }
+
     /** An update with the present values in place of the hidden ones. */
     public static DeliverySpec restored(DeliverySpec given, DeliverySpec present) {
         if (!given.hasHttp()) {

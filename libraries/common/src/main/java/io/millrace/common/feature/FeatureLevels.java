@@ -179,6 +179,9 @@ public final class FeatureLevels {
     /** The former group of a moving shard goes on tiering it. */
     public static final int TIERING_DURING_MOVES = 8;
 
+    /** The URL and attributes of a delivery are stored sealed, and sealing them again does not restart it. */
+    public static final int SEALED_DELIVERIES = 8;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 8;
 
