@@ -94,7 +94,7 @@ public final class CallerAuthentication implements ServerInterceptor {
         this.failed = failed;
         timers = environment.timers();
         rules = PrincipalRules.parse(config.tls().principalMappingRules());
-        secret = new ClusterSecret(config.cluster().secret());
+        secret = new ClusterSecret(config.cluster().secrets());
         check = new CallerCheck(cluster.keys(), environment.time());
         anonymous =
                 new AnonymousCalls(new ClusterView(cluster.image(), cluster.setting(), config.isExposed()), metrics);

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The cluster, the same on all its servers. */
 public record ClusterConfig(
@@ -19,6 +20,12 @@ public record ClusterConfig(
                         + " Only the servers of the cluster may know it. It is required if a server is reachable"
                         + " from other machines.")
         Secret secret,
+
+        @Setting(
+                doc = "Further secrets that this server accepts from others, and with which it opens what they"
+                        + " have sealed. Set them only while you [rotate the cluster"
+                        + " secret](operate.md#rotate-the-cluster-secret).")
+        List<Secret> acceptedSecrets,
 
         @Setting(
                 doc = "The 1, 3 or 5 controllers, each in the form `id@host:grpcPort:raftPort`. If the list is"
@@ -50,6 +57,7 @@ public record ClusterConfig(
 
     public ClusterConfig {
         controllers = List.copyOf(controllers);
+        acceptedSecrets = List.copyOf(acceptedSecrets);
         Check.that(
                 NAME.matcher(name).matches(),
                 "name",
@@ -58,6 +66,14 @@ public record ClusterConfig(
                 secret.isEmpty() || secret.value().length() >= SHORTEST_SECRET,
                 "secret",
                 "has fewer than " + SHORTEST_SECRET + " characters; use a longer one");
+        Check.that(
+                acceptedSecrets.stream().allMatch(other -> other.value().length() >= SHORTEST_SECRET),
+                "accepted-secrets",
+                "has an element of fewer than " + SHORTEST_SECRET + " characters; use a longer one");
+        Check.that(
+                acceptedSecrets.isEmpty() || !secret.isEmpty(),
+                "accepted-secrets",
+                "needs cluster.secret, which is the one that this server sends; set it too");
         int count = controllers.size();
         Check.that(
                 count == 0 || count == 1 || count == 3 || count == 5,
@@ -84,7 +100,13 @@ public record ClusterConfig(
                 DurationText.format(replaceAfter) + " is not between 10s and 365d; use a value in that range, or 0s");
     }
 
+    /** Returns the secret that this server sends, followed by the others that it accepts. */
+    public List<Secret> secrets() {
+        return Stream.concat(Stream.of(secret), acceptedSecrets.stream()).toList();
+    }
+
     ClusterConfig withControllers(List<ControllerAddress> others) {
-        return new ClusterConfig(name, secret, others, replicationFactor, groupsPerThreeNodes, replaceAfter);
+        return new ClusterConfig(
+                name, secret, acceptedSecrets, others, replicationFactor, groupsPerThreeNodes, replaceAfter);
     }
 }

@@ -149,15 +149,15 @@ public record ServerConfig(
      * {@code security.sealing-keys} or {@code cluster.secret} was set.
      */
     public SealingKeys sealing() {
-        return SealingKeys.of(
-                Stream.concat(security.sealingKeys().stream(), Stream.of(cluster.secret(), new Secret("")))
-                        .map(Secret::value)
-                        .toList());
+        return SealingKeys.of(Stream.of(security.sealingKeys(), cluster.secrets(), List.of(new Secret("")))
+                .flatMap(List::stream)
+                .map(Secret::value)
+                .toList());
     }
 
     /** Returns the passphrases of master keys. Unlike {@link #sealing}, this never includes a publicly known one. */
     public List<String> keyring() {
-        return Stream.of(encryption.keyring(), security.sealingKeys(), List.of(cluster.secret()))
+        return Stream.of(encryption.keyring(), security.sealingKeys(), cluster.secrets())
                 .flatMap(List::stream)
                 .filter(secret -> !secret.isEmpty())
                 .map(Secret::value)

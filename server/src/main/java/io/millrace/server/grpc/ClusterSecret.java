@@ -18,6 +18,7 @@ import io.millrace.server.config.Secret;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,11 +35,19 @@ public final class ClusterSecret {
 
     private final byte[] written;
     private final byte[] secret;
+    private final List<byte[]> accepted;
 
     public ClusterSecret(Secret secret) {
+        this(List.of(secret));
+    }
+
+    /** Sends the first of the secrets, and accepts all of them. */
+    public ClusterSecret(List<Secret> secrets) {
+        Secret secret = secrets.get(0);
+        accepted = secrets.stream().map(ClusterSecret::bytes).toList();
         // Servers of the first version compare also the line end.
         this.written = secret.written().getBytes(StandardCharsets.UTF_8);
-        this.secret = secret.value().getBytes(StandardCharsets.UTF_8);
+        this.secret = bytes(secret);
     }
 
     /**
@@ -60,12 +69,15 @@ public final class ClusterSecret {
     }
 
     private boolean isRight(byte @Nullable [] sent) {
-        return sent != null
-                && MessageDigest.isEqual(
-                        secret,
-                        new Secret(new String(sent, StandardCharsets.UTF_8))
-                                .value()
-                                .getBytes(StandardCharsets.UTF_8));
+        if (sent == null) {
+            return false;
+        }
+        byte[] value = bytes(new Secret(new String(sent, StandardCharsets.UTF_8)));
+        return accepted.stream().anyMatch(known -> MessageDigest.isEqual(known, value));
+    }
+
+    private static byte[] bytes(Secret secret) {
+        return secret.value().getBytes(StandardCharsets.UTF_8);
     }
 
     /** Refuses calls without the secret. */
@@ -80,7 +92,7 @@ public final class ClusterSecret {
                 var refusal = GrpcErrors.toStatus(new MillraceException(
                         ErrorCode.ACCESS_DENIED,
                         "this service is only for servers of the cluster, which must all have the same"
-                                + " cluster.secret"));
+                                + " cluster.secret, or list each other's in cluster.accepted-secrets"));
                 Metadata trailers = refusal.getTrailers();
                 call.close(refusal.getStatus(), trailers == null ? new Metadata() : trailers);
                 return new ServerCall.Listener<>() {};

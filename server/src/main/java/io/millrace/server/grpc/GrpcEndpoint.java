@@ -66,7 +66,7 @@ public final class GrpcEndpoint implements AutoCloseable {
                     .maxConnectionAge(age.toMillis(), TimeUnit.MILLISECONDS)
                     .maxConnectionAgeGrace(GrpcLimits.graceAfter(age).toMillis(), TimeUnit.MILLISECONDS);
         }
-        ClusterSecret secret = new ClusterSecret(config.cluster().secret());
+        ClusterSecret secret = new ClusterSecret(config.cluster().secrets());
         open.forEach(service -> builder.addService(ServerInterceptors.interceptForward(service, callers)));
         internal.forEach(service -> builder.addService(ServerInterceptors.intercept(service, secret.check())));
         try {

@@ -29,6 +29,7 @@ class ServerConfigTest {
                 .isEqualTo(new ClusterConfig(
                         "millrace",
                         new Secret(""),
+                        List.of(),
                         List.of(new ControllerAddress(new NodeId("node-1"), "127.0.0.1", 7400, 7401)),
                         3,
                         Optional.empty(),
@@ -95,6 +96,7 @@ class ServerConfigTest {
             cluster:
               name: prod
               secret: "0123456789abcdef"
+              accepted-secrets: [fedcba9876543210]
               controllers:
                 - c1@10.0.0.1:1:2
                 - c2@10.0.0.2:3:4
@@ -268,6 +270,7 @@ class ServerConfigTest {
                 .isEqualTo(new ClusterConfig(
                         "prod",
                         new Secret("0123456789abcdef"),
+                        List.of(new Secret("fedcba9876543210")),
                         List.of(
                                 new ControllerAddress(new NodeId("c1"), "10.0.0.1", 1, 2),
                                 new ControllerAddress(new NodeId("c2"), "10.0.0.2", 3, 4),
