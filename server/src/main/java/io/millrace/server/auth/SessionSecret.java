@@ -1,13 +1,11 @@
 package io.millrace.server.auth;
 
 import io.millrace.common.env.RandomSource;
+import io.millrace.common.hash.Pbkdf2;
 import io.millrace.server.config.OidcConfig;
 import io.millrace.server.config.Secret;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.util.HexFormat;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
 
 /** What servers sign the sessions of people with whom the identity provider knows. */
 public final class SessionSecret {
@@ -24,15 +22,7 @@ public final class SessionSecret {
     public static String of(Secret cluster, OidcConfig provider, int iterations) {
         byte[] salt =
                 ("millrace console " + provider.issuer() + " " + provider.clientId()).getBytes(StandardCharsets.UTF_8);
-        try {
-            return HexFormat.of()
-                    .formatHex(SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
-                            .generateSecret(
-                                    new PBEKeySpec(cluster.value().toCharArray(), salt, iterations, Byte.SIZE * BYTES))
-                            .getEncoded());
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has PBKDF2WithHmacSHA256", e);
-        }
+        return HexFormat.of().formatHex(Pbkdf2.stretch(cluster.value(), salt, iterations, Byte.SIZE * BYTES));
     }
 
     /** For a server without others: sessions end with its process. */

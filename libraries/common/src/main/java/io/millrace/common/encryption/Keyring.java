@@ -6,6 +6,7 @@ import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HmacSha256;
+import io.millrace.common.hash.Pbkdf2;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -20,9 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
-import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.GCMParameterSpec;
-import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
@@ -203,16 +202,10 @@ public final class Keyring implements KeyService {
     }
 
     private byte[] stretch(String passphrase) {
-        try {
-            return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
-                    .generateSecret(new PBEKeySpec(
-                            passphrase.toCharArray(),
-                            ("millrace keyring: " + salt).getBytes(StandardCharsets.UTF_8),
-                            iterations,
-                            HmacSha256.BYTES * Byte.SIZE))
-                    .getEncoded();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has PBKDF2WithHmacSHA256", e);
-        }
+        return Pbkdf2.stretch(
+                passphrase,
+                ("millrace keyring: " + salt).getBytes(StandardCharsets.UTF_8),
+                iterations,
+                HmacSha256.BYTES * Byte.SIZE);
     }
 }
