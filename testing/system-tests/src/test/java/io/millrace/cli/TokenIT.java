@@ -48,8 +48,9 @@ class TokenIT {
         try (LocalIdentityProvider provider = LocalIdentityProvider.start(own);
                 TestCluster cluster = TestCluster.builder(directory)
                         .settings(settings(own, provider))
-                        .start()) {
+                        .prepare()) {
             provider.awaitReady();
+            cluster.start();
             String endpoint = cluster.endpoint();
             try (MillraceClient operator = MillraceClient.builder()
                     .endpoint(endpoint)
