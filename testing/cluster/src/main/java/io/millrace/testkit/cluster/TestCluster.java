@@ -16,6 +16,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -81,6 +82,21 @@ public final class TestCluster implements AutoCloseable {
     public void restart(int server) {
         requireOwn();
         servers.restart(server);
+    }
+
+    /** Restarts one server after another as the manual says, with these settings in place of the original ones. */
+    public void roll(Map<String, String> changes) {
+        for (int server = 0; server < endpoints().size(); server++) {
+            String id = config(server).node().id().value();
+            if (endpoints().size() > 1) {
+                Await.until(
+                        id + " can be stopped",
+                        () -> client().operations().claimStop(id).isEmpty());
+            }
+            stop(server);
+            servers.restart(server, changes);
+            awaitReady();
+        }
     }
 
     public void awaitReady() {

@@ -14,7 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -50,7 +52,7 @@ public final class DevCluster implements AutoCloseable {
         this.contexts = contexts;
         this.certificate = DevCertificate.in(settings.directory());
         makeDirectory(settings.delivered());
-        IntStream.range(0, settings.replicas()).forEach(i -> servers.add(make(i)));
+        IntStream.range(0, settings.replicas()).forEach(i -> servers.add(make(i, Map.of())));
     }
 
     private static void makeDirectory(Path directory) {
@@ -86,7 +88,12 @@ public final class DevCluster implements AutoCloseable {
 
     /** Starts a stopped server again; returns before it is ready. */
     public void restart(int index) {
-        Server again = make(index);
+        restart(index, Map.of());
+    }
+
+    /** Starts a stopped server again, with these settings in place of the original ones. */
+    public void restart(int index, Map<String, String> changes) {
+        Server again = make(index, changes);
         servers.set(index, again);
         again.start();
     }
@@ -123,8 +130,10 @@ public final class DevCluster implements AutoCloseable {
         parallel(servers, Server::close);
     }
 
-    private Server make(int index) {
-        ServerConfig config = ConfigLoader.of(settings.server(index, certificate));
+    private Server make(int index, Map<String, String> changes) {
+        Map<String, String> all = new HashMap<>(settings.server(index, certificate));
+        all.putAll(changes);
+        ServerConfig config = ConfigLoader.of(all);
         return new Server(config, contexts.get());
     }
 
