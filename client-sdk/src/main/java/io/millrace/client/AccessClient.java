@@ -112,4 +112,40 @@ public interface AccessClient {
     default void alterQuota(UserQuota change) {
         throw new UnsupportedOperationException("this client cannot change quotas");
     }
+
+    /** {@return the passwords of all users, sorted by user and mechanism} */
+    default List<PasswordDescription> passwords() {
+        throw new UnsupportedOperationException("this client cannot list passwords");
+    }
+
+    /**
+     * Sets a user's password for Kafka clients and the schema registry, and creates a missing user without policies. Only hashes
+     * of the password are sent.
+     *
+     * @param user the name of the user, without the {@code user/} prefix
+     * @param password the new password, which must not be empty
+     */
+    default void setPassword(String user, String password) {
+        throw new UnsupportedOperationException("this client cannot set passwords");
+    }
+
+    /**
+     * Like {@link #setPassword}, but with credentials that another system has derived.
+     *
+     * @param user the name of the user, without the {@code user/} prefix
+     * @param credentials at most one for each mechanism
+     */
+    default void importPassword(String user, List<HashedPassword> credentials) {
+        throw new UnsupportedOperationException("this client cannot import passwords");
+    }
+
+    /**
+     * Removes a user's password for all mechanisms, which ends the connections that used it.
+     *
+     * @param user the name of the user, without the {@code user/} prefix
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_NOT_FOUND if the user has none
+     */
+    default void deletePassword(String user) {
+        throw new UnsupportedOperationException("this client cannot delete passwords");
+    }
 }

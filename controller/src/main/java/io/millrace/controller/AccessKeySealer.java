@@ -10,16 +10,21 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.function.FunctionSecrets;
 import io.millrace.common.function.Functions;
 import io.millrace.common.metadata.AccessKeyInfo;
+import io.millrace.common.metadata.AccessRules;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.Definitions;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.StoredPasswords;
 import io.millrace.controller.api.FunctionCommands;
 import io.millrace.controller.command.MetadataCommands;
+import io.millrace.controller.command.PasswordCommands;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.DefinitionState;
+import io.millrace.proto.storage.v1.IdentityState;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.PutDefinitionCommand;
+import io.millrace.proto.storage.v1.ResealPasswordsCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +43,8 @@ final class AccessKeySealer {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessKeySealer.class);
 
+    private static final int MAX_BATCH_BYTES = 256 << 10;
+
     private final Supplier<SealingKeys> sealing;
     private final RandomSource random;
     private final EndpointKeys endpointKeys;
@@ -46,8 +53,8 @@ final class AccessKeySealer {
     private List<String> closed = List.of();
     private @Nullable Seen settled;
 
-    /** What the keys of endpoints depend on. */
-    private record Seen(Definitions definitions, SealingKeys keys, int featureLevel) {}
+    /** What the sealing of the other secrets depends on. */
+    private record Seen(Definitions definitions, AccessRules access, SealingKeys keys, int featureLevel) {}
 
     AccessKeySealer(Supplier<SealingKeys> sealing, RandomSource random) {
         this.sealing = sealing;
@@ -75,23 +82,41 @@ final class AccessKeySealer {
         }
         tell(unknown);
         if (sealed.isEmpty()) {
-            return endpointKey(image, keys);
+            return otherSecrets(image, keys);
         }
         LOG.info("Sealing the secrets of {} access keys with the key {}", sealed.size(), keys.fingerprint());
         return Optional.of(MetadataCommands.sealAccessKeys(sealed));
     }
 
-    /** Seals the secrets of one delivery or function at a time. */
-    private Optional<MetadataEntry> endpointKey(MetadataImage image, SealingKeys keys) {
-        Seen now = new Seen(image.definitions(), keys, image.cluster().featureLevel());
+    /** Seals the secrets of one delivery, one function or some users at a time. */
+    private Optional<MetadataEntry> otherSecrets(MetadataImage image, SealingKeys keys) {
+        Seen now = new Seen(
+                image.definitions(), image.access(), keys, image.cluster().featureLevel());
         if (now.equals(settled)) {
             return Optional.empty();
         }
-        Optional<MetadataEntry> due = deliverySecret(image).or(() -> functionSecret(image));
+        Optional<MetadataEntry> due =
+                deliverySecret(image).or(() -> functionSecret(image)).or(() -> passwords(image, keys));
         if (due.isEmpty()) {
             settled = now;
         }
         return due;
+    }
+
+    private Optional<MetadataEntry> passwords(MetadataImage image, SealingKeys keys) {
+        ResealPasswordsCommand.Builder command = ResealPasswordsCommand.newBuilder();
+        int bytes = 0;
+        for (IdentityState before : image.access().identities().values()) {
+            IdentityState after = StoredPasswords.resealed(before, keys, random);
+            if (!after.equals(before)) {
+                command.addBefore(before).addAfter(after);
+                bytes += after.getSerializedSize();
+            }
+            if (bytes > MAX_BATCH_BYTES) {
+                break;
+            }
+        }
+        return bytes == 0 ? Optional.empty() : Optional.of(PasswordCommands.reseal(command.build()));
     }
 
     private Optional<MetadataEntry> deliverySecret(MetadataImage image) {

@@ -276,7 +276,7 @@ public final class Controller implements AutoCloseable {
         AdminCalls calls = new AdminCalls(face, forwarding);
         Stream<BindableService> handlers = Stream.of(
                 new AdminApi(face, forwarding, env.time(), config.limits(), report),
-                new AccessApi(face, forwarding),
+                new AccessApi(face, forwarding, config.sealing(), env.random("identities")),
                 new AccountApi(face, forwarding, env, config.sealing()),
                 new DeliveryApi(
                         face, forwarding, stateMachine::coordination, coordination.stalls(), env, config.sealing()),

@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.grpc.ServerInterceptor;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.auth.ConnectionQuota;
+import io.millrace.common.env.DaemonThreads;
 import io.millrace.common.env.Environment;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.console.Guard;
@@ -22,6 +23,7 @@ import io.millrace.server.auth.FailedAuthentications;
 import io.millrace.server.auth.GatewayCallers;
 import io.millrace.server.auth.KafkaAuthorizer;
 import io.millrace.server.auth.KafkaCallers;
+import io.millrace.server.auth.Passwords;
 import io.millrace.server.auth.ProviderSignIn;
 import io.millrace.server.auth.RegistryCallers;
 import io.millrace.server.auth.SessionSecret;
@@ -47,6 +49,7 @@ final class CallerGuard implements AutoCloseable {
     private final ServerConfig config;
     private final Supplier<MetadataImage> image;
     private final AccessKeys keys;
+    private final Passwords passwords;
     private final Optional<BearerTokens> tokens;
     private final AccessLog log;
     private final @Nullable DataSums sums;
@@ -72,6 +75,7 @@ final class CallerGuard implements AutoCloseable {
         environment = context.environment();
         passphraseIterations = context.passphraseIterations();
         keys = new AccessKeys(config.gateway().secrets(), image, live::sealing);
+        passwords = new Passwords(image, live::sealing, DaemonThreads.named("millrace-passwords"));
         OidcConfig oidc = config.security().oidc();
         tokens = oidc.isEnabled() ? Optional.of(new BearerTokens(oidc, environment)) : Optional.empty();
         log = new AccessLog(
@@ -155,11 +159,11 @@ final class CallerGuard implements AutoCloseable {
     }
 
     RegistryCallers registryCallers() {
-        return new RegistryCallers(authentication, keys, tokens, logging, failed);
+        return new RegistryCallers(authentication, keys, passwords, tokens, logging, failed);
     }
 
     KafkaCallers kafkaCallers() {
-        return new KafkaCallers(authentication, keys, tokens, logging, failed, connections::opened);
+        return new KafkaCallers(authentication, keys, passwords, tokens, logging, failed, connections::opened);
     }
 
     KafkaAuthorizer kafkaAuthorizer() {
@@ -189,6 +193,7 @@ final class CallerGuard implements AutoCloseable {
     public void close() {
         authorization.close();
         meters.close();
+        passwords.close();
         DataSums open = sums;
         if (open != null) {
             open.close();

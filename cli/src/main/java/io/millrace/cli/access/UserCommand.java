@@ -24,6 +24,7 @@ import picocli.CommandLine.Parameters;
         name = "user",
         description = "Manage users, certificate identities and groups, and the policies attached to them.",
         synopsisSubcommandLabel = "COMMAND",
+        subcommands = {PasswordCommand.class, UserImportCommand.class},
         footer = {
             "",
             "A NAME without a slash is a user. Create access keys for a user with `millrace "

@@ -142,7 +142,8 @@ public final class ClientCore implements AutoCloseable {
         operations = new GrpcOperationsClient(calls, parts.adminTimeout());
         admin = new GrpcAdminClient(
                 calls, parts.adminTimeout(), () -> parts.environment().time().monotonicNanos());
-        access = new GrpcAccessClient(calls, parts.adminTimeout());
+        access = new GrpcAccessClient(
+                calls, parts.adminTimeout(), parts.environment().random("password-salts"));
         groups = new GrpcGroupAdmin(calls, parts.adminTimeout());
         deliveries = new GrpcDeliveryClient(calls, parts.adminTimeout());
         registry = new GrpcRegistryClient(calls, parts.adminTimeout());

@@ -11,6 +11,8 @@ import io.millrace.access.policy.Decision;
 import io.millrace.access.policy.PolicyDocument;
 import io.millrace.access.policy.PolicyType;
 import io.millrace.common.auth.Callers;
+import io.millrace.common.auth.SealingKeys;
+import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
@@ -22,6 +24,8 @@ import io.millrace.controller.calls.Forwarding;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.proto.api.v1.AccessServiceGrpc;
 import io.millrace.proto.api.v1.AclList;
+import io.millrace.proto.api.v1.AlterPasswordsRequest;
+import io.millrace.proto.api.v1.AlterPasswordsResponse;
 import io.millrace.proto.api.v1.AlterQuotaRequest;
 import io.millrace.proto.api.v1.AlterQuotaResponse;
 import io.millrace.proto.api.v1.Caller;
@@ -42,6 +46,8 @@ import io.millrace.proto.api.v1.GetCallerRequest;
 import io.millrace.proto.api.v1.Identity;
 import io.millrace.proto.api.v1.ListIdentitiesRequest;
 import io.millrace.proto.api.v1.ListIdentitiesResponse;
+import io.millrace.proto.api.v1.ListPasswordsRequest;
+import io.millrace.proto.api.v1.ListPasswordsResponse;
 import io.millrace.proto.api.v1.ListPoliciesRequest;
 import io.millrace.proto.api.v1.ListPoliciesResponse;
 import io.millrace.proto.api.v1.Policy;
@@ -58,6 +64,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -79,12 +86,14 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
     private final AdminCalls calls;
     private final AclCalls acls;
     private final QuotaCalls quotas;
+    private final PasswordCalls passwords;
 
-    public AccessApi(AdminBackend backend, Forwarding forwarding) {
+    public AccessApi(AdminBackend backend, Forwarding forwarding, Supplier<SealingKeys> sealing, RandomSource random) {
         this.backend = backend;
         this.calls = new AdminCalls(backend, forwarding);
         this.acls = new AclCalls(backend, calls);
         this.quotas = new QuotaCalls(backend, calls);
+        this.passwords = new PasswordCalls(backend, calls, sealing, random);
     }
 
     @Override
@@ -244,6 +253,16 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
     @Override
     public void describeQuotas(DescribeQuotasRequest request, StreamObserver<DescribeQuotasResponse> caller) {
         quotas.describe(request, caller);
+    }
+
+    @Override
+    public void alterPasswords(AlterPasswordsRequest request, StreamObserver<AlterPasswordsResponse> caller) {
+        passwords.alter(request, caller);
+    }
+
+    @Override
+    public void listPasswords(ListPasswordsRequest request, StreamObserver<ListPasswordsResponse> caller) {
+        passwords.list(request, caller);
     }
 
     @Override

@@ -17,7 +17,22 @@ final class AccessHandlers {
 
     private AccessHandlers() {}
 
+    /** An existing identity gets the new policies and groups, and keeps everything else. */
     static Outcome putIdentity(MetadataImage image, IdentityState identity) {
+        return store(
+                image,
+                image.access()
+                        .identity(identity.getName())
+                        .map(before -> before.toBuilder()
+                                .clearPolicies()
+                                .addAllPolicies(identity.getPoliciesList())
+                                .clearGroups()
+                                .addAllGroups(identity.getGroupsList())
+                                .build())
+                        .orElse(identity));
+    }
+
+    static Outcome store(MetadataImage image, IdentityState identity) {
         AccessRules access = image.access();
         if (access.identities().size() >= MAX
                 && access.identity(identity.getName()).isEmpty()) {

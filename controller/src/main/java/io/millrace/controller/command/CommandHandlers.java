@@ -69,6 +69,8 @@ public final class CommandHandlers {
             case END_SESSION -> EndSessionHandler.handle(image, stamp, entry.getEndSession());
             case CREATE_ACLS -> AclCommands.handle(image, entry.getCreateAcls());
             case DELETE_ACLS -> AclCommands.handle(image, entry.getDeleteAcls());
+            case ALTER_PASSWORDS -> PasswordCommands.handle(image, entry.getAlterPasswords());
+            case RESEAL_PASSWORDS -> PasswordCommands.handle(image, entry.getResealPasswords());
             case ALTER_QUOTA -> QuotaCommands.handle(image, entry.getAlterQuota());
             case PUT_DEFINITION -> DefinitionHandlers.put(image, stamp, entry.getPutDefinition());
             case MOVE_DEFINITION -> DefinitionHandlers.move(image, entry.getMoveDefinition());

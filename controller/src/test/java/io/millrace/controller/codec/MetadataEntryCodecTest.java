@@ -207,6 +207,8 @@ class MetadataEntryCodecTest {
                 CommandCase.DELETE_IDENTITY_POLICY,
                 CommandCase.END_SESSION,
                 CommandCase.ALTER_QUOTA,
+                CommandCase.ALTER_PASSWORDS,
+                CommandCase.RESEAL_PASSWORDS,
                 CommandCase.CREATE_ACLS,
                 CommandCase.DELETE_ACLS,
                 CommandCase.QUEUE,

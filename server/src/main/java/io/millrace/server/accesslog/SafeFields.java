@@ -17,6 +17,7 @@ final class SafeFields {
     private static final String DECLARED = """
             Acl resource_type resource_name pattern_type principal host operation effect
             AclFilter resource_type resource_name pattern_type principal host operation effect
+            AlterPasswordsRequest user remove remove_all
             AlterQuotaRequest validate_only
             AppendBlocksRequest stream_name
             CanStopNodeRequest node_id claim
@@ -136,6 +137,7 @@ final class SafeFields {
             ResumeDeliveryRequest name
             RetryErrorsRequest name
             SchemaSpec columns
+            ScramCredential mechanism iterations
             SearchIndex name rotation type without_ids user elasticsearch
             SendMessagesRequest queue_name
             ShardMetrics metrics

@@ -2,6 +2,7 @@ package io.millrace.server.auth;
 
 import io.millrace.common.auth.Callers;
 import io.millrace.common.auth.ConnectionQuota;
+import io.millrace.common.auth.ScramMechanism;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.kafka.sasl.Authenticator;
@@ -12,6 +13,7 @@ import io.millrace.server.accesslog.AccessLogging;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Identifies Kafka clients by the rules of the gRPC port. Thread-safe. */
@@ -21,6 +23,7 @@ public final class KafkaCallers implements Authenticator {
 
     private final CallerAuthentication authentication;
     private final AccessKeys keys;
+    private final Passwords passwords;
     private final Optional<BearerTokens> tokens;
     private final AccessLogging log;
     private final FailedAuthentications failed;
@@ -29,6 +32,7 @@ public final class KafkaCallers implements Authenticator {
     public KafkaCallers(
             CallerAuthentication authentication,
             AccessKeys keys,
+            Passwords passwords,
             Optional<BearerTokens> tokens,
             AccessLogging log,
             FailedAuthentications failed,
@@ -36,6 +40,7 @@ public final class KafkaCallers implements Authenticator {
         this.connections = connections;
         this.authentication = authentication;
         this.keys = keys;
+        this.passwords = passwords;
         this.tokens = tokens;
         this.log = log;
         this.failed = failed;
@@ -54,7 +59,7 @@ public final class KafkaCallers implements Authenticator {
                                 ? e
                                 : new MillraceException(
                                         e.code(),
-                                        "this cluster requires authentication; configure the client with SASL and an access key, or with a certificate");
+                                        "this cluster requires authentication; configure the client with SASL and an access key or password, or with a certificate");
                     }
                 },
                 Duration.ZERO);
@@ -74,6 +79,34 @@ public final class KafkaCallers implements Authenticator {
         return new Session(
                 () -> {
                     var unused = keys.user(accessKeyId);
+                    return caller;
+                },
+                Duration.ZERO);
+    }
+
+    @Override
+    public Optional<Authenticator.Account> account(Peer peer, String user, ScramMechanism mechanism) {
+        return passwords
+                .find(user, mechanism)
+                .map(password -> new Authenticator.Account(password.credential(), session(peer, password)));
+    }
+
+    @Override
+    public byte[] decoySalt(String name, ScramMechanism mechanism) {
+        return passwords.decoySalt(name, mechanism);
+    }
+
+    @Override
+    public CompletableFuture<Optional<Session>> ofPassword(Peer peer, String user, String password) {
+        return passwords.verify(user, password).thenApply(match -> match.map(it -> session(peer, it)));
+    }
+
+    private Session session(Peer peer, Passwords.Password password) {
+        Caller caller =
+                anonymous(peer).toBuilder().setPrincipal(password.principal()).build();
+        return new Session(
+                () -> {
+                    passwords.requireKept(password);
                     return caller;
                 },
                 Duration.ZERO);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.proto.api.v1.Caller;
 import io.millrace.registry.Authenticator;
 import io.millrace.server.accesslog.AccessLogging;
@@ -12,14 +13,16 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 
-/** Identifies clients of the schema registry by an access key in Basic authentication, or by a bearer token. Thread-safe. */
+/** Identifies clients of the schema registry by an access key or a password in Basic authentication, or by a bearer token. Thread-safe. */
 public final class RegistryCallers implements Authenticator {
 
     private static final String EVENT = "SchemaRegistry";
 
     private final CallerAuthentication authentication;
     private final AccessKeys keys;
+    private final Passwords passwords;
     private final Optional<BearerTokens> tokens;
     private final AccessLogging log;
     private final FailedAuthentications failed;
@@ -27,11 +30,13 @@ public final class RegistryCallers implements Authenticator {
     public RegistryCallers(
             CallerAuthentication authentication,
             AccessKeys keys,
+            Passwords passwords,
             Optional<BearerTokens> tokens,
             AccessLogging log,
             FailedAuthentications failed) {
         this.authentication = authentication;
         this.keys = keys;
+        this.passwords = passwords;
         this.tokens = tokens;
         this.log = log;
         this.failed = failed;
@@ -41,7 +46,7 @@ public final class RegistryCallers implements Authenticator {
     public Caller identify(Caller anonymous, Optional<String> authorization) {
         Optional<String> basic = credentials(authorization, "Basic ");
         if (basic.isPresent()) {
-            return ofKey(anonymous, basic.get());
+            return ofBasic(anonymous, basic.get());
         }
         Optional<BearerTokens.Owner> owner =
                 tokens.flatMap(provider -> credentials(authorization, "Bearer ").map(provider::owner));
@@ -63,18 +68,21 @@ public final class RegistryCallers implements Authenticator {
                 .map(value -> value.substring(scheme.length()).strip());
     }
 
-    private Caller ofKey(Caller anonymous, String encoded) {
+    private Caller ofBasic(Caller anonymous, String encoded) {
         String[] parts;
         try {
             parts = new String(Base64.getDecoder().decode(encoded), UTF_8).split(":", 2);
         } catch (IllegalArgumentException e) {
-            throw wrongKey();
+            throw wrongCredentials();
+        }
+        if (parts.length == 2 && keys.secret(parts[0]).isEmpty()) {
+            return ofPassword(anonymous, parts[0], parts[1]);
         }
         if (parts.length != 2
                 || keys.secret(parts[0])
                         .filter(secret -> MessageDigest.isEqual(secret.getBytes(UTF_8), parts[1].getBytes(UTF_8)))
                         .isEmpty()) {
-            throw wrongKey();
+            throw wrongCredentials();
         }
         return anonymous.toBuilder()
                 .setAccessKeyId(parts[0])
@@ -82,10 +90,24 @@ public final class RegistryCallers implements Authenticator {
                 .build();
     }
 
-    private static MillraceException wrongKey() {
+    private Caller ofPassword(Caller anonymous, String user, String password) {
+        try {
+            return passwords
+                    .verify(user, password)
+                    .join()
+                    .map(match -> anonymous.toBuilder()
+                            .setPrincipal(match.principal())
+                            .build())
+                    .orElseThrow(RegistryCallers::wrongCredentials);
+        } catch (CompletionException e) {
+            throw GrpcErrors.fromStatus(GrpcErrors.unwrap(e));
+        }
+    }
+
+    private static MillraceException wrongCredentials() {
         return new MillraceException(
                 ErrorCode.UNAUTHENTICATED,
-                "The credentials are wrong. Use an access key's ID as the user name, and its secret as the password.");
+                "The credentials are wrong. Use a user's name and password, or an access key's ID and secret.");
     }
 
     @Override

@@ -20,17 +20,12 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.ScramCredentialInfo;
-import org.apache.kafka.clients.admin.ScramMechanism;
-import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
-import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
-import org.apache.kafka.common.errors.UnacceptableCredentialException;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -176,18 +171,6 @@ class AclsIT {
                         .all()
                         .get())
                 .hasSize(acls.size());
-    }
-
-    @Test
-    void aToolThatSetsAPasswordLearnsWhatToDoInstead() {
-        var password = new UserScramCredentialUpsertion(
-                "shop", new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096), "secret");
-        var revocation = new UserScramCredentialDeletion("operator", ScramMechanism.SCRAM_SHA_512);
-        var results =
-                admin.alterUserScramCredentials(List.of(password, revocation)).values();
-
-        assertThatThrownBy(results.get("shop")::get).hasMessageContaining("millrace access-key create");
-        assertThatThrownBy(results.get("operator")::get).hasCauseInstanceOf(UnacceptableCredentialException.class);
     }
 
     private static void grant(String... acls) throws Exception {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
 
 /** One broker of Apache Kafka in its own JVM. */
 record RealKafka(Program broker, int port) implements AutoCloseable {
@@ -61,6 +62,30 @@ record RealKafka(Program broker, int port) implements AutoCloseable {
                 log.cleaner.enable=true
                 log.cleaner.backoff.ms=200
                 """.formatted(port, port + 1, port + 2, PlainLoginModule.class.getName(), keys));
+    }
+
+    /** Starts one with ACLs, SCRAM over TLS at {@link #saslPort}, and client certificates at the port after that. */
+    static RealKafka startWithUsers(
+            Path directory, TestAuthority.Certified identity, Path clientAuthority, String rules) throws IOException {
+        int port = TestPorts.row(4);
+        Path keys = Files.writeString(directory.resolve("broker.pem"), identity.privateKey() + identity.certificate());
+        return start(directory, port, """
+                listeners=PLAINTEXT://127.0.0.1:%d,CONTROLLER://127.0.0.1:%d,SASL_SSL://127.0.0.1:%d,SSL://127.0.0.1:%d
+                listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_SSL:SASL_SSL,SSL:SSL
+                sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512
+                listener.name.sasl_ssl.scram-sha-256.sasl.jaas.config=%s required;
+                listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config=%<s required;
+                ssl.keystore.type=PEM
+                ssl.keystore.location=%s
+                ssl.truststore.type=PEM
+                ssl.truststore.location=%s
+                ssl.client.auth=required
+                ssl.principal.mapping.rules=%s
+                authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+                super.users=User:ANONYMOUS
+                metadata.log.max.record.bytes.between.snapshots=1000
+                """.formatted(
+                port, port + 1, port + 2, port + 3, ScramLoginModule.class.getName(), keys, clientAuthority, rules));
     }
 
     /** Starts one with a cleaner and ACLs, whose {@link #saslPort} accepts alice's password, and tokens that the given keys have signed. */
@@ -145,7 +170,7 @@ record RealKafka(Program broker, int port) implements AutoCloseable {
         return "127.0.0.1:" + port;
     }
 
-    private static Program run(Path directory, List<String> jvmOptions, String mainClass, String... arguments) {
+    static Program run(Path directory, List<String> jvmOptions, String mainClass, String... arguments) {
         List<String> command = MavenLibraries.java("kafka-4", mainClass, arguments);
         command.addAll(1, jvmOptions);
         return Program.start(directory.resolve(mainClass + ".log"), directory, command);

@@ -120,9 +120,10 @@ class RequestPermissionsIT {
             new Row(
                     new AlterUserScramCredentialsRequestData()
                             .setDeletions(List.of(new AlterUserScramCredentialsRequestData.ScramCredentialDeletion()
-                                    .setName("other"))),
+                                    .setName("other")
+                                    .setMechanism((byte) 1))),
                     0,
-                    "millrace:CreateAcls"),
+                    "millrace:DeleteAccessKey"),
             new Row(QuotaRequests.alter("user", "other", "producer_byte_rate", 1.0), 1, "millrace:AlterQuota"),
             new Row(QuotaRequests.describe("user", 2, null), 1, "millrace:DescribeQuotas"),
             new Row(Requests.createTopic("new", 1, 1), 7, "kinesis:CreateStream"),

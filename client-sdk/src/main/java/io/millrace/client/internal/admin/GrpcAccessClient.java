@@ -1,15 +1,23 @@
 package io.millrace.client.internal.admin;
 
+import com.google.protobuf.ByteString;
 import io.millrace.client.AccessClient;
 import io.millrace.client.AclBinding;
+import io.millrace.client.HashedPassword;
 import io.millrace.client.IdentityDescription;
 import io.millrace.client.NewAccessKey;
+import io.millrace.client.PasswordDescription;
 import io.millrace.client.PolicyDescription;
 import io.millrace.client.PolicySimulation;
 import io.millrace.client.UserQuota;
 import io.millrace.client.internal.net.BlockingCalls;
+import io.millrace.common.auth.ScramMechanism;
+import io.millrace.common.env.RandomSource;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.proto.api.v1.AccessServiceGrpc;
 import io.millrace.proto.api.v1.AccessServiceGrpc.AccessServiceStub;
+import io.millrace.proto.api.v1.AlterPasswordsRequest;
 import io.millrace.proto.api.v1.AlterQuotaRequest;
 import io.millrace.proto.api.v1.CreateAclsRequest;
 import io.millrace.proto.api.v1.DeleteAclsRequest;
@@ -20,6 +28,7 @@ import io.millrace.proto.api.v1.DescribeQuotasRequest;
 import io.millrace.proto.api.v1.GetCallerRequest;
 import io.millrace.proto.api.v1.Identity;
 import io.millrace.proto.api.v1.ListIdentitiesRequest;
+import io.millrace.proto.api.v1.ListPasswordsRequest;
 import io.millrace.proto.api.v1.ListPoliciesRequest;
 import io.millrace.proto.api.v1.PutIdentityRequest;
 import io.millrace.proto.api.v1.PutPolicyRequest;
@@ -27,6 +36,7 @@ import io.millrace.proto.api.v1.Quota;
 import io.millrace.proto.api.v1.SimulatePolicyRequest;
 import io.millrace.proto.api.v1.SimulatePolicyResponse;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,9 +46,11 @@ import java.util.OptionalLong;
 public final class GrpcAccessClient extends ServiceCalls<AccessServiceStub> implements AccessClient {
 
     private final AccountCalls account;
+    private final RandomSource random;
 
-    public GrpcAccessClient(BlockingCalls calls, Duration timeout) {
+    public GrpcAccessClient(BlockingCalls calls, Duration timeout, RandomSource random) {
         super(calls, timeout, AccessServiceGrpc::newStub);
+        this.random = random;
         account = new AccountCalls(calls, timeout);
     }
 
@@ -164,6 +176,63 @@ public final class GrpcAccessClient extends ServiceCalls<AccessServiceStub> impl
         change.maxStreams().ifPresent(quota::setMaxStreams);
         change.maxGroups().ifPresent(quota::setMaxGroups);
         call(AlterQuotaRequest.newBuilder().setQuota(quota).build(), AccessServiceStub::alterQuota);
+    }
+
+    @Override
+    public List<PasswordDescription> passwords() {
+        return call(ListPasswordsRequest.getDefaultInstance(), AccessServiceStub::listPasswords)
+                .getPasswordsList()
+                .stream()
+                .map(it -> new PasswordDescription(it.getUser(), it.getMechanism(), it.getIterations()))
+                .toList();
+    }
+
+    @Override
+    public void setPassword(String user, String password) {
+        if (password.isEmpty()) {
+            throw new MillraceException(ErrorCode.INVALID_ARGUMENT, "The password is empty; choose a long one.");
+        }
+        AlterPasswordsRequest.Builder request =
+                AlterPasswordsRequest.newBuilder().setUser(user);
+        for (ScramMechanism mechanism : ScramMechanism.values()) {
+            byte[] drawn = new byte[mechanism.keyBytes()];
+            random.nextBytes(drawn);
+            request.addSet(mechanism.derive(password, ScramMechanism.salt(drawn), ScramMechanism.MIN_ITERATIONS));
+        }
+        call(request.build(), AccessServiceStub::alterPasswords);
+    }
+
+    @Override
+    public void importPassword(String user, List<HashedPassword> credentials) {
+        AlterPasswordsRequest.Builder request =
+                AlterPasswordsRequest.newBuilder().setUser(user);
+        for (HashedPassword it : credentials) {
+            request.addSetBuilder()
+                    .setMechanism(it.mechanism())
+                    .setIterations(it.iterations())
+                    .setSalt(decoded("salt", it.salt()))
+                    .setStoredKey(decoded("stored key", it.storedKey()))
+                    .setServerKey(decoded("server key", it.serverKey()));
+        }
+        call(request.build(), AccessServiceStub::alterPasswords);
+    }
+
+    private static ByteString decoded(String what, String text) {
+        try {
+            return ByteString.copyFrom(Base64.getDecoder().decode(text));
+        } catch (IllegalArgumentException e) {
+            throw new MillraceException(ErrorCode.INVALID_ARGUMENT, "The " + what + " must be in Base64.", e);
+        }
+    }
+
+    @Override
+    public void deletePassword(String user) {
+        call(
+                AlterPasswordsRequest.newBuilder()
+                        .setUser(user)
+                        .setRemoveAll(true)
+                        .build(),
+                AccessServiceStub::alterPasswords);
     }
 
     private static OptionalLong limit(long value) {

@@ -136,7 +136,7 @@ public final class KafkaMigration implements Migration {
                 .map(this::check)
                 .orElseGet(() -> Finding.note("Schemas are copied only with --registry URL.")));
         contexts().map(Finding::warning).ifPresent(findings::add);
-        findings.add(Finding.warning("Users and quotas are not copied."));
+        findings.add(Finding.warning("Users and quotas are not copied. `millrace user import` copies SCRAM users."));
         return findings;
     }
 

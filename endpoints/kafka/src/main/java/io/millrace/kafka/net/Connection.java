@@ -273,7 +273,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
             waiting = parse(frame);
         }
         Exchange next = waiting;
-        if (!mayStart(next.request)) {
+        if (!mayStart(next.request)
+                || (next.request.data() instanceof SaslAuthenticateRequestData sasl
+                        && pausesFor(sasl.authBytes(), () -> {}))) {
             return false;
         }
         next.startedNanos = shared.nanos();
@@ -369,7 +371,29 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
         return CompletableFuture.completedFuture(outcome.response());
     }
 
+    /** Returns whether the connection must wait until another thread has verified a password. It then resumes with the step. */
+    private boolean pausesFor(byte[] saslMessage, Step resumed) {
+        CompletableFuture<?> prepared = authentication.prepare(saslMessage);
+        if (prepared.isDone()) {
+            return false;
+        }
+        pauses++;
+        var unused = prepared.whenCompleteAsync(
+                (result, failure) -> {
+                    pauses--;
+                    if (!closing) {
+                        guarded(resumed);
+                        advance();
+                    }
+                },
+                channel.eventLoop());
+        return true;
+    }
+
     private void authenticateBare(byte[] token) {
+        if (pausesFor(token, () -> authenticateBare(token))) {
+            return;
+        }
         Authentication.Outcome outcome = authentication.authenticate(token);
         if (outcome.failure().isPresent()) {
             refuse(outcome.failure().get(), () -> {});

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
@@ -88,6 +89,13 @@ public final class Authentication {
         mechanism = request.mechanism();
         bareTokens = version == 0;
         return new Outcome(response, Optional.empty());
+    }
+
+    /** Returns a future after whose completion, normal or not, {@link #authenticate} does not block for this message. */
+    public CompletableFuture<?> prepare(byte[] message) {
+        return exchange == null
+                ? CompletableFuture.completedFuture(null)
+                : exchange.prepare(new String(message, UTF_8));
     }
 
     /** Evaluates a SASL message. The response is a {@link SaslAuthenticateResponseData}. */

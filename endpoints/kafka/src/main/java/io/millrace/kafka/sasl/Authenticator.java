@@ -1,8 +1,11 @@
 package io.millrace.kafka.sasl;
 
 import io.millrace.common.auth.ConnectionQuota;
+import io.millrace.common.auth.ScramMechanism;
+import io.millrace.proto.api.v1.ScramCredential;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The users of the cluster. Methods throw a {@code MillraceException}: UNAUTHENTICATED for credentials that are not
@@ -18,6 +21,18 @@ public interface Authenticator {
 
     /** Returns the session of a client that has proved that it knows the secret of this key. */
     Session ofKey(Peer peer, String accessKeyId);
+
+    /** A SCRAM credential, and the session of a client that proves that it knows the password. */
+    record Account(ScramCredential credential, Session session) {}
+
+    /** Returns the account of a user who has a password for this mechanism. */
+    Optional<Account> account(Peer peer, String user, ScramMechanism mechanism);
+
+    /** Returns the salt of any other name, so that the salt does not reveal whether a user exists. */
+    byte[] decoySalt(String name, ScramMechanism mechanism);
+
+    /** Verifies a user's password on another thread. The result is empty if it is wrong. */
+    CompletableFuture<Optional<Session>> ofPassword(Peer peer, String user, String password);
 
     boolean acceptsTokens();
 

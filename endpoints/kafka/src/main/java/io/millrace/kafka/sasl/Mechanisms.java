@@ -1,9 +1,11 @@
 package io.millrace.kafka.sasl;
 
+import io.millrace.common.auth.ScramMechanism;
 import io.millrace.common.env.RandomSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The SASL mechanisms of a port. Thread-safe. */
 public final class Mechanisms {
@@ -15,7 +17,7 @@ public final class Mechanisms {
     public Mechanisms(Authenticator authenticator, RandomSource random) {
         this.authenticator = authenticator;
         this.random = random;
-        scram = List.of(new ScramKeys(256, random), new ScramKeys(512, random));
+        scram = Stream.of(ScramMechanism.values()).map(ScramKeys::new).toList();
     }
 
     public Authenticator authenticator() {
@@ -25,7 +27,7 @@ public final class Mechanisms {
     /** Returns a new exchange of each mechanism that a peer may use. Those that send a secret need a private connection. */
     Map<String, Mechanism> offeredTo(Peer peer) {
         Map<String, Mechanism> offered = new LinkedHashMap<>();
-        scram.forEach(keys -> offered.put(keys.mechanism(), new Scram(authenticator, peer, keys, random)));
+        scram.forEach(keys -> offered.put(keys.mechanism().saslName(), new Scram(authenticator, peer, keys, random)));
         if (peer.isPrivate()) {
             offered.put(Plain.NAME, new Plain(authenticator, peer));
             if (authenticator.acceptsTokens()) {

@@ -2,7 +2,9 @@ package io.millrace.kafka.sasl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.common.auth.ScramMechanism;
 import io.millrace.common.env.RandomSource;
+import io.millrace.proto.api.v1.ScramCredential;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;
@@ -12,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** SASL SCRAM (RFC 5802) without channel binding, with an access key as the user name and password. */
+/** SASL SCRAM (RFC 5802) without channel binding, with a user's password or an access key. */
 final class Scram implements Mechanism {
 
     private static final Pattern FIRST =
@@ -28,7 +30,8 @@ final class Scram implements Mechanism {
     private @Nullable Started started;
 
     /** @param transcript the messages so far, as they are signed */
-    private record Started(String user, String header, String nonce, String transcript) {}
+    private record Started(
+            String user, Optional<Authenticator.Account> account, String header, String nonce, String transcript) {}
 
     Scram(Authenticator authenticator, Peer peer, ScramKeys keys, RandomSource random) {
         this.authenticator = authenticator;
@@ -51,8 +54,15 @@ final class Scram implements Mechanism {
         byte[] own = new byte[NONCE_BYTES];
         random.nextBytes(own);
         String nonce = first.group("nonce") + HexFormat.of().formatHex(own);
-        String challenge = "r=" + nonce + ",s=" + base64(keys.salt(user)) + ",i=" + ScramKeys.ITERATIONS;
-        started = new Started(user, first.group("header"), nonce, first.group("bare") + "," + challenge);
+        Optional<Authenticator.Account> account = authenticator.secret(user).isPresent()
+                ? Optional.empty()
+                : authenticator.account(peer, user, keys.mechanism());
+        Optional<ScramCredential> stored = account.map(Authenticator.Account::credential);
+        byte[] salt = stored.map(it -> it.getSalt().toByteArray())
+                .orElseGet(() -> authenticator.decoySalt(user, keys.mechanism()));
+        int iterations = stored.map(ScramCredential::getIterations).orElse(ScramMechanism.MIN_ITERATIONS);
+        String challenge = "r=" + nonce + ",s=" + base64(salt) + ",i=" + iterations;
+        started = new Started(user, account, first.group("header"), nonce, first.group("bare") + "," + challenge);
         return new Mechanism.Step(challenge.getBytes(UTF_8), Optional.empty());
     }
 
@@ -62,20 +72,27 @@ final class Scram implements Mechanism {
                 || !last.group("header").equals(base64(exchange.header().getBytes(UTF_8)))) {
             throw Mechanism.refused("the final SCRAM message does not belong to this exchange");
         }
-        ScramKeys.Keys own = keys.of(
-                exchange.user(), authenticator.secret(exchange.user()).orElseThrow(() -> Mechanism.refused(WRONG_KEY)));
+        Authenticator.Account account = exchange.account().orElseGet(() -> ofKey(exchange.user()));
+        byte[] storedKey = account.credential().getStoredKey().toByteArray();
+        byte[] serverKey = account.credential().getServerKey().toByteArray();
         String transcript = exchange.transcript() + "," + last.group("signed");
-        byte[] clientKey = keys.hmac(own.storedKey, transcript);
+        byte[] clientKey = keys.mechanism().hmac(storedKey, transcript);
         byte[] proof = proof(last.group("proof"), clientKey.length);
         for (int i = 0; i < clientKey.length; i++) {
             clientKey[i] = (byte) (clientKey[i] ^ proof[i]);
         }
-        if (!MessageDigest.isEqual(keys.hash(clientKey), own.storedKey)) {
+        if (!MessageDigest.isEqual(keys.mechanism().hash(clientKey), storedKey)) {
             throw Mechanism.refused(WRONG_KEY);
         }
         return new Mechanism.Step(
-                ("v=" + base64(keys.hmac(own.serverKey, transcript))).getBytes(UTF_8),
-                Optional.of(authenticator.ofKey(peer, exchange.user())));
+                ("v=" + base64(keys.mechanism().hmac(serverKey, transcript))).getBytes(UTF_8),
+                Optional.of(account.session()));
+    }
+
+    private Authenticator.Account ofKey(String id) {
+        String secret = authenticator.secret(id).orElseThrow(() -> Mechanism.refused(WRONG_KEY));
+        return new Authenticator.Account(
+                keys.of(secret, authenticator.decoySalt(id, keys.mechanism())), authenticator.ofKey(peer, id));
     }
 
     private static byte[] proof(String text, int length) {

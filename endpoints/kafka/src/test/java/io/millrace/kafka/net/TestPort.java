@@ -1,6 +1,7 @@
 package io.millrace.kafka.net;
 
 import io.millrace.common.auth.Callers;
+import io.millrace.common.auth.ScramMechanism;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
@@ -177,6 +178,21 @@ final class TestPort implements Authenticator, AutoCloseable {
                             .build();
                 },
                 Duration.ZERO);
+    }
+
+    @Override
+    public Optional<Authenticator.Account> account(Peer peer, String user, ScramMechanism mechanism) {
+        return Optional.empty();
+    }
+
+    @Override
+    public byte[] decoySalt(String name, ScramMechanism mechanism) {
+        return new byte[16];
+    }
+
+    @Override
+    public CompletableFuture<Optional<Session>> ofPassword(Peer peer, String user, String password) {
+        return CompletableFuture.completedFuture(Optional.empty());
     }
 
     @Override

@@ -4,13 +4,19 @@ import static io.millrace.access.service.ActionRules.rule;
 import static io.millrace.access.service.ActionRules.user;
 
 import io.millrace.access.service.PublicService.Handler;
+import io.millrace.common.auth.Callers;
 import io.millrace.proto.api.v1.AccessServiceGrpc;
+import io.millrace.proto.api.v1.AlterPasswordsRequest;
 import io.millrace.proto.api.v1.DeleteIdentityRequest;
 import io.millrace.proto.api.v1.PutIdentityRequest;
 import java.util.List;
 
 /** Declares AccessService: identities, policies, ACLs, quotas and sessions. */
 final class AccessActions {
+
+    // A password lets its holder act as the user, as an access key does.
+    private static final String SET_PASSWORD = "millrace:CreateAccessKey";
+    private static final String REMOVE_PASSWORD = "millrace:DeleteAccessKey";
 
     private static final List<ActionRule<?>> RULES = List.of(
             // Any caller may ask for its own identity.
@@ -27,6 +33,10 @@ final class AccessActions {
             rule("DeleteAcls", "millrace:DeleteAcls", (request, names) -> names.cluster()),
             rule("AlterQuota", "millrace:AlterQuota", (request, names) -> names.cluster()),
             rule("DescribeQuotas", "millrace:DescribeQuotas", (request, names) -> names.cluster()),
+            user("AlterPasswords", SET_PASSWORD, AccessActions::passwordOwner)
+                    .choosing(List.of(SET_PASSWORD, REMOVE_PASSWORD), AccessActions::passwordActions),
+            // Kafka requires Describe on the cluster for both.
+            rule("ListPasswords", "millrace:DescribeAcls", (request, names) -> names.cluster()),
             rule("EndSession", "millrace:EndSession", (request, names) -> names.cluster()));
 
     static final PublicService SERVICE =
@@ -36,5 +46,16 @@ final class AccessActions {
 
     private static String putIdentity(PutIdentityRequest request) {
         return request.getIdentity().getName();
+    }
+
+    private static String passwordOwner(AlterPasswordsRequest request) {
+        return Callers.USER + request.getUser();
+    }
+
+    private static List<String> passwordActions(AlterPasswordsRequest request) {
+        if (request.getRemoveCount() == 0 && !request.getRemoveAll()) {
+            return List.of(SET_PASSWORD);
+        }
+        return request.getSetCount() == 0 ? List.of(REMOVE_PASSWORD) : List.of(SET_PASSWORD, REMOVE_PASSWORD);
     }
 }

@@ -182,6 +182,9 @@ public final class FeatureLevels {
     /** The URL and attributes of a delivery are stored sealed, and sealing them again does not restart it. */
     public static final int SEALED_DELIVERIES = 8;
 
+    /** Users can have SCRAM passwords. */
+    public static final int PASSWORDS = 8;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 8;
 

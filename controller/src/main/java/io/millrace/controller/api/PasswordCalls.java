@@ -1,0 +1,117 @@
+package io.millrace.controller.api;
+
+import com.google.protobuf.UnknownFieldSet;
+import io.grpc.stub.StreamObserver;
+import io.millrace.access.acl.KafkaUsers;
+import io.millrace.common.auth.Callers;
+import io.millrace.common.auth.ScramMechanism;
+import io.millrace.common.auth.SealingKeys;
+import io.millrace.common.env.RandomSource;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.QuotedText;
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.metadata.StoredPasswords;
+import io.millrace.controller.calls.AdminBackend;
+import io.millrace.controller.calls.AdminCalls;
+import io.millrace.controller.command.PasswordCommands;
+import io.millrace.proto.api.v1.AccessServiceGrpc;
+import io.millrace.proto.api.v1.AlterPasswordsRequest;
+import io.millrace.proto.api.v1.AlterPasswordsResponse;
+import io.millrace.proto.api.v1.ListPasswordsRequest;
+import io.millrace.proto.api.v1.ListPasswordsResponse;
+import io.millrace.proto.api.v1.ScramCredential;
+import io.millrace.proto.storage.v1.AlterPasswordsCommand;
+import io.millrace.proto.storage.v1.IdentityState;
+import io.millrace.proto.storage.v1.PasswordState;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The password methods of AccessService. Handlers do not block. */
+final class PasswordCalls {
+    private final AdminBackend backend;
+    private final AdminCalls calls;
+    private final Supplier<SealingKeys> sealing;
+    private final RandomSource random;
+
+    PasswordCalls(AdminBackend backend, AdminCalls calls, Supplier<SealingKeys> sealing, RandomSource random) {
+        this.backend = backend;
+        this.calls = calls;
+        this.sealing = sealing;
+        this.random = random;
+    }
+
+    void alter(AlterPasswordsRequest request, StreamObserver<AlterPasswordsResponse> caller) {
+        calls.readLater(AccessServiceGrpc.getAlterPasswordsMethod(), request, caller, this::alter);
+    }
+
+    private CompletableFuture<AlterPasswordsResponse> alter(AlterPasswordsRequest request) {
+        backend.image().cluster().require(FeatureLevels.PASSWORDS, "passwords");
+        check(request);
+        String identity = Callers.USER + request.getUser();
+        AlterPasswordsResponse response = AlterPasswordsResponse.getDefaultInstance();
+        // Operators write the same credentials again and again.
+        if (request.getRemoveCount() == 0
+                && !request.getRemoveAll()
+                && request.getSetList().stream().allMatch(it -> isStored(identity, it))) {
+            return CompletableFuture.completedFuture(response);
+        }
+        AlterPasswordsCommand.Builder command = AlterPasswordsCommand.newBuilder()
+                .setUser(request.getUser())
+                .addAllRemove(request.getRemoveList())
+                .setRemoveAll(request.getRemoveAll());
+        for (ScramCredential given : request.getSetList()) {
+            ScramCredential credential = given.toBuilder()
+                    .setUnknownFields(UnknownFieldSet.getDefaultInstance())
+                    .build();
+            command.addSet(StoredPasswords.seal(identity, credential, sealing.get(), random));
+        }
+        return backend.propose(PasswordCommands.alter(command.build())).thenApply(done -> response);
+    }
+
+    private boolean isStored(String identity, ScramCredential credential) {
+        return StoredPasswords.find(backend.image().access(), identity, credential.getMechanism())
+                .flatMap(stored -> StoredPasswords.open(identity, stored, sealing.get()))
+                .equals(Optional.of(credential));
+    }
+
+    private static void check(AlterPasswordsRequest request) {
+        if (request.getSetCount() > 0 && !KafkaUsers.isOrdinaryUser(request.getUser())) {
+            throw new MillraceException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "'" + QuotedText.shortened(request.getUser(), 200) + "' cannot have a password; "
+                            + KafkaUsers.ORDINARY_NAMES + ".");
+        }
+        request.getSetList().forEach(ScramMechanism::check);
+        Set<ScramMechanism> named = EnumSet.noneOf(ScramMechanism.class);
+        Stream.concat(
+                        request.getSetList().stream().map(ScramCredential::getMechanism),
+                        request.getRemoveList().stream())
+                .forEach(mechanism -> {
+                    if (!named.add(ScramMechanism.named(mechanism))) {
+                        throw new MillraceException(
+                                ErrorCode.INVALID_ARGUMENT,
+                                "The request changes " + mechanism + " twice; name it once.");
+                    }
+                });
+    }
+
+    void list(ListPasswordsRequest request, StreamObserver<ListPasswordsResponse> caller) {
+        calls.read(AccessServiceGrpc.getListPasswordsMethod(), request, caller, () -> {
+            ListPasswordsResponse.Builder response = ListPasswordsResponse.newBuilder();
+            for (IdentityState user : backend.image().access().identities().values()) {
+                for (PasswordState password : user.getPasswordsList()) {
+                    response.addPasswordsBuilder()
+                            .setUser(user.getName().substring(Callers.USER.length()))
+                            .setMechanism(password.getMechanism())
+                            .setIterations(password.getIterations());
+                }
+            }
+            return response.build();
+        });
+    }
+}

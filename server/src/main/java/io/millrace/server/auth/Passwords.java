@@ -1,0 +1,135 @@
+package io.millrace.server.auth;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.millrace.common.auth.Callers;
+import io.millrace.common.auth.ScramMechanism;
+import io.millrace.common.auth.SealingKeys;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.hash.HmacSha256;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.StoredPasswords;
+import io.millrace.proto.api.v1.ScramCredential;
+import io.millrace.proto.storage.v1.PasswordState;
+import java.security.MessageDigest;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Verifies the passwords of users. Thread-safe. */
+public final class Passwords implements AutoCloseable {
+    private static final int MAX_WAITING = 256;
+    private static final int MAX_REMEMBERED = 20_000;
+
+    private final Supplier<MetadataImage> image;
+    private final Supplier<SealingKeys> sealing;
+    private final ExecutorService executor;
+
+    /** A fast hash of the password that has matched each credential, because Basic authentication sends it with every request. */
+    private final Cache<ScramCredential, byte[]> verified =
+            Caffeine.newBuilder().maximumSize(MAX_REMEMBERED).build();
+
+    /** A stored password of a user. */
+    record Password(String principal, long uid, ScramCredential credential) {}
+
+    /** @param threads creates the one thread that stretches passwords, so that guesses cannot occupy more than one core */
+    public Passwords(Supplier<MetadataImage> image, Supplier<SealingKeys> sealing, ThreadFactory threads) {
+        this.image = image;
+        this.sealing = sealing;
+        executor = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), threads);
+    }
+
+    /** @throws MillraceException NO_LEADER while the server is starting, or UNAVAILABLE if it cannot open the password */
+    Optional<Password> find(String user, ScramMechanism mechanism) {
+        String principal = Callers.USER + user;
+        return StoredPasswords.find(ClusterView.known(image).access(), principal, mechanism.saslName())
+                .map(stored -> new Password(principal, stored.getUid(), open(principal, stored)));
+    }
+
+    private ScramCredential open(String principal, PasswordState stored) {
+        return StoredPasswords.open(principal, stored, sealing.get())
+                .orElseThrow(() -> new MillraceException(
+                        ErrorCode.UNAVAILABLE,
+                        "the password of " + principal + " was sealed with a key that this server does not have; add"
+                                + " the old key to security.sealing-keys, or set the password again"));
+    }
+
+    /** Returns the salt of a name without a password. It is the same on all servers, as a real one is. */
+    byte[] decoySalt(String name, ScramMechanism mechanism) {
+        byte[] key = HmacSha256.of(
+                ClusterView.known(image).cluster().tokenKey(), "millrace salts for " + mechanism.saslName());
+        return ScramMechanism.salt(HmacSha256.of(key, name));
+    }
+
+    /**
+     * Returns the stored password that matches the given one, without blocking.
+     *
+     * @throws MillraceException OVERLOADED if too many are waiting, or as {@link #find}
+     */
+    CompletableFuture<Optional<Password>> verify(String user, String given) {
+        Optional<Password> known = Stream.of(ScramMechanism.values())
+                .flatMap(mechanism -> find(user, mechanism).stream())
+                .filter(it -> MessageDigest.isEqual(verified.getIfPresent(it.credential()), fastHash(it, given)))
+                .findFirst();
+        if (known.isPresent() || given.isEmpty()) {
+            return CompletableFuture.completedFuture(known);
+        }
+        try {
+            return CompletableFuture.supplyAsync(
+                    () -> Stream.of(ScramMechanism.values())
+                            .flatMap(mechanism -> stretch(user, given, mechanism).stream())
+                            .findFirst(),
+                    executor);
+        } catch (RejectedExecutionException e) {
+            throw new MillraceException(
+                    ErrorCode.OVERLOADED, "too many passwords are waiting to be verified; try again", e);
+        }
+    }
+
+    private Optional<Password> stretch(String user, String given, ScramMechanism mechanism) {
+        Optional<Password> stored = find(user, mechanism);
+        if (stored.isEmpty()) {
+            // An unknown name takes as long as a wrong password.
+            var unused = mechanism.derive(given, decoySalt(user, mechanism), ScramMechanism.MIN_ITERATIONS);
+            return stored;
+        }
+        ScramCredential wanted = stored.get().credential();
+        ScramCredential derived = mechanism.derive(given, wanted.getSalt().toByteArray(), wanted.getIterations());
+        if (!MessageDigest.isEqual(
+                derived.getStoredKey().toByteArray(), wanted.getStoredKey().toByteArray())) {
+            return Optional.empty();
+        }
+        verified.put(wanted, fastHash(stored.get(), given));
+        return stored;
+    }
+
+    private static byte[] fastHash(Password password, String given) {
+        return HmacSha256.of(password.credential().getServerKey().toByteArray(), given);
+    }
+
+    /** @throws MillraceException UNAUTHENTICATED if the password was removed, but not if it was only changed */
+    void requireKept(Password password) {
+        if (StoredPasswords.find(
+                        image.get().access(),
+                        password.principal(),
+                        password.credential().getMechanism())
+                .filter(now -> now.getUid() == password.uid())
+                .isEmpty()) {
+            throw new MillraceException(
+                    ErrorCode.UNAUTHENTICATED, "the password of " + password.principal() + " was deleted");
+        }
+    }
+
+    @Override
+    public void close() {
+        executor.shutdown();
+    }
+}
