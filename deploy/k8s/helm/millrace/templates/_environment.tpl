@@ -75,7 +75,7 @@
 {{- $fixed := list "cluster.secret" "node.id" "node.zone" "data.dir" "gateway.port" "console.port" "registry.port" "kafka.port" "kafka.advertised-address" "kafka.external-port" "kafka.external-address" "kafka.external-certificate" "kafka.external-private-key" }}
 {{- $known := .Files.Lines "settings.txt" }}
 {{- range $key, $_ := .Values.settings }}
-{{- if not (has $key $known) }}
+{{- if not (has (regexReplaceAll "^security\\.issuers\\.[a-z][a-z0-9]*\\." $key "security.issuers.NAME.") $known) }}
 {{- fail (printf "settings: '%s' is not a server setting; docs/configuration.md lists them" $key) }}
 {{- end }}
 {{- if or (hasKey $own $key) (has $key $fixed) (hasPrefix "listen." $key) }}

@@ -15,7 +15,6 @@ import io.millrace.server.accesslog.AccessLog;
 import io.millrace.server.accesslog.AccessLogging;
 import io.millrace.server.accesslog.DataSums;
 import io.millrace.server.auth.AccessKeys;
-import io.millrace.server.auth.BearerTokens;
 import io.millrace.server.auth.CallerAuthentication;
 import io.millrace.server.auth.CallerAuthorization;
 import io.millrace.server.auth.ConsoleGuard;
@@ -27,6 +26,7 @@ import io.millrace.server.auth.Passwords;
 import io.millrace.server.auth.ProviderSignIn;
 import io.millrace.server.auth.RegistryCallers;
 import io.millrace.server.auth.SessionSecret;
+import io.millrace.server.auth.TokenIssuers;
 import io.millrace.server.config.GatewayAuthentication;
 import io.millrace.server.config.OidcConfig;
 import io.millrace.server.config.Secret;
@@ -39,6 +39,7 @@ import io.millrace.server.quota.UserConnections;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +51,7 @@ final class CallerGuard implements AutoCloseable {
     private final Supplier<MetadataImage> image;
     private final AccessKeys keys;
     private final Passwords passwords;
-    private final Optional<BearerTokens> tokens;
+    private final Optional<TokenIssuers> tokens;
     private final AccessLog log;
     private final @Nullable DataSums sums;
     private final AccessLogging logging;
@@ -76,8 +77,9 @@ final class CallerGuard implements AutoCloseable {
         passphraseIterations = context.passphraseIterations();
         keys = new AccessKeys(config.gateway().secrets(), image, live::sealing);
         passwords = new Passwords(image, live::sealing, DaemonThreads.named("millrace-passwords"));
-        OidcConfig oidc = config.security().oidc();
-        tokens = oidc.isEnabled() ? Optional.of(new BearerTokens(oidc, environment)) : Optional.empty();
+        ThreadFactory fetchers = DaemonThreads.named("millrace-provider-keys");
+        tokens = TokenIssuers.of(
+                config.security(), environment, task -> fetchers.newThread(task).start());
         log = new AccessLog(
                 config.accessLog().dir().orElseGet(() -> config.data().dir().resolve("access-log")),
                 config.accessLog(),
@@ -177,10 +179,10 @@ final class CallerGuard implements AutoCloseable {
      */
     Guard forConsole() throws IOException {
         OidcConfig oidc = config.security().oidc();
-        Optional<IdentityProvider> provider =
-                tokens.isPresent() && !oidc.clientId().isEmpty()
-                        ? Optional.of(new ProviderSignIn(oidc, tokens.get(), environment.time()))
-                        : Optional.empty();
+        Optional<IdentityProvider> provider = tokens.isPresent()
+                        && !oidc.clientId().isEmpty()
+                ? Optional.of(new ProviderSignIn(oidc, tokens.get().provider().orElseThrow(), environment.time()))
+                : Optional.empty();
         Secret cluster = config.cluster().secret();
         String ownSecret = provider.isPresent() && !cluster.isEmpty()
                 ? SessionSecret.of(cluster, oidc, passphraseIterations)
@@ -199,6 +201,6 @@ final class CallerGuard implements AutoCloseable {
             open.close();
         }
         log.close();
-        tokens.ifPresent(BearerTokens::close);
+        tokens.ifPresent(TokenIssuers::close);
     }
 }

@@ -6,22 +6,21 @@ import com.nimbusds.jwt.JWT;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.JWTParser;
 import com.nimbusds.jwt.SignedJWT;
-import io.millrace.common.env.DaemonThreads;
+import io.millrace.access.acl.KafkaUsers;
+import io.millrace.common.auth.Callers;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.server.config.OidcConfig;
+import io.millrace.server.config.TokenSettings;
 import java.io.IOException;
 import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadFactory;
 import java.util.regex.Pattern;
 
 /**
@@ -34,39 +33,44 @@ public final class BearerTokens implements AutoCloseable {
     private static final Duration SKEW = Duration.ofSeconds(60);
 
     private static final List<JWSAlgorithm> ALGORITHMS = List.of(JWSAlgorithm.RS256, JWSAlgorithm.ES256);
-    private static final ThreadFactory THREADS = DaemonThreads.named("millrace-provider-keys");
-    private static final Pattern SCHEME = Pattern.compile("https?://");
+
     private static final Pattern LEADING_SLASH = Pattern.compile("^/");
 
     /** As the names of identities are. */
     private static final Pattern NAME = Pattern.compile("\\S{1,512}");
 
-    private final OidcConfig config;
+    private final TokenSettings config;
+    private final String section;
+    private final String issuerName;
+    private final String groupPrefix;
     private final TimeSource time;
     private final ProviderKeys keys;
 
     /**
      * Who a token is of.
      *
-     * @param principal {@code oidc/ISSUER/NAME}
-     * @param groups as the provider names them
+     * @param principal {@code oidc/ISSUER/NAME}, or {@code user/NAME} if the issuer is mapped to users
+     * @param groups as the provider names them, after the prefix of a further issuer
      */
     record Owner(String principal, List<String> groups) {}
+
+    /** The value that a claim must contain. */
+    record Audience(String claim, String value) {}
 
     /**
      * Begins to fetch the provider's keys.
      *
+     * @param name the name under {@code security.issuers}, or empty for {@code security.oidc}
+     * @param fetcher runs what waits for the provider
      * @throws IOException when the file of trusted certificates cannot be read
      */
-    public BearerTokens(OidcConfig config, Environment environment) throws IOException {
-        this(config, environment, task -> THREADS.newThread(task).start());
-    }
-
-    /** @param fetcher runs what waits for the provider */
-    BearerTokens(OidcConfig config, Environment environment, Executor fetcher) throws IOException {
+    BearerTokens(String name, TokenSettings config, Environment environment, Executor fetcher) throws IOException {
+        section = name.isEmpty() ? "security.oidc" : "security.issuers." + name;
+        groupPrefix = name.isEmpty() ? "" : name + ":";
         this.config = config;
+        issuerName = config.issuerName();
         time = environment.time();
-        keys = new ProviderKeys(config, environment, fetcher);
+        keys = new ProviderKeys(config, section, environment, fetcher);
     }
 
     /**
@@ -75,18 +79,24 @@ public final class BearerTokens implements AutoCloseable {
      * @throws MillraceException UNAUTHENTICATED with what is wrong with it; NO_LEADER while that cannot be said
      */
     Owner owner(String token) {
-        return owner(claims(token, config.audience()));
+        return owner(claims(token, new Audience(config.audienceClaim(), config.audience())));
     }
 
     /** Returns the time until a valid token expires, and at least a second. */
     Duration remainingLife(String token) {
-        Instant end = claims(token, config.audience()).getExpirationTime().toInstant();
+        Instant end = claims(token, new Audience(config.audienceClaim(), config.audience()))
+                .getExpirationTime()
+                .toInstant();
         return Duration.ofMillis(Math.max(1000, end.toEpochMilli() - time.wallMillis()));
     }
 
     /** The owner of a token that says this. */
     Owner owner(JWTClaimsSet claims) {
-        return new Owner("oidc/" + issuerName() + "/" + name(claims), groups(claims));
+        String name = name(claims);
+        if (config.mapToUsers() && !KafkaUsers.isOrdinaryUser(name)) {
+            throw refused("the token's name '" + name + "' cannot be mapped to a user; " + KafkaUsers.ORDINARY_NAMES);
+        }
+        return new Owner((config.mapToUsers() ? Callers.USER : "oidc/" + issuerName + "/") + name, groups(claims));
     }
 
     /**
@@ -95,7 +105,7 @@ public final class BearerTokens implements AutoCloseable {
      * @param audience whom it has to be meant for
      * @throws MillraceException as {@link #owner(String)}
      */
-    JWTClaimsSet claims(String token, String audience) {
+    JWTClaimsSet claims(String token, Audience audience) {
         JWTClaimsSet claims = keys.latest().remembered(token).orElse(null);
         if (claims == null) {
             return verified(token, audience);
@@ -106,7 +116,7 @@ public final class BearerTokens implements AutoCloseable {
     }
 
     /** As {@link #claims}, and waits for the provider where it has to say first which keys it has. */
-    JWTClaimsSet awaitClaims(String token, String audience) throws InterruptedException {
+    JWTClaimsSet awaitClaims(String token, Audience audience) throws InterruptedException {
         // The first answer that comes may have been on its way before the provider had the key.
         for (int i = 0; i < 2; i++) {
             try {
@@ -121,7 +131,7 @@ public final class BearerTokens implements AutoCloseable {
         return claims(token, audience);
     }
 
-    private JWTClaimsSet verified(String token, String audience) {
+    private JWTClaimsSet verified(String token, Audience audience) {
         SignedJWT parsed;
         JWTClaimsSet claims;
         try {
@@ -154,12 +164,13 @@ public final class BearerTokens implements AutoCloseable {
         throw refused("the token's algorithm is " + algorithm + ", but it must be RS256 or ES256");
     }
 
-    private void requireMeantFor(String audience, JWTClaimsSet claims) {
+    private void requireMeantFor(Audience audience, JWTClaimsSet claims) {
         if (!config.issuer().equals(claims.getIssuer())) {
             throw refused("the token's issuer is " + claims.getIssuer() + ", but it must be " + config.issuer());
         }
-        if (!claims.getAudience().contains(audience)) {
-            throw refused("the token's audience is " + claims.getAudience() + ", but it must be " + audience);
+        List<String> audiences = Claims.texts(claims.getClaims(), audience.claim());
+        if (!audiences.contains(audience.value())) {
+            throw refused("the token's audience is " + audiences + ", but it must be " + audience.value());
         }
     }
 
@@ -181,32 +192,38 @@ public final class BearerTokens implements AutoCloseable {
 
     /** The issuer without its scheme, as principals have it. */
     String issuerName() {
-        String name = SCHEME.matcher(config.issuer()).replaceFirst("");
-        return name.endsWith("/") ? name.substring(0, name.length() - 1) : name;
+        return issuerName;
+    }
+
+    String issuer() {
+        return config.issuer();
+    }
+
+    /** Returns whether this issuer's keys are known to have signed a token, without parsing it. */
+    boolean remembers(String token) {
+        return keys.latest().remembered(token).isPresent();
     }
 
     private String name(JWTClaimsSet claims) {
-        if (claims.getClaim(config.nameClaim()) instanceof String name
-                && NAME.matcher(name).matches()) {
+        Object value = Claims.at(claims.getClaims(), config.nameClaim());
+        if (value instanceof String name && NAME.matcher(name).matches()) {
             return name;
         }
-        throw refused("the token's claim " + config.nameClaim() + " is " + claims.getClaim(config.nameClaim())
-                + ", but it must be a name without spaces; security.oidc.name-claim selects the claim");
+        throw refused("the token's claim " + config.nameClaim() + " is " + value
+                + ", but it must be a name without spaces; " + section + ".name-claim selects the claim");
     }
 
     private List<String> groups(JWTClaimsSet claims) {
-        Object groups = claims.getClaim(config.groupsClaim());
-        if (groups == null && hasOmittedGroups(claims)) {
+        List<String> groups = Claims.texts(claims.getClaims(), config.groupsClaim());
+        if (groups.isEmpty() && hasOmittedGroups(claims)) {
             throw refused(
                     "the provider left the claim " + config.groupsClaim() + " out of the token, so a Deny on a group"
                             + " could not be enforced; have it send fewer groups, such as only those assigned to this application");
         }
-        Collection<?> all =
-                groups instanceof Collection<?> several ? several : groups == null ? List.of() : List.of(groups);
+
         // Keycloak sends the path of a group, "/shops/berlin".
-        return all.stream()
-                .filter(String.class::isInstance)
-                .map(group -> LEADING_SLASH.matcher((String) group).replaceFirst(""))
+        return groups.stream()
+                .map(group -> groupPrefix + LEADING_SLASH.matcher(group).replaceFirst(""))
                 .toList();
     }
 

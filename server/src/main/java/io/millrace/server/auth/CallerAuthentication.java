@@ -73,7 +73,7 @@ public final class CallerAuthentication implements ServerInterceptor {
             Supplier<Authentication> setting,
             Supplier<MetadataImage> image,
             AccessKeys keys,
-            Optional<BearerTokens> tokens,
+            Optional<TokenIssuers> tokens,
             Predicate<String> hasPolicies) {}
 
     /**
@@ -192,6 +192,7 @@ public final class CallerAuthentication implements ServerInterceptor {
             Optional<BearerTokens.Owner> owner,
             Optional<X509Certificate> certificate) {
         if (owner.isPresent() && (hasPolicies(owner.get()) || anonymous.areRefused())) {
+            cluster.keys().rejectKeyName(owner.get().principal());
             return caller.setPrincipal(owner.get().principal())
                     .addAllGroups(owner.get().groups())
                     .build();

@@ -79,6 +79,7 @@ public final class ConsoleGuard implements Guard {
             if (!Callers.isKnown(caller)) {
                 authentication.admitVisitor(caller.getSourceIp(), route);
             }
+            keys.rejectKeyName(caller.getPrincipal());
             return caller;
         }
         return caller.toBuilder()

@@ -24,7 +24,7 @@ public final class KafkaCallers implements Authenticator {
     private final CallerAuthentication authentication;
     private final AccessKeys keys;
     private final Passwords passwords;
-    private final Optional<BearerTokens> tokens;
+    private final Optional<TokenIssuers> tokens;
     private final AccessLogging log;
     private final FailedAuthentications failed;
     private final Supplier<ConnectionQuota> connections;
@@ -33,7 +33,7 @@ public final class KafkaCallers implements Authenticator {
             CallerAuthentication authentication,
             AccessKeys keys,
             Passwords passwords,
-            Optional<BearerTokens> tokens,
+            Optional<TokenIssuers> tokens,
             AccessLogging log,
             FailedAuthentications failed,
             Supplier<ConnectionQuota> connections) {
@@ -119,7 +119,7 @@ public final class KafkaCallers implements Authenticator {
 
     @Override
     public Session ofToken(Peer peer, String token) {
-        BearerTokens provider = tokens.orElseThrow();
+        BearerTokens provider = tokens.orElseThrow().issuerOf(token);
         Caller anonymous = anonymous(peer);
         return checked(
                 () -> authentication.withoutKey(

@@ -2,17 +2,20 @@ package io.millrace.server.auth;
 
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.util.DefaultResourceRetriever;
-import com.nimbusds.jose.util.ResourceRetriever;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.server.config.OidcConfig;
+import io.millrace.common.file.TextFile;
+import io.millrace.server.config.TokenSettings;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.text.ParseException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
@@ -35,8 +38,8 @@ final class ProviderKeys implements AutoCloseable {
     private static final int READ_MILLIS = 5_000;
     private static final int MAX_BYTES = 1 << 20;
 
-    private final OidcConfig config;
-    private final ResourceRetriever http;
+    private final TokenSettings config;
+    private final DefaultResourceRetriever http;
     private final TimeSource time;
     private final Executor fetcher;
     private final Timers.Timer renewal;
@@ -54,7 +57,7 @@ final class ProviderKeys implements AutoCloseable {
      * @param fetcher gets one task at a time, which waits for the provider
      * @throws IOException when the file of trusted certificates cannot be read
      */
-    ProviderKeys(OidcConfig config, Environment environment, Executor fetcher) throws IOException {
+    ProviderKeys(TokenSettings config, String section, Environment environment, Executor fetcher) throws IOException {
         this.config = config;
         this.fetcher = fetcher;
         time = environment.time();
@@ -63,7 +66,7 @@ final class ProviderKeys implements AutoCloseable {
                 READ_MILLIS,
                 MAX_BYTES,
                 true,
-                TrustedAuthorities.of(config.trustedCertificates(), time)
+                TrustedAuthorities.of(config.trustedCertificates(), section, time)
                         .map(SSLContext::getSocketFactory)
                         .orElse(null));
         askedNanos = time.monotonicNanos() - PAUSE.toNanos();
@@ -138,7 +141,21 @@ final class ProviderKeys implements AutoCloseable {
     }
 
     private String get(String url) throws IOException {
+        if (config.tokenFile().isPresent()) {
+            http.setHeaders(Map.of(
+                    "Authorization",
+                    List.of("Bearer " + token(config.tokenFile().get()))));
+        }
         return http.retrieveResource(URI.create(url).toURL()).getContent();
+    }
+
+    /** The HTTP client would quote an invalid header in its error. */
+    private static String token(Path file) throws IOException {
+        String token = TextFile.read(file).strip();
+        if (!token.matches("[!-~]+")) {
+            throw new IOException(file + " must contain one token and nothing else");
+        }
+        return token;
     }
 
     @Override

@@ -24,7 +24,7 @@ record ProviderMetadata(String issuer, Map<String, Object> members) {
         String named = JSONObjectUtils.getString(members, "issuer");
         if (!issuer.equals(named)) {
             throw new ParseException(
-                    "it reports its issuer as " + named + "; set security.oidc.issuer to that value", 0);
+                    "it reports its issuer as " + named + "; use that value as the setting 'issuer'", 0);
         }
         return new ProviderMetadata(issuer, members);
     }

@@ -85,7 +85,7 @@ public final class ProviderSignIn implements IdentityProvider {
             if (idToken == null) {
                 throw refused(name() + " did not identify the user: its response has no id_token");
             }
-            JWTClaimsSet claims = tokens.awaitClaims(idToken, config.clientId());
+            JWTClaimsSet claims = tokens.awaitClaims(idToken, new BearerTokens.Audience("aud", config.clientId()));
             if (!attempt.nonce().equals(claims.getClaim("nonce"))) {
                 throw refused("the response from " + name() + " is for another sign-in; try again");
             }
@@ -149,7 +149,7 @@ public final class ProviderSignIn implements IdentityProvider {
     private JWTClaimsSet complete(JWTClaimsSet claims, ProviderMetadata provider, Map<String, Object> answer)
             throws IOException, InterruptedException, ParseException {
         List<String> missing = List.of(config.nameClaim(), config.groupsClaim()).stream()
-                .filter(claim -> claims.getClaim(claim) == null)
+                .filter(claim -> Claims.at(claims.getClaims(), claim) == null)
                 .toList();
         String accessToken = JSONObjectUtils.getString(answer, "access_token");
         if (missing.isEmpty() || accessToken == null || !provider.has("userinfo_endpoint")) {
@@ -162,7 +162,7 @@ public final class ProviderSignIn implements IdentityProvider {
             throw refused(name() + " returned information about a user other than the one who signed in");
         }
         JWTClaimsSet.Builder all = new JWTClaimsSet.Builder(claims);
-        missing.forEach(claim -> all.claim(claim, more.get(claim)));
+        missing.forEach(claim -> all.claim(claim, Claims.at(more, claim)));
         return all.build();
     }
 

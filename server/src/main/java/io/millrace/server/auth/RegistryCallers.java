@@ -23,7 +23,7 @@ public final class RegistryCallers implements Authenticator {
     private final CallerAuthentication authentication;
     private final AccessKeys keys;
     private final Passwords passwords;
-    private final Optional<BearerTokens> tokens;
+    private final Optional<TokenIssuers> tokens;
     private final AccessLogging log;
     private final FailedAuthentications failed;
 
@@ -31,7 +31,7 @@ public final class RegistryCallers implements Authenticator {
             CallerAuthentication authentication,
             AccessKeys keys,
             Passwords passwords,
-            Optional<BearerTokens> tokens,
+            Optional<TokenIssuers> tokens,
             AccessLogging log,
             FailedAuthentications failed) {
         this.authentication = authentication;

@@ -20,6 +20,11 @@ public final class TrustedAuthorities {
      * @throws IOException with the file's name, when it cannot be read or has no certificate
      */
     public static Optional<SSLContext> of(Optional<Path> file, TimeSource time) throws IOException {
+        return of(file, "security.oidc", time);
+    }
+
+    /** @param section the settings that name the file */
+    static Optional<SSLContext> of(Optional<Path> file, String section, TimeSource time) throws IOException {
         if (file.isEmpty()) {
             return Optional.empty();
         }
@@ -30,7 +35,7 @@ public final class TrustedAuthorities {
             return Optional.of(context);
         } catch (IOException | GeneralSecurityException e) {
             throw new IOException(
-                    "cannot read the certificates in " + file.get() + " (security.oidc.trusted-certificates): "
+                    "cannot read the certificates in " + file.get() + " (" + section + ".trusted-certificates): "
                             + e.getMessage(),
                     e);
         }

@@ -14,6 +14,7 @@ public final class ConfigLoader {
     /** Farther away, a variable is somebody else's (Kubernetes makes MILLRACE_SERVICE_HOST for a service of that name). */
     private static final int TYPO_EDITS = 2;
 
+    private static final String ISSUER_VARIABLES = "MILLRACE_SECURITY_ISSUERS_";
     private static final List<SettingKey> KEYS = SettingKey.of(ServerConfig.class);
 
     private ConfigLoader() {}
@@ -60,9 +61,12 @@ public final class ConfigLoader {
     private static void refuseUnknown(Map<String, RawSettings.Value> values) {
         List<String> known = KEYS.stream().map(SettingKey::key).toList();
         new TreeMap<>(values).forEach((key, value) -> {
-            if (!known.contains(key)) {
+            if (KEYS.stream().noneMatch(setting -> setting.matches(key))) {
                 String hint = Nearest.to(key, known)
-                        .map(near -> "did you mean '" + near + "'?")
+                        .map(near -> "did you mean '" + near + "'?"
+                                + (near.contains(SettingKey.NAME)
+                                        ? " NAME consists of lowercase letters and digits."
+                                        : ""))
                         .orElse("'millrace config docs' lists them all");
                 throw new ConfigException(value.source() + ": " + key + ": there is no such setting; " + hint);
             }
@@ -73,7 +77,10 @@ public final class ConfigLoader {
         Map<String, SettingKey> byVariable = KEYS.stream().collect(Collectors.toMap(SettingKey::variable, key -> key));
         Map<String, RawSettings.Value> values = new HashMap<>();
         new TreeMap<>(environment).forEach((name, text) -> {
-            SettingKey key = byVariable.get(name);
+            SettingKey key = KEYS.stream()
+                    .flatMap(setting -> setting.namedBy(name).stream())
+                    .findFirst()
+                    .orElse(byVariable.get(name));
             if (key != null) {
                 values.put(key.key(), new RawSettings.Value(key.type().split(text), "environment variable " + name));
             } else if (SettingKey.looksLikeVariable(name)) {
@@ -84,6 +91,11 @@ public final class ConfigLoader {
     }
 
     private static void refuseTypo(String name, Map<String, SettingKey> byVariable) {
+        if (name.startsWith(ISSUER_VARIABLES)) {
+            throw new ConfigException(
+                    "environment variable " + name + ": there is no such setting; write, for example, "
+                            + ISSUER_VARIABLES + "PODS_AUDIENCE, with a name of letters and digits");
+        }
         Optional<String> near = Nearest.to(name, byVariable.keySet())
                 .filter(candidate -> Nearest.distance(name, candidate) <= TYPO_EDITS);
         if (near.isPresent()) {

@@ -38,6 +38,22 @@ public record OidcConfig(
         String groupsClaim,
 
         @Setting(
+                doc = "The claim that must contain `audience`, such as `client_id` if tokens have no `aud`.",
+                fallback = "aud")
+        String audienceClaim,
+
+        @Setting(
+                doc = "A file with a bearer token that the server sends when it fetches the provider's signing"
+                        + " keys. It is read each time.")
+        Optional<Path> tokenFile,
+
+        @Setting(
+                doc = "If `true`, a caller is identified as `user/NAME`, so the provider can act as any user"
+                        + " except `admin`.",
+                fallback = "false")
+        boolean mapToUsers,
+
+        @Setting(
                 doc = "The client ID of the [console](console.md#sign-in-at-an-identity-provider) at the"
                         + " provider. If it is set, users sign in to the console through the provider. Otherwise,"
                         + " they need an access key.")
@@ -52,7 +68,8 @@ public record OidcConfig(
                 doc = "The scopes that the console requests. Some providers return a user's groups only if the"
                         + " `groups` scope is requested.",
                 fallback = "openid, profile, email")
-        List<String> scopes) {
+        List<String> scopes)
+        implements TokenSettings {
 
     public OidcConfig {
         scopes = List.copyOf(scopes);
@@ -61,18 +78,12 @@ public record OidcConfig(
                         || (audience.isEmpty()
                                 && jwks.isEmpty()
                                 && trustedCertificates.isEmpty()
+                                && tokenFile.isEmpty()
+                                && !mapToUsers
                                 && clientId.isEmpty()),
                 "issuer",
                 "is not set but other settings of security.oidc are; specify the provider's URL");
-        Check.that(
-                issuer.isEmpty() || !audience.isEmpty(),
-                "audience",
-                "is not set, so tokens issued for other services would grant access to this cluster; specify"
-                        + " the 'aud' value of this cluster's tokens");
-        checkUrl("issuer", issuer);
-        checkUrl("jwks", jwks);
-        Check.that(!nameClaim.isBlank(), "name-claim", "is empty; name a claim, such as sub");
-        Check.that(!groupsClaim.isBlank(), "groups-claim", "is empty; name a claim, such as groups");
+        IssuerConfig.check(issuer, audience, jwks, nameClaim, groupsClaim, audienceClaim);
         Check.that(
                 clientSecret.isEmpty() || !clientId.isEmpty(),
                 "client-id",
@@ -85,19 +96,5 @@ public record OidcConfig(
 
     public boolean isEnabled() {
         return !issuer.isEmpty();
-    }
-
-    /** The first URL that others on the way could answer in the provider's place. */
-    Optional<String> openToOthers() {
-        return Optional.of(issuer)
-                .filter(Urls::isPlainAndRemote)
-                .or(() -> Optional.of(jwks).filter(Urls::isPlainAndRemote));
-    }
-
-    private static void checkUrl(String key, String url) {
-        Check.that(
-                url.isEmpty() || Urls.isHttp(url),
-                key,
-                "'" + url + "' is not a URL like https://login.example.com/realms/shop");
     }
 }

@@ -5,6 +5,8 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Makes configuration records from texts; each error says where the text stands. */
 final class RecordBinder {
@@ -45,6 +47,9 @@ final class RecordBinder {
     private Object component(RecordComponent component, String prefix) {
         String key = prefix + SettingKey.kebab(component.getName());
         Setting setting = component.getAnnotation(Setting.class);
+        if (component.getType() == Map.class) {
+            return entries(SettingKey.entryType(component), key + ".");
+        }
         if (setting == null) {
             return bind(component.getType().asSubclass(Record.class), key + ".");
         }
@@ -56,6 +61,18 @@ final class RecordBinder {
         } catch (IllegalArgumentException e) {
             throw error(key, String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private Map<String, Record> entries(Class<? extends Record> type, String prefix) {
+        Map<String, Record> entries = new TreeMap<>();
+        for (String key : raw.values().keySet()) {
+            if (key.startsWith(prefix)) {
+                entries.computeIfAbsent(
+                        key.substring(prefix.length(), key.indexOf('.', prefix.length())),
+                        name -> bind(type, prefix + name + "."));
+            }
+        }
+        return entries;
     }
 
     private ConfigException error(String key, String problem, Throwable cause) {

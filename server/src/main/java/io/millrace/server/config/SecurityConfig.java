@@ -1,6 +1,10 @@
 package io.millrace.server.config;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Who may call, and what seals secrets. */
 public record SecurityConfig(
@@ -36,13 +40,33 @@ public record SecurityConfig(
                 fallback = "false")
         boolean partitionKeysInMetrics,
 
-        OidcConfig oidc) {
+        OidcConfig oidc,
+        Map<String, IssuerConfig> issuers) {
 
     public SecurityConfig {
         sealingKeys = List.copyOf(sealingKeys);
+        issuers = Collections.unmodifiableMap(new TreeMap<>(issuers));
+        checkDistinct(oidc, issuers);
         Check.that(
                 sealingKeys.stream().allMatch(key -> key.value().length() >= ClusterConfig.SHORTEST_SECRET),
                 "sealing-keys",
                 "has an element of fewer than " + ClusterConfig.SHORTEST_SECRET + " characters; use a longer one");
+    }
+
+    /** An identity joins the issuer and a name with a slash, so an issuer could name the callers of one whose URL continues its own. */
+    private static void checkDistinct(OidcConfig oidc, Map<String, IssuerConfig> issuers) {
+        List<TokenSettings> earlier = new ArrayList<>(oidc.isEnabled() ? List.of(oidc) : List.of());
+        issuers.forEach((name, issuer) -> {
+            for (TokenSettings other : earlier) {
+                String one = issuer.issuerName() + "/";
+                String two = other.issuerName() + "/";
+                Check.that(
+                        !one.startsWith(two) && !two.startsWith(one),
+                        "issuers." + name + ".issuer",
+                        "'" + issuer.issuer() + "' overlaps with '" + other.issuer()
+                                + "', so their callers could have the same identity; remove one of them");
+            }
+            earlier.add(issuer);
+        });
     }
 }

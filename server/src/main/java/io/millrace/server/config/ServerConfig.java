@@ -127,7 +127,8 @@ public record ServerConfig(
         checkExposure(listen, tls, cluster);
         checkPlainGateway(roles, gateway, listen);
         checkKafka(roles, kafka, tls, listen);
-        checkProvider(security.oidc(), listen);
+        checkProvider("security.oidc", security.oidc(), listen);
+        security.issuers().forEach((name, issuer) -> checkProvider("security.issuers." + name, issuer, listen));
         Check.that(
                 listen.insecure() || encryption.plainUrl().isEmpty(),
                 "encryption",
@@ -243,11 +244,15 @@ public record ServerConfig(
                 "is true, and other machines can reach the port; set it to false, or set listen.insecure: true if the network is trusted");
     }
 
-    private static void checkProvider(OidcConfig oidc, ListenConfig listen) {
-        Optional<String> open = listen.insecure() ? Optional.empty() : oidc.openToOthers();
+    private static void checkProvider(String section, TokenSettings tokens, ListenConfig listen) {
+        Optional<String> open = listen.insecure()
+                ? Optional.empty()
+                : Stream.of(tokens.issuer(), tokens.jwks())
+                        .filter(Urls::isPlainAndRemote)
+                        .findFirst();
         Check.that(
                 open.isEmpty(),
-                "security.oidc.issuer",
+                section + ".issuer",
                 "fetches signing keys from " + open.orElse("")
                         + ", where they could be replaced in transit; use https, or set"
                         + " listen.insecure: true if the network is trusted");

@@ -4,6 +4,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 /**
@@ -38,6 +39,12 @@ public record SettingChanges(List<String> live, List<String> needRestart) {
         for (RecordComponent component : config.getClass().getRecordComponents()) {
             if (SettingKey.kebab(component.getName()).equals(name)) {
                 Object value = read(config, component);
+                if (value instanceof Map<?, ?> entries) {
+                    String inner = key.substring(key.indexOf('.', dot + 1) + 1);
+                    return entries.entrySet().stream()
+                            .map(entry -> Map.entry(entry.getKey(), value((Record) entry.getValue(), inner)))
+                            .toList();
+                }
                 return dot < 0 ? value : value((Record) value, key.substring(dot + 1));
             }
         }

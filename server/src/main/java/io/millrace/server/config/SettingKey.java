@@ -1,9 +1,14 @@
 package io.millrace.server.config;
 
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * One setting as the record types define it.
@@ -16,6 +21,10 @@ import java.util.Locale;
  */
 record SettingKey(String key, SettingType type, String fallback, String doc, boolean live) {
 
+    /** In the keys under a map of records, this stands for the name that the operator gives an entry. */
+    static final String NAME = "NAME";
+
+    private static final String NAME_PATTERN = "([a-z][a-z0-9]*)";
     private static final String VARIABLE_PREFIX = "MILLRACE_";
 
     /** All settings under a record type, in order of declaration. */
@@ -29,7 +38,9 @@ record SettingKey(String key, SettingType type, String fallback, String doc, boo
         for (RecordComponent component : type.getRecordComponents()) {
             String key = prefix + kebab(component.getName());
             Setting setting = component.getAnnotation(Setting.class);
-            if (setting == null) {
+            if (component.getType() == Map.class) {
+                collect(entryType(component), key + "." + NAME + ".", into);
+            } else if (setting == null) {
                 collect(component.getType().asSubclass(Record.class), key + ".", into);
             } else {
                 into.add(new SettingKey(
@@ -40,6 +51,30 @@ record SettingKey(String key, SettingType type, String fallback, String doc, boo
                         setting.live()));
             }
         }
+    }
+
+    static Class<? extends Record> entryType(RecordComponent map) {
+        return ((Class<?>) ((ParameterizedType) map.getGenericType()).getActualTypeArguments()[1])
+                .asSubclass(Record.class);
+    }
+
+    /** Returns whether a key that was written means this setting. */
+    boolean matches(String written) {
+        return key.contains(NAME)
+                ? written.matches(key.replace(".", "\\.").replace(NAME, NAME_PATTERN))
+                : key.equals(written);
+    }
+
+    /** Returns this setting for the entry of a map that an environment variable names, if it names one. */
+    Optional<SettingKey> namedBy(String variable) {
+        if (!key.contains(NAME) || !looksLikeVariable(variable)) {
+            return Optional.empty();
+        }
+        Matcher name = Pattern.compile(key.replaceAll("[.-]", "_").replace(NAME, NAME_PATTERN))
+                .matcher(variable.substring(VARIABLE_PREFIX.length()).toLowerCase(Locale.ROOT));
+        return name.matches()
+                ? Optional.of(new SettingKey(key.replace(NAME, name.group(1)), type, fallback, doc, live))
+                : Optional.empty();
     }
 
     /** Environment variable that overrides it. */

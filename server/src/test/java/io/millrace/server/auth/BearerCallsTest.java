@@ -30,7 +30,6 @@ import java.io.IOException;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -55,12 +54,11 @@ class BearerCallsTest {
     @BeforeEach
     void open() throws IOException {
         provider = new TestProvider(key);
-        port.tokens = Optional.of(new BearerTokens(
+        port.tokens = TokenIssuers.of(
                 ConfigLoader.of(Map.of("security.oidc.issuer", provider.issuer(), "security.oidc.audience", "millrace"))
-                        .security()
-                        .oidc(),
+                        .security(),
                 port.env,
-                Runnable::run));
+                Runnable::run);
         endpoint = port.open(List.of(new Access().bindService()), List.of());
     }
 

@@ -255,7 +255,7 @@ class BearerTokensTest {
         Map<String, String> settings =
                 new HashMap<>(Map.of("security.oidc.issuer", provider.issuer(), "security.oidc.audience", "millrace"));
         others.forEach((key, value) -> settings.put("security.oidc." + key, value));
-        return new BearerTokens(ConfigLoader.of(settings).security().oidc(), env, fetches::add);
+        return new BearerTokens("", ConfigLoader.of(settings).security().oidc(), env, fetches::add);
     }
 
     /** The provider answers. */

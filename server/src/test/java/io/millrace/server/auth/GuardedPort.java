@@ -61,7 +61,7 @@ final class GuardedPort implements AutoCloseable {
     final Path logs = directory();
 
     /** As they are when the port is opened. */
-    Optional<BearerTokens> tokens = Optional.empty();
+    Optional<TokenIssuers> tokens = Optional.empty();
 
     private final ExecutorService executor = GrpcExecutor.create();
     private final ServerConfig config = config("the right secret of all");

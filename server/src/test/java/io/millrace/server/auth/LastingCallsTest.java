@@ -31,7 +31,6 @@ import java.util.Date;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -105,13 +104,12 @@ class LastingCallsTest {
         RSAKey key = new RSAKeyGenerator(2048).keyID("rsa").generate();
         try (TestProvider provider = new TestProvider(key);
                 GuardedPort withTokens = new GuardedPort()) {
-            withTokens.tokens = Optional.of(new BearerTokens(
+            withTokens.tokens = TokenIssuers.of(
                     ConfigLoader.of(Map.of(
                                     "security.oidc.issuer", provider.issuer(), "security.oidc.audience", "millrace"))
-                            .security()
-                            .oidc(),
+                            .security(),
                     withTokens.env,
-                    Runnable::run));
+                    Runnable::run);
             withTokens.learn(identity("group/shops", "Consumer"));
             GrpcEndpoint opened = withTokens.open(List.of(pushes.bindService()), List.of());
             String token = TestProvider.token(

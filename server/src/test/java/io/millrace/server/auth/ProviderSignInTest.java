@@ -60,7 +60,7 @@ class ProviderSignInTest {
             settings.put("security.oidc." + more[i], more[i + 1]);
         }
         OidcConfig config = ConfigLoader.of(settings).security().oidc();
-        tokens = new BearerTokens(config, env);
+        tokens = new BearerTokens("", config, env, Runnable::run);
         return new ProviderSignIn(config, tokens, env.time());
     }
 

@@ -31,6 +31,7 @@ final class TestProvider implements AutoCloseable {
     private volatile String codeAnswer = "{}";
     private volatile String askedWithCode = "";
     private volatile String people = "{}";
+    private volatile String authorization = "";
 
     TestProvider(JWK... keys) throws IOException {
         this.keys = List.of(keys);
@@ -47,6 +48,7 @@ final class TestProvider implements AutoCloseable {
         server.createContext("/me", call -> answer(call, 200, people));
         server.createContext("/keys", call -> {
             asked.incrementAndGet();
+            authorization = String.valueOf(call.getRequestHeaders().getFirst("Authorization"));
             answer(call, 200, new JWKSet(this.keys).toString());
         });
         server.start();
@@ -59,6 +61,11 @@ final class TestProvider implements AutoCloseable {
     /** How often somebody fetched the keys. */
     int asked() {
         return asked.get();
+    }
+
+    /** Returns the credentials with which the keys were last fetched. */
+    String authorization() {
+        return authorization;
     }
 
     void publish(JWK... others) {

@@ -188,6 +188,19 @@ class ServerConfigTest {
                 client-id: console
                 client-secret: of-the-console
                 scopes: [openid, groups]
+                audience-claim: client_id
+                token-file: /o.jwt
+                map-to-users: true
+              issuers.pods:
+                issuer: https://pods.example.com
+                audience: streams
+                jwks: https://pods.example.com/keys
+                trusted-certificates: /p.pem
+                name-claim: pod
+                groups-claim: team
+                audience-claim: azp
+                token-file: /p.jwt
+                map-to-users: false
             access-log: {dir: /var/log/millrace, data: true, file-size: 1MiB, files: 3}
             tls.certificate: /c.pem
             tls.private-key: /k.pem
@@ -309,9 +322,24 @@ class ServerConfigTest {
                                 Optional.of(Path.of("/o.pem")),
                                 "email",
                                 "roles",
+                                "client_id",
+                                Optional.of(Path.of("/o.jwt")),
+                                true,
                                 "console",
                                 new Secret("of-the-console"),
-                                List.of("openid", "groups"))));
+                                List.of("openid", "groups")),
+                        Map.of(
+                                "pods",
+                                new IssuerConfig(
+                                        "https://pods.example.com",
+                                        "streams",
+                                        "https://pods.example.com/keys",
+                                        Optional.of(Path.of("/p.pem")),
+                                        "pod",
+                                        "team",
+                                        "azp",
+                                        Optional.of(Path.of("/p.jwt")),
+                                        false))));
         assertThat(config.accessLog())
                 .isEqualTo(new AccessLogConfig(Optional.of(Path.of("/var/log/millrace")), true, DataSize.mib(1), 3));
         assertThat(config.listen())
@@ -399,7 +427,7 @@ class ServerConfigTest {
         var mentioned = YamlSettings.parse("m.yaml", EVERYTHING).keySet();
         assertThat(mentioned)
                 .containsExactlyInAnyOrderElementsOf(SettingKey.of(ServerConfig.class).stream()
-                        .map(SettingKey::key)
+                        .map(setting -> setting.key().replace(SettingKey.NAME, "pods"))
                         .collect(Collectors.toList()));
     }
 

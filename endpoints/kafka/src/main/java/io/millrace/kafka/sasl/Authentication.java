@@ -84,7 +84,7 @@ public final class Authentication {
             return new Outcome(
                     response.setErrorCode(Errors.UNSUPPORTED_SASL_MECHANISM.code()),
                     Optional.of("its SASL mechanism is not one of " + offered.keySet()
-                            + "; PLAIN needs TLS, and OAUTHBEARER needs TLS and security.oidc"));
+                            + "; PLAIN needs TLS, and OAUTHBEARER needs TLS and security.oidc or security.issuers"));
         }
         mechanism = request.mechanism();
         bareTokens = version == 0;

@@ -1,0 +1,31 @@
+package io.millrace.server.auth;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the claims of a token by the names in the settings. */
+final class Claims {
+    private Claims() {}
+
+    /** Returns the claim of that name, or else the nested one at that path, such as {@code realm_access.roles}. */
+    static @Nullable Object at(Map<?, ?> claims, String path) {
+        Object found = claims.get(path);
+        // A name can contain dots itself, as kubernetes.io does.
+        for (int dot = path.indexOf('.'); found == null && dot >= 0; dot = path.indexOf('.', dot + 1)) {
+            if (claims.get(path.substring(0, dot)) instanceof Map<?, ?> inner) {
+                found = at(inner, path.substring(dot + 1));
+            }
+        }
+        return found;
+    }
+
+    /** Returns the strings of a claim that is a string or a list. */
+    static List<String> texts(Map<?, ?> claims, String path) {
+        Object value = at(claims, path);
+        Stream<?> all = value instanceof Collection<?> several ? several.stream() : Stream.ofNullable(value);
+        return all.filter(String.class::isInstance).map(String.class::cast).toList();
+    }
+}
