@@ -78,6 +78,10 @@ class PasswordApiTest {
     void nothingIsWrittenBeforeTheUpgradeIsFinalized() {
         cluster.madeAtLevel(FeatureLevels.PASSWORDS - 1).ready();
         assertThatThrownBy(() -> set("alice", CREDENTIAL)).hasMessageContaining("finalize-upgrade");
+        assertThatThrownBy(() -> access().putIdentity(PutIdentityRequest.newBuilder()
+                        .setIdentity(Identity.newBuilder().setName("role/reader"))
+                        .build()))
+                .hasMessageContaining("finalize-upgrade");
     }
 
     private PasswordState stored() {

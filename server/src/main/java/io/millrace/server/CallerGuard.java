@@ -25,7 +25,10 @@ import io.millrace.server.auth.KafkaCallers;
 import io.millrace.server.auth.Passwords;
 import io.millrace.server.auth.ProviderSignIn;
 import io.millrace.server.auth.RegistryCallers;
+import io.millrace.server.auth.RoleIssuer;
+import io.millrace.server.auth.RoleSessions;
 import io.millrace.server.auth.SessionSecret;
+import io.millrace.server.auth.SessionTokens;
 import io.millrace.server.auth.TokenIssuers;
 import io.millrace.server.config.GatewayAuthentication;
 import io.millrace.server.config.OidcConfig;
@@ -51,6 +54,7 @@ final class CallerGuard implements AutoCloseable {
     private final Supplier<MetadataImage> image;
     private final AccessKeys keys;
     private final Passwords passwords;
+    private final RoleSessions sessions;
     private final Optional<TokenIssuers> tokens;
     private final AccessLog log;
     private final @Nullable DataSums sums;
@@ -88,6 +92,14 @@ final class CallerGuard implements AutoCloseable {
         logging = new AccessLogging(log, sums, environment.time());
         authorization = new CallerAuthorization(
                 config.gateway(), image, live::resourcePolicies, environment, context.metrics());
+        sessions = new RoleSessions(
+                image,
+                new SessionTokens(live::sealing, image),
+                keys,
+                tokens,
+                authorization,
+                config.gateway().accountId(),
+                environment);
         meters = new Meters(image, environment, context.metrics());
         connections = new UserConnections(image, context.metrics());
         failed = new FailedAuthentications(environment.time());
@@ -102,6 +114,14 @@ final class CallerGuard implements AutoCloseable {
 
     AccessKeys keys() {
         return keys;
+    }
+
+    RoleSessions sessions() {
+        return sessions;
+    }
+
+    RoleIssuer roleIssuer() {
+        return new RoleIssuer(sessions, gatewayCallers(), keys, tokens, logging, failed);
     }
 
     AccessLogging logging() {
@@ -139,7 +159,7 @@ final class CallerGuard implements AutoCloseable {
     }
 
     private GatewayCallers gatewayCallers() {
-        return new GatewayCallers(keys, config.gateway().authentication() != GatewayAuthentication.NONE);
+        return new GatewayCallers(keys, sessions, config.gateway().authentication() != GatewayAuthentication.NONE);
     }
 
     /** For calls of this server's console, Kafka port and registry port, which know whose they are. */

@@ -10,14 +10,16 @@ import io.millrace.gateway.auth.Authenticator;
 import io.millrace.gateway.auth.Credentials;
 import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.KinesisOperations;
+import io.millrace.gateway.operation.Operation;
+import io.millrace.gateway.operation.sts.RoleOperations;
 import io.millrace.proto.api.v1.Caller;
-import io.millrace.server.auth.AccessKeys;
 import io.millrace.server.config.GatewayConfig;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.grpc.InProcessEndpoint;
 import io.millrace.server.live.LiveSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -55,10 +57,16 @@ final class GatewayRole implements AutoCloseable {
                 context.environment(),
                 () -> live.limits().callRates(),
                 config.gateway().subscriptionLife());
+        List<Operation> unary = new ArrayList<>(operations.unary());
+        unary.addAll(new RoleOperations(
+                        guard.roleIssuer(),
+                        config.security().maxRoleSession(),
+                        context.environment().timers())
+                .all());
         try {
             gateway = KinesisGateway.start(
-                    settings(config, tls, logged(authenticator(config.gateway(), context, guard.keys()), guard)),
-                    operations.unary(),
+                    settings(config, tls, logged(authenticator(config.gateway(), context, guard), guard)),
+                    unary,
                     operations.streaming(),
                     guard::gatewayConnection,
                     context.environment(),
@@ -95,9 +103,11 @@ final class GatewayRole implements AutoCloseable {
                 GatewaySettings.Limits.DEFAULT);
     }
 
-    private static Optional<String> secret(AccessKeys keys, String id) {
+    private static Optional<String> secret(CallerGuard guard, String id, String sessionToken) {
         try {
-            return keys.secret(id);
+            return guard.sessions().isTemporary(id)
+                    ? guard.sessions().secret(id, sessionToken)
+                    : guard.keys().secret(id);
         } catch (MillraceException notYet) {
             throw new AwsException(
                     notYet.code().kinesisException(), INTERNAL_FAILURE, String.valueOf(notYet.getMessage()));
@@ -122,8 +132,8 @@ final class GatewayRole implements AutoCloseable {
         };
     }
 
-    private static Authenticator authenticator(GatewayConfig config, ServerContext context, AccessKeys accessKeys) {
-        Credentials keys = id -> secret(accessKeys, id);
+    private static Authenticator authenticator(GatewayConfig config, ServerContext context, CallerGuard guard) {
+        Credentials keys = (id, token) -> secret(guard, id, token);
         return switch (config.authentication()) {
             case REQUIRED -> Authenticator.verifying(keys, context.environment().time());
             case ANONYMOUS ->

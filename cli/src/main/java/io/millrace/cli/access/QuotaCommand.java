@@ -129,7 +129,7 @@ public final class QuotaCommand {
         @Parameters(
                 arity = "0..1",
                 paramLabel = "USER",
-                description = "A user name, certificate/NAME or oidc/ISSUER/NAME.")
+                description = "A user name, role/NAME, certificate/NAME or oidc/ISSUER/NAME.")
         private @Nullable String name;
 
         @Option(names = "--default", description = "The quota of each user who has no limit of its own.")

@@ -32,11 +32,12 @@ import picocli.CommandLine.Parameters;
             "",
             "certificate/NAME is a caller that presents a client certificate with that name. "
                     + "oidc/ISSUER/NAME is a caller with a token from an identity provider. group/NAME is a "
-                    + "group; its members are assigned here or by the identity provider."
+                    + "group; its members are assigned here or by the identity provider. role/NAME is a role "
+                    + "for which AWS clients can get temporary credentials."
         })
 public final class UserCommand {
 
-    private static final String NAME = "A user name, certificate/NAME, oidc/ISSUER/NAME or group/NAME.";
+    private static final String NAME = "A user name, role/NAME, certificate/NAME, oidc/ISSUER/NAME or group/NAME.";
 
     @Command(
             name = "create",

@@ -77,7 +77,7 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
 
     /** Certificates and tokens bring names of others' making, and tokens those of groups, too. */
     private static final Pattern IDENTITY =
-            Pattern.compile("user/[\\w+=,.@-]{1,128}|(group|certificate|oidc)/\\S{1,1024}");
+            Pattern.compile("(user|role)/[\\w+=,.@-]{1,128}|(group|certificate|oidc)/\\S{1,1024}");
 
     private static final Pattern SESSION = Pattern.compile("[0-9a-f]{32}");
     private static final int MAX_OWNER_LENGTH = 2048;
@@ -87,9 +87,11 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
     private final AclCalls acls;
     private final QuotaCalls quotas;
     private final PasswordCalls passwords;
+    private final RandomSource random;
 
     public AccessApi(AdminBackend backend, Forwarding forwarding, Supplier<SealingKeys> sealing, RandomSource random) {
         this.backend = backend;
+        this.random = random;
         this.calls = new AdminCalls(backend, forwarding);
         this.acls = new AclCalls(backend, calls);
         this.quotas = new QuotaCalls(backend, calls);
@@ -115,7 +117,8 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
         requireLevel();
         Identity identity = request.getIdentity();
         if (!IDENTITY.matcher(identity.getName()).matches()) {
-            throw invalid("'" + identity.getName() + "' is not a valid name; use user/NAME with letters, digits and"
+            throw invalid("'" + identity.getName()
+                    + "' is not a valid name; use user/NAME or role/NAME with letters, digits and"
                     + " _+=,.@-, or group/NAME, certificate/NAME or oidc/ISSUER/NAME without spaces");
         }
         for (String group : identity.getGroupsList()) {
@@ -133,8 +136,12 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
                         "There is no policy " + policy + "; `millrace policy list` shows the policies.");
             }
         }
-        return MetadataCommands.putIdentity(IdentityState.newBuilder()
-                .setName(identity.getName())
+        IdentityState.Builder state = IdentityState.newBuilder();
+        if (identity.getName().startsWith(Callers.ROLE)) {
+            backend.image().cluster().require(FeatureLevels.ROLES, "roles");
+            state.setRoleUid(random.nextLong());
+        }
+        return MetadataCommands.putIdentity(state.setName(identity.getName())
                 .addAllPolicies(identity.getPoliciesList())
                 .addAllGroups(identity.getGroupsList())
                 .build());

@@ -1,6 +1,7 @@
 package io.millrace.controller.command;
 
 import com.google.protobuf.ByteString;
+import io.millrace.common.auth.Callers;
 import io.millrace.common.auth.StoredSecret;
 import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.feature.FeatureLevels;
@@ -348,7 +349,8 @@ public final class MetadataCommands {
 
     /** Makes an identity, or changes it. */
     public static MetadataEntry putIdentity(IdentityState identity) {
-        return entry().setFeatureLevel(FeatureLevels.CALLERS)
+        return entry().setFeatureLevel(
+                        identity.getName().startsWith(Callers.ROLE) ? FeatureLevels.ROLES : FeatureLevels.CALLERS)
                 .setPutIdentity(identity)
                 .build();
     }

@@ -18,7 +18,9 @@ import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.api.v1.ErrorDetail;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +70,13 @@ public final class AccessLogging implements ServerInterceptor {
         log.add(line(event, caller, code));
     }
 
+    /** Logs a call that no gRPC service handles, with parameters that are not secret. The code is empty for a success. */
+    public void handled(String event, Caller caller, String code, Map<String, String> parameters) {
+        ObjectNode line = line(event, caller, code);
+        new TreeMap<>(parameters).forEach(line.putObject("requestParameters")::put);
+        log.add(line);
+    }
+
     private final class Logged<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
         private final String method;
@@ -115,6 +124,10 @@ public final class AccessLogging implements ServerInterceptor {
         line.put("principal", caller.getPrincipal());
         if (!caller.getAccessKeyId().isEmpty()) {
             line.put("accessKeyId", caller.getAccessKeyId());
+        }
+        if (!caller.getAssumedBy().isEmpty()) {
+            line.put("assumedBy", caller.getAssumedBy());
+            line.put("sessionName", caller.getSessionName());
         }
         line.put("sourceIp", caller.getSourceIp());
         line.put("userAgent", caller.getUserAgent());

@@ -34,6 +34,7 @@ public final class BearerTokens implements AutoCloseable {
 
     private static final List<JWSAlgorithm> ALGORITHMS = List.of(JWSAlgorithm.RS256, JWSAlgorithm.ES256);
 
+    private static final String EXPIRED = "the token expired at ";
     private static final Pattern LEADING_SLASH = Pattern.compile("^/");
 
     /** As the names of identities are. */
@@ -181,8 +182,7 @@ public final class BearerTokens implements AutoCloseable {
             throw refused("the token never expires; it must have an 'exp' claim");
         }
         if (!now.isBefore(end.toInstant().plus(SKEW))) {
-            throw refused("the token expired at " + end.toInstant() + ", and the server's time is " + now
-                    + "; get a new token");
+            throw refused(EXPIRED + end.toInstant() + ", and the server's time is " + now + "; get a new token");
         }
         Date begin = claims.getNotBeforeTime();
         if (begin != null && now.isBefore(begin.toInstant().minus(SKEW))) {
@@ -233,6 +233,11 @@ public final class BearerTokens implements AutoCloseable {
                         && elsewhere.containsKey(config.groupsClaim()))
                 || (config.groupsClaim().equals("groups")
                         && String.valueOf(claims.getClaim("hasgroups")).equals("true"));
+    }
+
+    /** Returns whether a token was rejected for its age. */
+    static boolean isExpiry(MillraceException refusal) {
+        return String.valueOf(refusal.getMessage()).startsWith(EXPIRED);
     }
 
     private static MillraceException refused(String why) {

@@ -6,9 +6,11 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.millrace.access.ClusterPolicies;
 import io.millrace.access.DeliveryResources;
 import io.millrace.access.Permission;
 import io.millrace.access.QueueResources;
+import io.millrace.access.RequestTags;
 import io.millrace.access.ResourceNames;
 import io.millrace.access.TagContext;
 import io.millrace.access.policy.AccessRequest;
@@ -177,6 +179,14 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
                                         .stream())
                         .map(resource -> KIND.matcher(resource).replaceFirst(""))
                         .anyMatch(name -> allows(caller, method, naming.apply(name)));
+    }
+
+    /** Returns whether the policies of an authenticated caller and of its groups allow something that is not a gRPC call. */
+    boolean grants(Caller caller, Permission permission) {
+        TagContext tags = new TagContext(image.get(), permission.resource(), RequestTags.NONE);
+        ClusterPolicies own = policies.ofIdentities();
+        return own.decide(own.request(caller, permission, new CallContext(caller, time, names.get(), tags)))
+                .isAllowed();
     }
 
     /** Returns why only servers may make a call, or empty if others may. */

@@ -9,15 +9,18 @@ import io.grpc.ServerInterceptor;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.auth.ConnectionQuota;
 import io.millrace.proto.api.v1.Caller;
+import io.millrace.proto.storage.v1.RoleSession;
 
-/** Finds the user behind a call of this server's gateway, and ends a lasting call when its key is deleted. Thread-safe. */
+/** Finds the user or role behind a call of this server's gateway, and ends a lasting call with its key or session. Thread-safe. */
 public final class GatewayCallers implements ServerInterceptor {
     private final AccessKeys keys;
+    private final RoleSessions sessions;
     private final boolean signaturesChecked;
 
     /** @param signaturesChecked false where the gateway accepts any signature, so that a key's id proves nothing */
-    public GatewayCallers(AccessKeys keys, boolean signaturesChecked) {
+    public GatewayCallers(AccessKeys keys, RoleSessions sessions, boolean signaturesChecked) {
         this.keys = keys;
+        this.sessions = sessions;
         this.signaturesChecked = signaturesChecked;
     }
 
@@ -33,7 +36,7 @@ public final class GatewayCallers implements ServerInterceptor {
         return new ConnectionQuota() {
             @Override
             public void admit(Caller caller) {
-                quota.admit(isSigned(caller) ? identified(caller) : caller);
+                quota.admit(identified(caller));
             }
 
             @Override
@@ -47,19 +50,34 @@ public final class GatewayCallers implements ServerInterceptor {
         return signaturesChecked && !caller.getAccessKeyId().isEmpty();
     }
 
-    private Caller identified(Caller caller) {
-        return caller.toBuilder()
-                .setPrincipal(Callers.ofUser(keys.user(caller.getAccessKeyId())))
+    /** Returns the caller with its principal, and without its session token. */
+    Caller identified(Caller caller) {
+        Caller.Builder known = caller.toBuilder().clearSessionToken();
+        if (!isSigned(caller)) {
+            return known.build();
+        }
+        if (!sessions.isTemporary(caller.getAccessKeyId())) {
+            return known.setPrincipal(Callers.ofUser(keys.user(caller.getAccessKeyId())))
+                    .build();
+        }
+        RoleSession session = sessions.of(caller);
+        return known.setPrincipal(session.getRole())
+                .setAssumedBy(session.getOwner().getPrincipal())
+                .setSessionName(session.getName())
                 .build();
     }
 
     private Context context(Caller caller) {
         String id = caller.getAccessKeyId();
         if (!isSigned(caller)) {
-            return Callers.contextOf(caller);
+            return Callers.contextOf(identified(caller));
         }
         return Callers.contextOf(identified(caller)).withValue(CallerAuthentication.PROOF, () -> {
-            var unused = keys.user(id);
+            if (sessions.isTemporary(id)) {
+                sessions.requireValid(sessions.of(caller));
+            } else {
+                var unused = keys.user(id);
+            }
         });
     }
 }

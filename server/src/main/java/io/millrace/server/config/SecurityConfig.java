@@ -1,5 +1,6 @@
 package io.millrace.server.config;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -40,6 +41,9 @@ public record SecurityConfig(
                 fallback = "false")
         boolean partitionKeysInMetrics,
 
+        @Setting(doc = "The longest life of [temporary credentials](roles.md), from 10s to 12h.", fallback = "1h")
+        Duration maxRoleSession,
+
         OidcConfig oidc,
         Map<String, IssuerConfig> issuers) {
 
@@ -47,6 +51,7 @@ public record SecurityConfig(
         sealingKeys = List.copyOf(sealingKeys);
         issuers = Collections.unmodifiableMap(new TreeMap<>(issuers));
         checkDistinct(oidc, issuers);
+        Check.between(Duration.ofSeconds(10), Duration.ofHours(12), "max-role-session", maxRoleSession);
         Check.that(
                 sealingKeys.stream().allMatch(key -> key.value().length() >= ClusterConfig.SHORTEST_SECRET),
                 "sealing-keys",

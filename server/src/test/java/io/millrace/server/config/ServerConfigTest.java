@@ -177,6 +177,7 @@ class ServerConfigTest {
               authentication: required
               resource-policies: enforce
               partition-keys-in-metrics: true
+              max-role-session: 2h
               sealing-keys: [a-key-to-seal-with, one-of-last-year]
               oidc:
                 issuer: https://login.example.com/
@@ -315,6 +316,7 @@ class ServerConfigTest {
                         ResourcePolicyRule.ENFORCE,
                         List.of(new Secret("a-key-to-seal-with"), new Secret("one-of-last-year")),
                         true,
+                        Duration.ofHours(2),
                         new OidcConfig(
                                 "https://login.example.com/",
                                 "millrace",

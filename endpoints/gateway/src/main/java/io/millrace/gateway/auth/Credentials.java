@@ -6,6 +6,6 @@ import java.util.Optional;
 @FunctionalInterface
 public interface Credentials {
 
-    /** The secret of a key; empty when there is no such key. */
-    Optional<String> secret(String accessKeyId);
+    /** The secret of a key; empty when there is no such key. The session token is empty if the request has none. */
+    Optional<String> secret(String accessKeyId, String sessionToken);
 }

@@ -31,6 +31,12 @@ public record ReceivedRequest(
         return header("user-agent");
     }
 
+    /** Returns the token of temporary credentials, or an empty text. */
+    public String sessionToken() {
+        String token = header("x-amz-security-token");
+        return token.isEmpty() ? parameter("X-Amz-Security-Token") : token;
+    }
+
     /** The first value of a header, or an empty text. */
     public String header(String name) {
         return headers.getOrDefault(name, List.of("")).get(0);

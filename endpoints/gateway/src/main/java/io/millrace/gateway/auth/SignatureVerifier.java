@@ -13,7 +13,7 @@ import java.util.Locale;
 
 /**
  * Verifies one signature: key, scope, age, and the signature itself, in this order. Any region is taken, since a client that
- * knows only our endpoint names the region that it is used to. A session token counts as one more signed header.
+ * knows only our endpoint names the region that it is used to. A session token need not be signed, because it names its key.
  */
 final class SignatureVerifier {
 
@@ -44,7 +44,8 @@ final class SignatureVerifier {
         SigningDate date = date(fields.date());
         scope.check(request.service(), TERMINATOR, date.basic(), fields.date());
         requireHost(fields);
-        String secret = credentials.secret(scope.accessKeyId()).orElseThrow(AuthRefusals::unknownKey);
+        String secret =
+                credentials.secret(scope.accessKeyId(), request.sessionToken()).orElseThrow(AuthRefusals::unknownKey);
         requireCurrent(date.instant(), fields);
         String expected =
                 Signature.of(signingKeys.of(secret, scope), scope, date.basic(), CanonicalRequest.of(request, fields));

@@ -5,4 +5,4 @@ import io.millrace.gateway.model.OperationModel;
 import io.millrace.gateway.wire.BodyFormat;
 
 /** A request that has passed every check that needs no operation. */
-record Call(OperationModel model, BodyFormat format, ObjectNode input, String accessKeyId) {}
+record Call(OperationModel model, BodyFormat format, ObjectNode input, String accessKeyId, String sessionToken) {}

@@ -9,26 +9,30 @@ import io.millrace.gateway.auth.ReceivedRequest;
 import io.millrace.gateway.model.OperationModel;
 import io.millrace.gateway.model.Service;
 import io.millrace.gateway.operation.AwsException;
+import io.millrace.gateway.operation.sts.Roles;
 import io.millrace.gateway.wire.BodyFormat;
 import io.millrace.gateway.wire.GzipBody;
 import io.millrace.gateway.wire.InputReader;
 import io.millrace.gateway.wire.InputValidator;
 import io.millrace.gateway.wire.SerializationException;
 import io.netty.util.AsciiString;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Makes a call of a request, checking in the order of the real service: method, body, content type, syntax, target,
- * authorization, types, constraints. A body is read into a tree only for senders who have proved themselves.
+ * authorization, types, constraints. A large body is read into a tree only for senders who have proved themselves.
  */
 final class CallReader {
 
     private static final String RPC_START = "/service/";
     private static final Pattern RPC = Pattern.compile(RPC_START + "(\\w+)/operation/(\\w+)");
     private static final String METRICS = "GraniteServiceVersion20100801.PutMetricData";
-    private static final String IDENTITY = "AWSSecurityTokenServiceV20110615.GetCallerIdentity";
+    private static final String STS = "AWSSecurityTokenServiceV20110615.";
+    private static final String IDENTITY = STS + "GetCallerIdentity";
+    private static final int MAX_STS_BYTES = 64 << 10;
     private static final String STS_SCOPE = "/sts/aws4_request";
     private static final AsciiString TARGET = HttpHeaderNames.of("x-amz-target");
     private static final String UNKNOWN_OPERATION = "UnknownOperationException";
@@ -54,6 +58,23 @@ final class CallReader {
         return operations.model(target(headers));
     }
 
+    /** Also recognizes the operations of STS, which a form names in its body. */
+    Optional<OperationModel> operation(RequestHeaders headers, byte[] body) {
+        if (!headers.contains(TARGET) && isSmallForm(headers, body)) {
+            Matcher action = SqsCalls.ACTION.matcher(new String(body, StandardCharsets.ISO_8859_1));
+            if (action.find()) {
+                return operations.model(STS + action.group(1)).or(() -> operation(headers));
+            }
+        }
+        return operation(headers);
+    }
+
+    private static boolean isSmallForm(RequestHeaders headers, byte[] body) {
+        return body.length <= MAX_STS_BYTES
+                && SqsCalls.isForm(headers)
+                && !headers.contains(HttpHeaderNames.CONTENT_ENCODING);
+    }
+
     /** Throws {@link RefusedException} with the answer when the request is none of the API's. */
     Call read(RequestHeaders headers, byte[] body, String address) throws RefusedException {
         if (LambdaRoutes.claims(headers)) {
@@ -63,7 +84,7 @@ final class CallReader {
             throw new RefusedException(accessDenied());
         }
         String contentType = headers.get(HttpHeaderNames.CONTENT_TYPE, "");
-        Optional<OperationModel> operation = operation(headers);
+        Optional<OperationModel> operation = operation(headers, body);
         Service service =
                 operation.isPresent() ? operation.get().service() : operations.service(targetParts(headers)[0]);
         Optional<BodyFormat> format = BodyFormat.of(contentType)
@@ -87,11 +108,14 @@ final class CallReader {
                 throw new RefusedException(Answer.refused(format, UNKNOWN_OPERATION));
             }
             OperationModel model = operation.get();
-            String accessKeyId =
-                    authenticate(Received.of(model.service().signingName(), headers, body, address), format);
+            ReceivedRequest request = Received.of(model.service().signingName(), headers, body, address);
+            // That operation verifies the token in its input instead.
+            String accessKeyId = model.name().equals(Roles.WITH_TOKEN) && isSmallForm(headers, body)
+                    ? Authenticator.ANONYMOUS
+                    : authenticate(request, format);
             ObjectNode input = InputReader.read(format, plain(headers, body), model.input());
             InputValidator.check(input, model.input());
-            return new Call(model, format, input, accessKeyId);
+            return new Call(model, format, input, accessKeyId, request.sessionToken());
         } catch (SerializationException malformed) {
             throw new RefusedException(Answer.malformed(format, malformed));
         } catch (AwsException invalid) {

@@ -99,15 +99,15 @@ final class KinesisService implements HttpService {
     public HttpResponse serve(ServiceRequestContext context, HttpRequest request) {
         Reservation reservation = bytes.reservation();
         var unused = context.log().whenComplete().thenRun(reservation::release);
-        Exchange exchange =
-                new Exchange(context, request.headers(), ids.requestId(), reservation, time.monotonicNanos());
+        Exchange exchange = new Exchange(
+                context, request.headers(), ids.requestId(), reservation, time.monotonicNanos(), Optional.empty());
         CompletableFuture<HttpResponse> response = BodyCollector.collect(
                         request,
                         context.eventLoop(),
                         reservation,
                         settings.limits().maxRequestBytes())
                 .handle((body, failure) -> failure == null
-                        ? answer(exchange, body)
+                        ? answer(exchange.of(reader.operation(request.headers(), body)), body)
                         : CompletableFuture.completedFuture(notReceived(exchange, failure)))
                 .thenCompose(Function.identity());
         return HttpResponse.of(response);
@@ -216,7 +216,7 @@ final class KinesisService implements HttpService {
                 .setUserAgent(exchange.headers().get(HttpHeaderNames.USER_AGENT, ""))
                 .setSecureTransport(exchange.context().sessionProtocol().isTls());
         if (!call.accessKeyId().equals(Authenticator.ANONYMOUS)) {
-            caller.setAccessKeyId(call.accessKeyId());
+            caller.setAccessKeyId(call.accessKeyId()).setSessionToken(call.sessionToken());
         }
         return caller.build();
     }
@@ -311,8 +311,10 @@ final class KinesisService implements HttpService {
     }
 
     private void count(Exchange exchange, String error) {
-        String operation =
-                reader.operation(exchange.headers()).map(GatewayMetrics::label).orElse(GatewayMetrics.NO_OPERATION);
+        String operation = exchange.operation()
+                .or(() -> reader.operation(exchange.headers()))
+                .map(GatewayMetrics::label)
+                .orElse(GatewayMetrics.NO_OPERATION);
         metrics.answered(operation, error, time.monotonicNanos() - exchange.startNanos());
     }
 
@@ -332,5 +334,11 @@ final class KinesisService implements HttpService {
             RequestHeaders headers,
             String requestId,
             Reservation reservation,
-            long startNanos) {}
+            long startNanos,
+            Optional<OperationModel> operation) {
+        /** Returns the same exchange once its body has shown the operation. */
+        Exchange of(Optional<OperationModel> named) {
+            return new Exchange(context, headers, requestId, reservation, startNanos, named);
+        }
+    }
 }

@@ -94,7 +94,7 @@ final class LambdaRoutes {
                     : InputReader.read(BodyFormat.JSON, body, model.input());
             addParameters(input, route(headers).orElseThrow(), request);
             InputValidator.check(input, model.input());
-            return new Call(model, BodyFormat.JSON, input, accessKeyId);
+            return new Call(model, BodyFormat.JSON, input, accessKeyId, request.sessionToken());
         } catch (SerializationException malformed) {
             throw new RefusedException(Answer.malformed(BodyFormat.JSON, malformed));
         } catch (AwsException invalid) {

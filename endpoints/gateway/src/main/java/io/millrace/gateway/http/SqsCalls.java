@@ -10,6 +10,7 @@ import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.millrace.common.error.QuotedText;
 import io.millrace.gateway.auth.Authenticator;
+import io.millrace.gateway.auth.ReceivedRequest;
 import io.millrace.gateway.model.OperationModel;
 import io.millrace.gateway.model.ServiceModel;
 import io.millrace.gateway.model.Shape.Member;
@@ -36,7 +37,7 @@ final class SqsCalls {
     private static final AsciiString FORWARDED_PROTO = HttpHeaderNames.of("x-forwarded-proto");
     private static final AsciiString TRACE_ID = HttpHeaderNames.of("x-amzn-trace-id");
     private static final AsciiString QUERY_ERROR = HttpHeaderNames.of("x-amzn-query-error");
-    private static final Pattern ACTION = Pattern.compile("(?:^|&)Action=(\\w{1,64})");
+    static final Pattern ACTION = Pattern.compile("(?:^|&)Action=(\\w{1,64})");
     private static final String QUEUE_URL = "QueueUrl";
 
     private final Operations operations;
@@ -82,11 +83,12 @@ final class SqsCalls {
                 .orElseThrow(() -> SqsError.INVALID_ACTION.exception(
                         "The action " + QuotedText.shortened(target.substring(TARGET_PREFIX.length()), 100)
                                 + " is not valid for this endpoint."));
-        String accessKeyId = authenticator.authenticate(Received.of(
+        ReceivedRequest request = Received.of(
                 model.service().signingName(),
                 headers,
                 body,
-                context.clientAddress().getHostAddress()));
+                context.clientAddress().getHostAddress());
+        String accessKeyId = authenticator.authenticate(request);
         BodyFormat format = format(headers);
         ObjectNode input = format == BodyFormat.FORM ? form(model, headers, body) : json(model, body);
         for (Member member : model.input().members().values()) {
@@ -98,7 +100,7 @@ final class SqsCalls {
                 || headers.get(FORWARDED_PROTO, "").equals("https");
         input.put(SqsOperations.ENDPOINT, (isSecure ? "https://" : "http://") + headers.authority());
         input.put(SqsOperations.TRACE_ID, headers.get(TRACE_ID, ""));
-        return new Call(model, format, input, accessKeyId);
+        return new Call(model, format, input, accessKeyId, request.sessionToken());
     }
 
     /** Older clients post to the queue's URL instead of naming it. */
@@ -132,7 +134,7 @@ final class SqsCalls {
         value.forEach(element -> rejectNulls(member, element));
     }
 
-    private static boolean isForm(RequestHeaders headers) {
+    static boolean isForm(RequestHeaders headers) {
         return BodyFormat.of(headers.get(HttpHeaderNames.CONTENT_TYPE, ""))
                 .filter(BodyFormat.FORM::equals)
                 .isPresent();

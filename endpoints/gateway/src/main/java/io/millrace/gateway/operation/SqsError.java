@@ -26,6 +26,7 @@ public enum SqsError {
     KEY_THROTTLED("KmsThrottled", "KMS.ThrottlingException", 400),
     MALFORMED("SerializationException", "MalformedInput", 400),
     MISSING_PARAMETER("MissingRequiredParameterException", "MissingParameter", 400),
+    EXPIRED_TOKEN("ExpiredTokenException", "ExpiredToken", 403),
     MISSING_TOKEN("MissingAuthenticationTokenException", "MissingAuthenticationToken", 403),
     NAME_EXISTS("QueueNameExists", "QueueAlreadyExists", 400),
     NO_SUCH_QUEUE("QueueDoesNotExist", "AWS.SimpleQueueService.NonExistentQueue", 400),

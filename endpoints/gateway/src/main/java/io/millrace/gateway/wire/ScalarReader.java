@@ -46,6 +46,10 @@ final class ScalarReader {
             return blob(parser, token);
         }
         if (shape instanceof IntegerShape) {
+            // A form has only texts.
+            if (format == BodyFormat.FORM && parser.getText().matches("-?\\d{1,9}")) {
+                return IntNode.valueOf(Integer.parseInt(parser.getText()));
+            }
             long value = number(parser, token, "an Integer");
             return IntNode.valueOf((int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, value)));
         }

@@ -1,7 +1,9 @@
 package io.millrace.gateway.wire;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.Collectors;
 
 /** Answers in XML, to those who send forms. */
 final class XmlAnswers {
@@ -17,14 +19,19 @@ final class XmlAnswers {
         return bytes("<" + operation + "Response" + NAMESPACE + "><ResponseMetadata/></" + operation + "Response>");
     }
 
-    /** Of an operation of STS whose members are texts. */
+    /** Of an operation of STS whose members are texts, or structures of them. */
     static byte[] result(String operation, ObjectNode members) {
-        StringBuilder xml = new StringBuilder();
-        members.properties()
-                .forEach(it -> xml.append(
-                        "<" + it.getKey() + ">" + escaped(it.getValue().asText()) + "</" + it.getKey() + ">"));
+        String xml = elements(members);
         return bytes("<" + operation + "Response" + STS_NAMESPACE + "><" + operation + "Result>" + xml + "</"
                 + operation + "Result><ResponseMetadata/></" + operation + "Response>");
+    }
+
+    private static String elements(JsonNode node) {
+        return node.isObject()
+                ? node.properties().stream()
+                        .map(it -> "<" + it.getKey() + ">" + elements(it.getValue()) + "</" + it.getKey() + ">")
+                        .collect(Collectors.joining())
+                : escaped(node.asText());
     }
 
     static byte[] error(String code, String message) {

@@ -40,7 +40,8 @@ class SignatureTest {
     private static final AwsCredentialsIdentity KEY = AwsCredentialsIdentity.create("AKIDEXAMPLE", "secret/with+signs");
 
     private final Authenticator authenticator = Authenticator.verifying(
-            id -> id.equals("AKIDEXAMPLE") ? Optional.of("secret/with+signs") : Optional.empty(), new FixedTime());
+            (id, token) -> id.equals("AKIDEXAMPLE") ? Optional.of("secret/with+signs") : Optional.empty(),
+            new FixedTime());
 
     @Test
     void acceptsSignedHeaders() {
@@ -129,7 +130,7 @@ class SignatureTest {
     @Test
     void refusesASecretThatWasReplaced() {
         AtomicReference<String> secret = new AtomicReference<>("secret/with+signs");
-        Authenticator changing = Authenticator.verifying(id -> Optional.of(secret.get()), new FixedTime());
+        Authenticator changing = Authenticator.verifying((id, token) -> Optional.of(secret.get()), new FixedTime());
         ReceivedRequest request = received(signed(KEY, NOW), BODY);
         assertThat(changing.authenticate(request)).isEqualTo("AKIDEXAMPLE");
         secret.set("other");
@@ -250,7 +251,7 @@ class SignatureTest {
 
     @Test
     void servesTheUnsignedOnlyWhereThatIsConfigured() {
-        Authenticator either = Authenticator.verifyingOrAnonymous(id -> Optional.empty(), new FixedTime());
+        Authenticator either = Authenticator.verifyingOrAnonymous((id, token) -> Optional.empty(), new FixedTime());
 
         assertThat(either.authenticate(received(request().build(), BODY))).isEqualTo(Authenticator.ANONYMOUS);
         refuses(

@@ -16,7 +16,7 @@ public final class KafkaUsers {
             "use a name of 1 to 128 letters, digits and _+=,.@- other than admin, ANONYMOUS or CN=NAME";
 
     private static final Pattern USER_NAME = Pattern.compile("[\\w+=,.@-]{1,128}");
-    private static final Pattern FULL_NAME = Pattern.compile("(user|group|certificate|oidc)/.+");
+    private static final Pattern FULL_NAME = Pattern.compile("(user|role|group|certificate|oidc)/.+");
     private static final Pattern URI = Pattern.compile("[a-zA-Z][\\w+.-]*:\\S+");
 
     private KafkaUsers() {}

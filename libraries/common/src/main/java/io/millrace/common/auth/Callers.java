@@ -32,6 +32,9 @@ public final class Callers {
     /** The prefix of the identities of client certificates. */
     public static final String CERTIFICATE = "certificate/";
 
+    /** The prefix of the identities that AWS clients assume. */
+    public static final String ROLE = "role/";
+
     /** Whose the access keys are that name no user: it may do everything, unless it is given policies of its own. */
     public static final String ADMIN = USER + "admin";
 

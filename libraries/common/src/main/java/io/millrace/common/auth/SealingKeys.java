@@ -26,13 +26,15 @@ public final class SealingKeys {
 
     private final List<Key> keys;
 
-    private record Key(String fingerprint, SecretKeySpec aes) {
+    private record Key(String fingerprint, SecretKeySpec aes, HmacSha256 sessions, boolean isPublic) {
 
         static Key of(String text) {
             byte[] secret = HmacSha256.of(new byte[HmacSha256.BYTES], text);
             return new Key(
                     HexFormat.of().formatHex(expand(secret, "millrace sealing key: fingerprint"), 0, FINGERPRINT_BYTES),
-                    new SecretKeySpec(expand(secret, "millrace sealing key: access keys"), "AES"));
+                    new SecretKeySpec(expand(secret, "millrace sealing key: access keys"), "AES"),
+                    new HmacSha256(expand(secret, "millrace sealing key: role sessions")),
+                    text.isEmpty());
         }
 
         /** The first block of HKDF's output, which is as long as what is needed of it. */
@@ -80,6 +82,17 @@ public final class SealingKeys {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java platform has " + CIPHER, e);
         }
+    }
+
+    /**
+     * Returns the keys that authenticate session tokens, starting with the one that issues them. The key of the empty text, which
+     * everybody knows, is among them only if there is no other.
+     */
+    public List<HmacSha256> sessionKeys() {
+        return keys.stream()
+                .filter(key -> !key.isPublic() || keys.size() == 1)
+                .map(Key::sessions)
+                .toList();
     }
 
     /** Whether the first key, the one that seals now, has sealed it. */

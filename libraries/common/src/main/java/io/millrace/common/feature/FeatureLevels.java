@@ -185,6 +185,9 @@ public final class FeatureLevels {
     /** Users can have SCRAM passwords. */
     public static final int PASSWORDS = 8;
 
+    /** Roles give AWS clients temporary credentials. */
+    public static final int ROLES = 8;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 8;
 

@@ -302,8 +302,7 @@ class DeliveryStreamsIT {
                     .returns("000000000000", GetCallerIdentityResponse::account)
                     .returns("arn:aws:iam::000000000000:user/bob", GetCallerIdentityResponse::arn)
                     .returns(reader.key().id(), GetCallerIdentityResponse::userId);
-            assertThatThrownBy(() -> sts.assumeRole(r -> r.roleArn(ROLE).roleSessionName("any")))
-                    .hasMessageContaining("Action 'AssumeRole' is not supported");
+            assertThatThrownBy(sts::getSessionToken).hasMessageContaining("Action 'GetSessionToken' is not supported");
             assertThatThrownBy(stranger::getCallerIdentity).hasMessageContaining("signature");
         }
     }

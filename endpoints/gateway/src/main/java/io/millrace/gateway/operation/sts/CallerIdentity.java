@@ -31,14 +31,14 @@ public final class CallerIdentity {
         return List.of(new OfService(ServiceModel.sts(), new NamedOperation(NAME, this::identify)));
     }
 
-    /** A form names its operation in the body, so every call of STS comes here. */
+    /** A form names its operation in the body, and every unknown one of STS comes here. */
     private CompletionStage<ObjectNode> identify(Input input, RequestContext context) {
         if (!input.text("Action").equals(NAME)) {
             throw new AwsException(
                     "InvalidAction",
                     400,
-                    "Action '" + input.text("Action") + "' is not supported; the only supported STS action is " + NAME
-                            + ". Use an access key of this cluster in place of a role.");
+                    "Action '" + input.text("Action") + "' is not supported; the supported STS actions are " + NAME
+                            + ", " + Roles.WITH_KEY + " and " + Roles.WITH_TOKEN + ".");
         }
         return backend.call(context, AccessServiceGrpc.getGetCallerMethod(), GetCallerRequest.getDefaultInstance())
                 .thenApply(caller -> identity(caller, context.accountId()));
@@ -46,6 +46,12 @@ public final class CallerIdentity {
 
     /** Where signatures are not checked, everybody may do everything, as an account's root user may. */
     private static ObjectNode identity(Caller caller, String account) {
+        if (!caller.getAssumedBy().isEmpty()) {
+            return NamedOperation.output()
+                    .put("UserId", caller.getAccessKeyId() + ":" + caller.getSessionName())
+                    .put("Account", account)
+                    .put("Arn", RoleOperations.sessionArn(account, caller.getPrincipal(), caller.getSessionName()));
+        }
         boolean isKnown = Callers.isKnown(caller);
         return NamedOperation.output()
                 .put("UserId", isKnown ? caller.getAccessKeyId() : account)

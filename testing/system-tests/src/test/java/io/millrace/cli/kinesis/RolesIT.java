@@ -1,0 +1,228 @@
+package io.millrace.cli.kinesis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.client.AccessClient;
+import io.millrace.client.IdentityDescription;
+import io.millrace.client.NewAccessKey;
+import io.millrace.testkit.Await;
+import io.millrace.testkit.TestIssuer;
+import io.millrace.testkit.cluster.TestCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.assertj.core.api.Assertions;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
+import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.SdkBytes;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.kinesis.KinesisClient;
+import software.amazon.awssdk.services.sqs.SqsClient;
+import software.amazon.awssdk.services.sts.StsClient;
+import software.amazon.awssdk.services.sts.model.AssumeRoleRequest;
+import software.amazon.awssdk.services.sts.model.Credentials;
+import software.amazon.awssdk.services.sts.model.PolicyDescriptorType;
+import software.amazon.awssdk.services.sts.model.Tag;
+
+/** Assumes roles with the AWS SDK. */
+class RolesIT {
+    private static final String ARN = "arn:aws:iam::000000000000:role/";
+    private static final AwsCredentials OPERATOR =
+            AwsBasicCredentials.create(TestCluster.OPERATOR, TestCluster.OPERATOR_SECRET);
+
+    @TempDir
+    static Path directory;
+
+    private static TestIssuer issuer;
+    private static TestCluster cluster;
+    private static AccessClient access;
+
+    @BeforeAll
+    static void start() throws IOException {
+        issuer = new TestIssuer();
+        cluster = TestCluster.builder(directory)
+                .secured()
+                .unlimited()
+                .settings(issuer.settings())
+                .start();
+        access = cluster.client().access();
+        cluster.streams().create("orders");
+        policy("with-key", "Allow", "sts:AssumeRole");
+        policy("with-token", "Allow", "sts:AssumeRoleWithWebIdentity");
+        policy("never", "Deny", "sts:*");
+        identity("role/writer", "Producer");
+        identity("role/boss", "Administrator");
+        identity("group/pods:shop", "with-token");
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+        issuer.close();
+    }
+
+    @Test
+    void aSessionHasThePermissionsOfItsRoleAndNoOthers() {
+        AwsCredentials writer = assume(OPERATOR, "writer");
+        put(writer);
+        try (KinesisClient kinesis = client(KinesisClient.builder(), writer);
+                StsClient sts = client(StsClient.builder(), writer);
+                SqsClient sqs = client(SqsClient.builder(), assume(OPERATOR, "boss"))) {
+            assertRejected(
+                    "AccessDeniedException", "role/writer", () -> kinesis.deleteStream(r -> r.streamName("orders")));
+            assertThat(sts.getCallerIdentity().arn()).isEqualTo("arn:aws:sts::000000000000:assumed-role/writer/test");
+            assertThat(sqs.listQueues().queueUrls()).isEmpty();
+        }
+        Await.until("the access log names both", () -> accessLog().contains("\"assumedBy\":\"user/admin\""));
+        assertThat(accessLog()).contains("\"AssumeRole\"").doesNotContain(writer.secretAccessKey());
+        assertThat(cluster.metrics(0)).contains("AssumeRole");
+    }
+
+    @Test
+    void nobodyAssumesARoleThatWasNotGranted() {
+        assertRejected("AccessDenied", "role/boss", () -> assume(key("backend", "with-key"), "boss"));
+        assertRejected(
+                "AccessDenied",
+                "sts:AssumeRole on",
+                () -> assume(key("app", "Producer", "Consumer", "ReadOnly", "with-token"), "writer"));
+        assertRejected("AccessDenied", "role/boss", () -> assume(issuer.token("pod", "shop"), "boss"));
+        assertRejected("AccessDenied", "role/writer", () -> assume(issuer.token("pod", "other"), "writer"));
+        assertRejected("AccessDenied", "permanent access key", () -> assume(assume(OPERATOR, "boss"), "boss"));
+        assertRejected("AccessDenied", "no role/missing", () -> assume(OPERATOR, "missing"));
+        assertRejected(
+                "InvalidSignatureException",
+                "signature",
+                () -> assume(AwsBasicCredentials.create(TestCluster.OPERATOR, "wrong"), "boss"));
+        assertRejected("InvalidIdentityToken", "not a JWT", () -> assume("nonsense", "writer"));
+        assertRejected(
+                "ExpiredTokenException", "expired", () -> assume(issuer.token("pod", "shop", Instant.EPOCH), "writer"));
+    }
+
+    @Test
+    void aSessionEndsWithTheGrantTheKeyOrTheRole() {
+        identity("role/writer-2", "Producer");
+        AwsCredentials key = key("mobile", "with-key");
+        List<AwsCredentials> sessions = List.of(
+                assume(issuer.token("cart", "shop") + "\n", "writer"),
+                assume(key, "writer"),
+                assume(OPERATOR, "writer-2"));
+        identity("role/writer-2", "Producer", "ReadOnly");
+        sessions.forEach(RolesIT::put);
+
+        identity(issuer.identity("cart"), "never");
+        cluster.client().admin().deleteAccessKey(key.accessKeyId());
+        access.deleteIdentity("role/writer-2");
+        identity("role/writer-2", "Administrator");
+        sessions.forEach(session -> assertRejected("AccessDeniedException", "role", () -> put(session)));
+    }
+
+    @Test
+    void unsupportedParametersAreRejectedByName() {
+        Map<String, Consumer<AssumeRoleRequest.Builder>> changes = Map.of(
+                "Policy",
+                r -> r.policy("{}"),
+                "PolicyArns",
+                r -> r.policyArns(PolicyDescriptorType.builder().arn("any").build()),
+                "Tags",
+                r -> r.tags(Tag.builder().key("a").value("b").build()),
+                "DurationSeconds",
+                r -> r.durationSeconds(7200),
+                "RoleArn",
+                r -> r.roleArn("arn:aws:iam::111111111111:role/writer"));
+        try (StsClient sts = client(StsClient.builder(), OPERATOR)) {
+            changes.forEach((name, change) -> assertRejected(
+                    "ValidationError",
+                    name,
+                    () -> sts.assumeRole(
+                            r -> change.accept(r.roleArn(ARN + "writer").roleSessionName("test")))));
+        }
+    }
+
+    @Test
+    void aPermanentKeyIgnoresAStraySessionToken() {
+        put(AwsSessionCredentials.create(TestCluster.OPERATOR, TestCluster.OPERATOR_SECRET, "stray"));
+        AwsCredentials nobody = key("nobody");
+        String token = assume(OPERATOR, "boss").sessionToken();
+        assertRejected(
+                "AccessDeniedException",
+                "user/nobody",
+                () -> put(AwsSessionCredentials.create(nobody.accessKeyId(), nobody.secretAccessKey(), token)));
+    }
+
+    private static void assertRejected(String code, String message, ThrowingCallable call) {
+        assertThatThrownBy(call)
+                .hasMessageContaining(message)
+                .isInstanceOfSatisfying(
+                        AwsServiceException.class,
+                        e -> assertThat(e.awsErrorDetails().errorCode()).isEqualTo(code));
+    }
+
+    private static AwsSessionCredentials assume(AwsCredentials owner, String role) {
+        try (StsClient sts = client(StsClient.builder(), owner)) {
+            return session(sts.assumeRole(
+                            r -> r.roleArn(ARN + role).roleSessionName("test").durationSeconds(900))
+                    .credentials());
+        }
+    }
+
+    private static AwsSessionCredentials assume(String token, String role) {
+        try (StsClient sts = client(StsClient.builder(), AwsBasicCredentials.create("unused", "unused"))) {
+            return session(sts.assumeRoleWithWebIdentity(
+                            r -> r.roleArn(ARN + role).roleSessionName("test").webIdentityToken(token))
+                    .credentials());
+        }
+    }
+
+    private static AwsSessionCredentials session(Credentials granted) {
+        return AwsSessionCredentials.create(granted.accessKeyId(), granted.secretAccessKey(), granted.sessionToken());
+    }
+
+    private static void put(AwsCredentials credentials) {
+        try (KinesisClient kinesis = client(KinesisClient.builder(), credentials)) {
+            kinesis.putRecord(r -> r.streamName("orders").partitionKey("key").data(SdkBytes.fromUtf8String("value")));
+        }
+    }
+
+    private static <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C client(
+            B builder, AwsCredentials credentials) {
+        return builder.endpointOverride(cluster.gateway(0))
+                .region(Region.US_EAST_1)
+                .credentialsProvider(StaticCredentialsProvider.create(credentials))
+                .httpClientBuilder(UrlConnectionHttpClient.builder())
+                .build();
+    }
+
+    private static AwsCredentials key(String user, String... policies) {
+        NewAccessKey key = cluster.key(user, policies);
+        return AwsBasicCredentials.create(key.key().id(), key.secret());
+    }
+
+    private static void identity(String name, String... policies) {
+        access.putIdentity(new IdentityDescription(name, List.of(policies), List.of()));
+    }
+
+    private static void policy(String name, String effect, String action) {
+        access.putPolicy(name, """
+                {"Version": "2012-10-17", "Statement": {"Effect": "%s", "Action": "%s", "Resource": "%swriter"}}""".formatted(effect, action, ARN));
+    }
+
+    private static String accessLog() {
+        return Assertions.contentOf(
+                directory.resolve("dev-1/access-log/access.log").toFile());
+    }
+}
