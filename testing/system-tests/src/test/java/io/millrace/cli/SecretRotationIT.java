@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewAccessKey;
 import io.millrace.client.Producer;
+import io.millrace.testkit.Await;
 import io.millrace.testkit.cluster.TestCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,11 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rotates the cluster secret as docs/operate.md says, while it also seals an access key and protects an encrypted stream. */
+/** Rotates the cluster secret as docs/operate.md says, while it also seals an access key and a password, and protects an encrypted stream. */
 class SecretRotationIT {
     private static final String OLD = TestCluster.SECRET;
     private static final String NEW = "the next secret of this cluster";
@@ -48,6 +51,7 @@ class SecretRotationIT {
             cluster.streams().create("orders");
             cluster.client().encryption().start("orders", "alias/orders");
             NewAccessKey key = cluster.key("shop", "Producer");
+            cluster.client().access().setPassword("shop", "secret");
             AtomicBoolean done = new AtomicBoolean();
             CompletableFuture<List<String>> written =
                     CompletableFuture.supplyAsync(() -> write(cluster, key, done), task -> new Thread(task).start());
@@ -64,6 +68,16 @@ class SecretRotationIT {
             List<String> values = written.join();
             System.out.println(values.size() + " records were written during the rotation");
             assertThat(cluster.streams().texts("orders")).isEqualTo(values);
+            try (Admin kafka = cluster.kafka()
+                    .admin(Map.of(
+                            "security.protocol",
+                            "SASL_PLAINTEXT",
+                            "sasl.mechanism",
+                            "PLAIN",
+                            "sasl.jaas.config",
+                            PlainLoginModule.class.getName() + " required username=shop password=secret;"))) {
+                assertThat(kafka.listTopics().names()).succeedsWithin(Await.LIMIT);
+            }
             assertThatThrownBy(() -> caller(cluster, OLD)).hasMessageContaining("requires authentication");
         }
     }

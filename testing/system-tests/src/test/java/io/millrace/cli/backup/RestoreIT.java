@@ -129,6 +129,7 @@ class RestoreIT {
         client.queues().createOverStream("tasks", STREAM, StartPosition.trimHorizon(), QueueSettings.defaults());
         put(0, 2);
         SchemaVersion schema = register(0);
+        client.access().setPassword("shop", "secret");
         backUp();
         Issued before = goOn(10);
         List<String> clusterIds = new ArrayList<>(List.of(before.clusterId()));
@@ -137,6 +138,7 @@ class RestoreIT {
             lose();
             start(true);
             Issued after = goOn(id);
+            assertThat(client.access().passwords()).hasSize(2);
 
             assertThat(after.clusterId()).matches("[0-9a-f]{32}").isNotIn(clusterIds);
             assertThat(after.offset()).isGreaterThan(before.offset());
