@@ -1,5 +1,6 @@
 package io.millrace.controller;
 
+import io.millrace.access.StoredPasswords;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.auth.StoredSecret;
 import io.millrace.common.delivery.Deliveries;
@@ -14,7 +15,6 @@ import io.millrace.common.metadata.AccessRules;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.Definitions;
 import io.millrace.common.metadata.MetadataImage;
-import io.millrace.common.metadata.StoredPasswords;
 import io.millrace.controller.api.FunctionCommands;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.PasswordCommands;

@@ -3,11 +3,11 @@ package io.millrace.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.access.StoredPasswords;
 import io.millrace.common.auth.ScramMechanism;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.limits.Limits;
-import io.millrace.common.metadata.StoredPasswords;
 import io.millrace.proto.api.v1.AccessServiceGrpc;
 import io.millrace.proto.api.v1.AlterPasswordsRequest;
 import io.millrace.proto.api.v1.Identity;

@@ -2,6 +2,7 @@ package io.millrace.controller.api;
 
 import com.google.protobuf.UnknownFieldSet;
 import io.grpc.stub.StreamObserver;
+import io.millrace.access.StoredPasswords;
 import io.millrace.access.acl.KafkaUsers;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.auth.ScramMechanism;
@@ -11,7 +12,6 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
 import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.metadata.StoredPasswords;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.command.PasswordCommands;

@@ -2,6 +2,7 @@ package io.millrace.server.auth;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.millrace.access.StoredPasswords;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.auth.ScramMechanism;
 import io.millrace.common.auth.SealingKeys;
@@ -9,7 +10,6 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HmacSha256;
 import io.millrace.common.metadata.MetadataImage;
-import io.millrace.common.metadata.StoredPasswords;
 import io.millrace.proto.api.v1.ScramCredential;
 import io.millrace.proto.storage.v1.PasswordState;
 import java.security.MessageDigest;

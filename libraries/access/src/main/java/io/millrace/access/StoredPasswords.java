@@ -1,8 +1,10 @@
-package io.millrace.common.metadata;
+package io.millrace.access;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.env.RandomSource;
+import io.millrace.common.metadata.AccessRules;
+import io.millrace.common.metadata.OptionCodec;
 import io.millrace.proto.api.v1.ScramCredential;
 import io.millrace.proto.storage.v1.IdentityState;
 import io.millrace.proto.storage.v1.PasswordState;
