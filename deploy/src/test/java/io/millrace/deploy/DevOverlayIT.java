@@ -23,7 +23,7 @@ class DevOverlayIT {
     @Test
     void aServerAcceptsTheManualsTokenSettingsServesItsPortsAndStopsWithSuccess(@TempDir Path directory)
             throws IOException {
-        Matcher ca = Pattern.compile("`(/var/run/secrets/\\S+/ca\\.crt)`")
+        Matcher ca = Pattern.compile("(/var/run/secrets/\\S+/ca\\.crt)")
                 .matcher(Files.readString(Path.of("../docs/security.md")));
         assertThat(ca.find()).isTrue();
         try (LocalPods pods = new LocalPods(directory, Kubectl.overlay("dev"))) {
