@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
         name = "user",
         description = "Manage users, certificate identities and groups, and the policies attached to them.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {PasswordCommand.class, UserImportCommand.class},
+        subcommands = PasswordCommand.class,
         footer = {
             "",
             "A NAME without a slash is a user. Create access keys for a user with `millrace "
@@ -145,6 +145,26 @@ public final class UserCommand {
             String caller = cluster.access().caller();
             return output.print(Map.of("name", caller), () -> List.of(caller));
         });
+    }
+
+    @Command(
+            name = "import",
+            description = "Import the SCRAM users of a Kafka cluster with their passwords.",
+            footer = {"", "Examples:", "  millrace user import metadata.txt"})
+    int importUsers(
+            @Mixin ConnectionOptions connection,
+            @Mixin OutputOption output,
+            @Parameters(
+                            paramLabel = "FILE",
+                            description =
+                                    "Output of `kafka-dump-log --cluster-metadata-decoder`, or - for standard input.")
+                    String file,
+            @Option(
+                            names = "--overwrite",
+                            description = "Also import users that exist here. They keep their permissions.")
+                    boolean overwrite)
+            throws IOException {
+        return new UserImport(connection, output, file, overwrite).run();
     }
 
     /** One policy of one user or group. */

@@ -20,35 +20,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code millrace user import}. */
-@Command(
-        name = "import",
-        description = "Import the SCRAM users of a Kafka cluster with their passwords.",
-        footer = {"", "Examples:", "  millrace user import metadata.txt"})
-public final class UserImportCommand implements Callable<Integer> {
-    @Mixin
-    private ConnectionOptions connection;
+record UserImport(ConnectionOptions connection, OutputOption output, String file, boolean overwrite) {
 
-    @Mixin
-    private OutputOption output;
-
-    @Parameters(
-            paramLabel = "FILE",
-            description = "Output of `kafka-dump-log --cluster-metadata-decoder`, or - for standard input.")
-    private String file = "";
-
-    @Option(names = "--overwrite", description = "Also import users that exist here. They keep their permissions.")
-    private boolean overwrite;
-
-    @Override
-    public Integer call() throws IOException {
+    int run() throws IOException {
         Map<String, List<HashedPassword>> users = read();
         return connection.run(cluster -> {
             Set<String> existing = overwrite ? Set.of() : existing(cluster);
