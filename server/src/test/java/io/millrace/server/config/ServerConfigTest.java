@@ -73,6 +73,8 @@ class ServerConfigTest {
                         DataSize.mib(16),
                         DataSize.mib(11),
                         DataSize.mib(128),
+                        DataSize.mib(4096),
+                        DataSize.mib(100),
                         Duration.ofMinutes(1)));
         assertThat(config.write())
                 .isEqualTo(new WriteConfig(
@@ -248,6 +250,8 @@ class ServerConfigTest {
               segment-size: 32MiB
               max-entry: 12MiB
               keep-log: 1GiB
+              catch-up-log: 2GiB
+              copy-rate: 50MiB
               flush-interval: 2m
             write: {entry-bytes: 256KiB, block-bytes: 64KiB, entries-in-flight: 4, budget: 16MiB, linger: 2ms}
             retention: {interval: 1m, reclaim-interval: 3m}
@@ -396,6 +400,8 @@ class ServerConfigTest {
                         DataSize.mib(32),
                         DataSize.mib(12),
                         DataSize.mib(1024),
+                        DataSize.mib(2048),
+                        DataSize.mib(50),
                         Duration.ofMinutes(2)));
         assertThat(config.write())
                 .isEqualTo(new WriteConfig(
