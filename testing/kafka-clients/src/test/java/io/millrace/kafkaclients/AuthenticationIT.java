@@ -117,8 +117,8 @@ class AuthenticationIT {
     @ValueSource(strings = {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"})
     void accessKeys(String mechanism) throws Exception {
         assertIsProducer(password(mechanism, key.key().id(), key.secret()));
-        assertFails(password(mechanism, key.key().id(), "wrong"), "must be the ID of an access key");
-        assertFails(password(mechanism, "nobody", key.secret()), "must be the ID of an access key");
+        assertFails(password(mechanism, key.key().id(), "wrong"), "or the ID of an access key");
+        assertFails(password(mechanism, "nobody", key.secret()), "or the ID of an access key");
     }
 
     @Test

@@ -32,6 +32,7 @@ import io.millrace.proto.api.v1.DescribeDeliveryRequest;
 import io.millrace.proto.api.v1.DescribeLimitsRequest;
 import io.millrace.proto.api.v1.DescribeLimitsResponse;
 import io.millrace.proto.api.v1.DescribeStreamSummaryRequest;
+import io.millrace.proto.api.v1.FinalizeUpgradeRequest;
 import io.millrace.proto.api.v1.FirehoseNames;
 import io.millrace.proto.api.v1.GroupServiceGrpc;
 import io.millrace.proto.api.v1.GroupStream;
@@ -509,6 +510,19 @@ class DeliveryApiTest {
         cluster.sealing = SealingKeys.of(List.of("another"));
         refused(ErrorCode.INVALID_ARGUMENT, "security.sealing-keys", () -> update(describe("d"), it -> it));
         assertThat(update(made, it -> it).getSpec()).isEqualTo(made.getSpec());
+    }
+
+    @Test
+    void finalizingSealsAUrlWithoutChangingItsDelivery() {
+        cluster.madeAtLevel(FeatureLevels.SEALED_DELIVERIES - 1);
+        ready();
+        Delivery made = create("d", endpoint(it -> it.setUrl("https://hooks.example/token")));
+        assertThat(Deliveries.in(image()).toString()).contains("/token");
+
+        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
+        cluster.env.runFor(Duration.ofSeconds(5));
+        assertThat(Deliveries.in(image()).toString()).doesNotContain("/token");
+        assertThat(describe("d")).isEqualTo(made);
     }
 
     private String openedKey() {

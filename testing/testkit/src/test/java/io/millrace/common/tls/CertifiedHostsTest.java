@@ -3,7 +3,6 @@ package io.millrace.common.tls;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.common.tls.CertifiedHosts;
 import io.millrace.testkit.TestAuthority;
 import java.io.ByteArrayInputStream;
 import java.security.cert.CertificateException;
