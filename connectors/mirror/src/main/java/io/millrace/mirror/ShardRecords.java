@@ -61,6 +61,27 @@ public final class ShardRecords {
         return peek() == null ? null : entries.remove();
     }
 
+    /** Passes the whole range without decompressing it, and returns the size of the blocks that end in it. */
+    public long measure() {
+        long bytes = 0;
+        long counted = position;
+        while (position < to) {
+            fetch();
+            for (BlockSlice slice : slices) {
+                long end = slice.getBaseOffset()
+                        + BlockHeader.read(slice.getBlock().asReadOnlyByteBuffer())
+                                .span();
+                // A block with many records comes in several pages.
+                if (end > counted && end <= to) {
+                    bytes += slice.getBlock().size();
+                    counted = end;
+                }
+            }
+            slices.clear();
+        }
+        return bytes;
+    }
+
     private void fetch() {
         ShardId id = new ShardId(shard.getNumber());
         if (iterator.isEmpty()) {

@@ -107,7 +107,7 @@ class MigrationIT {
                                     .offset())))
                     .all()
                     .get();
-            assertThat(run(commands.get(2), 0)).contains("Verified", "is promoted");
+            assertThat(run(commands.get(2), 0)).containsIgnoringCase("verified").contains("is promoted");
 
             for (String topic : List.of("orders", "empty", "table", "words", "counts")) {
                 assertThat(TopicContents.read(cluster.bootstrap(), topic))

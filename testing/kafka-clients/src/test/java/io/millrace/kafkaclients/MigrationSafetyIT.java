@@ -22,8 +22,10 @@ import io.millrace.testkit.Seeds;
 import io.millrace.testkit.TestSettings;
 import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +33,7 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -52,6 +55,7 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -175,6 +179,37 @@ class MigrationSafetyIT {
         assertThat(KafkaChanges.configs(copy, "unpacked"))
                 .containsEntry("retention.bytes", "-1")
                 .containsEntry("retention.ms", "-1");
+    }
+
+    @Test
+    void theResultNamesTopicsWhoseLimitsDeleteRecordsThatKafkaStillHas() throws Exception {
+        create("overdue", Map.of("retention.bytes", "1000"));
+        producer.send(new ProducerRecord<>("overdue", new BigInteger(100_000, new Random(1)).toString(16)))
+                .get();
+
+        assertThat(promote("overdue", "--compression", "zstd"))
+                .startsWith("0:")
+                .contains("This concerns: overdue", "Apart from that")
+                .doesNotContain("Verified");
+    }
+
+    @Test
+    void deletingManySmallRecordsDoesNotHideThatTheCopyExceedsItsLimit() throws Exception {
+        create("uneven", Map.of("retention.bytes", "100000"));
+        write("uneven", 100);
+        producer.send(new ProducerRecord<>("uneven", " ".repeat(500_000))).get();
+        write("uneven", 1);
+        assertThat(migrate("uneven", "--once", "--compression", "none")).startsWith("0:");
+        TopicPartition partition = new TopicPartition("uneven", 0);
+
+        source.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(100)))
+                .all()
+                .get();
+        assertThat(promote("uneven")).startsWith("1:").contains("would delete records that Kafka keeps");
+        source.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(101)))
+                .all()
+                .get();
+        assertThat(promote("uneven")).startsWith("0:").contains("Verified");
     }
 
     @Test
@@ -302,6 +337,28 @@ class MigrationSafetyIT {
                             .partitionsToOffsetAndMetadata()
                             .get());
         }
+    }
+
+    @Test
+    void aGroupWithAProtocolOfItsOwnKeepsItsOffsets() throws Exception {
+        TopicPartition partition = new TopicPartition("custom", 0);
+        create("custom", Map.of());
+        write("custom", 5);
+        commit(source, "own-protocol", partition, 3);
+        try (RawClient member =
+                new RawClient(URI.create("kafka://" + kafka.bootstrap()).getPort())) {
+            JoinGroupResponseData joined = member.call(
+                    Requests.join("own-protocol", "").setSessionTimeoutMs(600_000), 3, JoinGroupResponseData.class);
+            member.send(Requests.sync("own-protocol", joined.memberId(), joined.generationId()), 3);
+            assertThat(migrate("custom", "--once")).contains("members of group own-protocol");
+            member.send(Requests.leave("own-protocol", joined.memberId()), 3);
+        }
+
+        assertThat(promote("custom")).startsWith("0:");
+        assertThat(copy.listConsumerGroupOffsets("own-protocol")
+                        .partitionsToOffsetAndMetadata()
+                        .get())
+                .containsEntry(partition, new OffsetAndMetadata(3));
     }
 
     @Test

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * @param verified the offset up to which the copy was found equal to Kafka
  * @param completeMillis a time at which the copy had all records of Kafka, or had none yet
  * @param doubted whether the copy may have missed a tombstone, which only a verification can rule out
- * @param bytes the stored size of the copy, which is an estimate once it was trimmed
+ * @param bytes the stored size of the copy, which is an estimate once it was trimmed while it had no size limit
  * @param skipped the number of records that were left out because of their size
  */
 record CopyMark(

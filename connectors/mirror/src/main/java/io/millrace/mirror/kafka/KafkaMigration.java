@@ -342,6 +342,7 @@ public final class KafkaMigration implements Migration {
             }
         }
         contexts().ifPresent(lines::add);
+        retention.forEach(finding -> lines.add(finding.text()));
         Set<TopicPartition> partitions = copies.running().keySet();
         if (!partitions.isEmpty()) {
             lines.add(

@@ -161,12 +161,18 @@ final class PartitionCopy {
                     .accept("Kafka has deleted the offsets " + end() + " to " + (offset - 1) + " of " + this
                             + " before they were copied. The copy now begins where Kafka does.");
         }
-        long kept =
-                offset >= end() ? 0 : (long) ((double) bytes * (double) (end() - offset) / (double) (end() - first()));
+        long kept = offset >= end() ? 0 : bytesFrom(offset);
         leaderEpoch = offset >= end() ? -1 : leaderEpoch;
         verifier.trimmed(offset);
         chain.trim(offset, mark(Math.max(offset, end()), leaderEpoch, kept, skipped));
         bytes = kept;
+    }
+
+    /** Records differ in size, so an estimate could hide that the copy exceeds its limit. Without a limit, it spares a reading. */
+    private long bytesFrom(long offset) {
+        return topic.retentionBytes() >= 0
+                ? Math.max(0, bytes - chain.bytesBefore(offset))
+                : (long) ((double) bytes * (double) (end() - offset) / (double) (end() - first()));
     }
 
     /** Imports records that were read from the copy's end on. Returns the size of the blocks. */

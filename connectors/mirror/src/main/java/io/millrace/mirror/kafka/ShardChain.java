@@ -91,18 +91,29 @@ final class ShardChain {
 
     void read(long from, long to, Consumer<Fetched.Entry> reader) {
         for (Link link : links) {
-            ShardRecords records = new ShardRecords(
-                    calls,
-                    stream.getStreamName(),
-                    link.shard(),
-                    Math.max(from, link.first()) - link.base(),
-                    Math.min(to, link.end()) - link.base());
+            ShardRecords records = records(link, from, to);
             for (ShardRecords.Entry next = records.next(); next != null; next = records.next()) {
                 reader.accept(new Fetched.Entry(
                         link.base() + next.offset(),
                         Objects.requireNonNull(next.stored().original())));
             }
         }
+    }
+
+    /** Reads the blocks that a trim to an offset would delete, and returns their size. */
+    long bytesBefore(long offset) {
+        return links.stream()
+                .mapToLong(link -> records(link, first(), offset).measure())
+                .sum();
+    }
+
+    private ShardRecords records(Link link, long from, long to) {
+        return new ShardRecords(
+                calls,
+                stream.getStreamName(),
+                link.shard(),
+                Math.max(from, link.first()) - link.base(),
+                Math.min(to, link.end()) - link.base());
     }
 
     private void send(Link link, ImportBlocksRequest.Builder request, long end) {

@@ -61,15 +61,20 @@ record SourceGroups(
         Map<String, ListConsumerGroupOffsetsSpec> wanted = new HashMap<>();
         Set<String> withMembers = new HashSet<>();
         Set<String> uncertain = new HashSet<>();
+        Set<String> custom = new HashSet<>();
         for (GroupListing group : listed) {
             if (group.protocol().equals("share")) {
                 groups.shareGroups.add(group.groupId());
-            } else if (Set.of("", "consumer", "streams").contains(group.protocol())) {
+            } else {
                 wanted.put(group.groupId(), new ListConsumerGroupOffsetsSpec());
                 // Older brokers list no state.
                 GroupState state = group.groupState().orElse(GroupState.UNKNOWN);
                 if (state != GroupState.EMPTY && state != GroupState.DEAD) {
-                    (group.protocol().equals("streams") ? withMembers : uncertain).add(group.groupId());
+                    switch (group.protocol()) {
+                        case "", "consumer" -> uncertain.add(group.groupId());
+                        case "streams" -> withMembers.add(group.groupId());
+                        default -> custom.add(group.groupId());
+                    }
                 }
             }
         }
@@ -85,6 +90,12 @@ record SourceGroups(
                         }
                     }
                 }));
+        // A group with a protocol of its own may commit offsets too, but its assignments cannot be read.
+        admin.describeClassicGroups(custom)
+                .describedGroups()
+                .forEach((name, future) -> groups.await(name, future)
+                        .filter(group -> !group.members().isEmpty())
+                        .ifPresent(group -> withMembers.add(name)));
         ListConsumerGroupOffsetsResult result = admin.listConsumerGroupOffsets(wanted);
         for (String name : wanted.keySet()) {
             groups.await(name, result.partitionsToOffsetAndMetadata(name))
