@@ -77,6 +77,11 @@ public final class MirrorCommand {
             if (streams.isEmpty()) {
                 connection.remark("This cluster mirrors no streams.");
             }
+            streams.stream()
+                    .filter(status -> !status.getDelayedChange().isEmpty())
+                    .forEach(status -> connection.remark("warning: The source of stream " + status.getStreamName()
+                            + " now has " + status.getDelayedChange()
+                            + ", which will delete records of the copy after --deletion-delay."));
             Table table = Table.of("MIRROR", "STREAM", ">LAG", "PROBLEM");
             streams.forEach(status -> table.row(
                     status.getMirrorName(),
@@ -114,7 +119,9 @@ public final class MirrorCommand {
                     "Give either --from HOST:PORT for a planned promotion, or --force if the source is lost.");
         }
         if (!force) {
-            return options.run(connection, mirror -> promoted(new PlannedPromotion(mirror).run(), options, output));
+            return options.run(
+                    connection,
+                    mirror -> promoted(new PlannedPromotion(mirror, options.selectsStreams()).run(), options, output));
         }
         confirmation.ask(
                 connection.terminal(),
@@ -189,6 +196,9 @@ public final class MirrorCommand {
             json.put("lagMillis", status.getLagMillis());
         }
         json.put("problem", status.getProblem());
+        if (!status.getDelayedChange().isEmpty()) {
+            json.put("delayedChange", status.getDelayedChange());
+        }
         return json;
     }
 }

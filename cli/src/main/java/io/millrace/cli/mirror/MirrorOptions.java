@@ -59,9 +59,8 @@ final class MirrorOptions {
     @Option(
             names = "--streams",
             paramLabel = "REGEX",
-            defaultValue = ".*",
             description = "Select only the streams whose whole name matches.")
-    private Pattern streams = Pattern.compile(".*");
+    private @Nullable Pattern streams;
 
     @Option(
             names = "--follow-deletions",
@@ -100,7 +99,11 @@ final class MirrorOptions {
     }
 
     Predicate<String> streams() {
-        return streams.asMatchPredicate();
+        return streams == null ? any -> true : streams.asMatchPredicate();
+    }
+
+    boolean selectsStreams() {
+        return streams != null;
     }
 
     boolean hasSource() {

@@ -30,7 +30,12 @@ public final class MirrorReports {
      * @param completeMillis the time up to which the copy has all records, if that is known
      */
     private record Report(
-            MirrorName mirror, long fenceEpoch, long heardMillis, OptionalLong completeMillis, String problem) {}
+            MirrorName mirror,
+            long fenceEpoch,
+            long heardMillis,
+            OptionalLong completeMillis,
+            String problem,
+            String delayedChange) {}
 
     private final TimeSource time;
     private final Map<String, Report> byStream = new TreeMap<>();
@@ -67,7 +72,13 @@ public final class MirrorReports {
                 : known;
         byStream.put(
                 stream,
-                new Report(mirror, epoch, now, complete, QuotedText.shortened(request.getProblem(), MAX_PROBLEM)));
+                new Report(
+                        mirror,
+                        epoch,
+                        now,
+                        complete,
+                        QuotedText.shortened(request.getProblem(), MAX_PROBLEM),
+                        QuotedText.shortened(request.getDelayedChange(), MAX_PROBLEM)));
     }
 
     /** Returns the streams of all mirrors, by name. */
@@ -79,7 +90,8 @@ public final class MirrorReports {
                 MirrorName.ofOwner(stream.mirror().getOwner())
                         .ifPresent(mirror -> byStream.putIfAbsent(
                                 stream.name(),
-                                new Report(mirror, stream.mirror().getFenceEpoch(), now, OptionalLong.empty(), "")));
+                                new Report(
+                                        mirror, stream.mirror().getFenceEpoch(), now, OptionalLong.empty(), "", "")));
             }
         }
         return byStream.entrySet().stream()
@@ -112,7 +124,8 @@ public final class MirrorReports {
         MirrorStatus.Builder status = MirrorStatus.newBuilder()
                 .setStreamName(stream)
                 .setMirrorName(report.mirror().value())
-                .setProblem(report.problem());
+                .setProblem(report.problem())
+                .setDelayedChange(report.delayedChange());
         report.completeMillis().ifPresent(complete -> status.setLagMillis(now - complete));
         long silence = now - report.heardMillis();
         if (silence > SILENCE_MILLIS) {

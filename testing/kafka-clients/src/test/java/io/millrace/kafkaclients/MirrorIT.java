@@ -222,12 +222,14 @@ class MirrorIT {
         try (Admin admin = east.kafka().admin(Map.of());
                 var producer = east.kafka().producer(Map.of())) {
             Map<String, String> configs = new HashMap<>(CompactionIT.EAGER);
-            configs.put("delete.retention.ms", "1");
+            configs.put("delete.retention.ms", "86400000");
             admin.createTopics(List.of(new NewTopic("table", 1, (short) 1).configs(configs)))
                     .all()
                     .get();
             producer.send(new ProducerRecord<>("table", "deleted", "old")).get();
             assertThat(toWest("run", "table", "--once")).startsWith("0:");
+            // The copy keeps the longer time, which says nothing about the source's tombstones.
+            east.client().topics().configure("table", Map.of("delete.retention.ms", "1"), List.of());
             producer.send(new ProducerRecord<>("table", "deleted", null)).get();
             producer.send(new ProducerRecord<>("table", "other", "kept")).get();
         }
@@ -280,9 +282,23 @@ class MirrorIT {
 
         assertThat(toWest("run", "mistyped", "--once")).startsWith("0:").contains("would delete records");
         assertThat(west.client().admin().describeStream("mistyped").retention()).isEqualTo(before);
+        assertThat(status(west)).contains("stream mistyped now has a retention");
         assertThat(toWest("run", "mistyped", "--once", "--deletion-delay", "0s"))
                 .startsWith("0:");
         assertThat(west.client().admin().describeStream("mistyped").retention()).isLessThan(before);
+        assertThat(status(west)).doesNotContain("stream mistyped now has");
+    }
+
+    @Test
+    void aPromotionWithoutASelectionNamesTheStreamsOutsideTheMirror() {
+        east.streams().create("part");
+        east.streams().create("left-out");
+        assertThat(toWest("run", "part", "--once")).startsWith("0:");
+
+        assertThat(millrace(west, "mirror", "promote", "part", "--from", east.endpoint(), "--timeout", "2m"))
+                .startsWith("0:")
+                .contains("part is promoted")
+                .containsPattern("no copy: .*left-out");
     }
 
     @Test

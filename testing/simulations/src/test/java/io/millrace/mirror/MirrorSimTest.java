@@ -176,7 +176,7 @@ class MirrorSimTest {
 
         private void promote(SimulatedSite from, SimulatedSite to) {
             live();
-            killAndRepeat(() -> new PlannedPromotion(mirror(from, to)).run());
+            killAndRepeat(() -> new PlannedPromotion(mirror(from, to), true).run());
             to.settle();
             assertThat(to.writable(STREAM)).as("writable shards").isNotEmpty();
             live();

@@ -47,6 +47,12 @@ final class DeletionDelay {
         return Duration.ofNanos(now.sinceNanos() - known.sinceNanos()).compareTo(delay) < 0 ? held : source;
     }
 
+    /** Describes what the copy of a stream has yet to get, or returns an empty text. */
+    String pendingChange(String stream) {
+        Pending known = pending.get(stream);
+        return known == null ? "" : known.changes();
+    }
+
     private static MirroredSettings hold(MirroredSettings source, MirroredSettings copy, List<String> changes) {
         TopicInfo theirs = TopicInfo.NONE.withConfigs(source.getConfigsMap());
         TopicInfo ours = TopicInfo.NONE.withConfigs(copy.getConfigsMap());

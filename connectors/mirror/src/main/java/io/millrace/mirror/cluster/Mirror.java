@@ -54,7 +54,7 @@ public final class Mirror {
     final Site destination;
     final Settings settings;
     final Context context;
-    private final DeletionDelay delay;
+    final DeletionDelay delay;
     private final Semaphore auditRoom = UnmatchedKeys.room();
     private final Map<String, TombstoneAudit> audits = new ConcurrentHashMap<>();
 

@@ -178,7 +178,8 @@ public final class MirrorRun {
         ReportMirrorRequest.Builder report = ReportMirrorRequest.newBuilder()
                 .setStreamName(outcome.stream())
                 .setMirrorName(mirror.settings.name().value())
-                .setProblem(problem(outcome));
+                .setProblem(problem(outcome))
+                .setDelayedChange(mirror.delay.pendingChange(outcome.stream()));
         outcome.step()
                 .ifPresent(step ->
                         report.setLagMillis(Math.max(0, mirror.context.time().wallMillis() - step.completeMillis())));

@@ -16,8 +16,16 @@ import java.util.function.Predicate;
 public final class PlannedPromotion {
     private final Mirror mirror;
     private final Waits waits;
+    private final boolean selected;
 
-    public PlannedPromotion(Mirror mirror) {
+    /**
+     * Prepares a promotion.
+     *
+     * @param selected whether the operator has selected the streams, which must then all have a copy. Otherwise the mirror may
+     *     be meant to cover only a part of the source, and the streams that stay behind are only named.
+     */
+    public PlannedPromotion(Mirror mirror, boolean selected) {
+        this.selected = selected;
         this.mirror = mirror;
         waits = new Waits(mirror.destination.calls(), mirror.context.notices());
     }
@@ -29,7 +37,9 @@ public final class PlannedPromotion {
      */
     public List<String> run() {
         List<String> streams = mirror.destination.streamsOf(mirror.settings.name(), mirror.settings.streams());
-        requireAllCopied("Nothing was promoted.");
+        if (selected) {
+            reportUncopied("Nothing was promoted.");
+        }
         // Whatever can fail is tried while the source still accepts records.
         streams.forEach(stream -> check(mirror.original(stream), mirror.destination.find(stream)));
         List<StreamState> copies = copy(streams, "has caught up", StreamCopy.Step::isCaughtUp);
@@ -52,17 +62,21 @@ public final class PlannedPromotion {
         synchronize(copies, false, mirror.context.notices());
         copies.forEach(copy -> mirror.destination.promote(copy.layout(), copy.ends(), 0));
         streams.forEach(stream -> waits.untilReady(mirror.destination, stream));
-        requireAllCopied("The other streams are promoted.");
+        reportUncopied("They are not promoted, and stay writable at the source.");
         return streams;
     }
 
     /** The promotion does not take such streams along, because they may have been left out of the mirror on purpose. */
-    private void requireAllCopied(String outcome) {
+    private void reportUncopied(String outcome) {
         List<String> uncopied = mirror.uncopied();
         if (!uncopied.isEmpty()) {
-            throw new MirrorException("The source has streams of which this cluster has no copy: "
+            String text = "The source has streams of which this cluster has no copy: "
                     + String.join(", ", uncopied) + ". " + outcome + " Copy them with 'millrace mirror run "
-                    + mirror.settings.name() + " --once' and promote again, or leave them out with --streams.");
+                    + mirror.settings.name() + " --once' and promote again, or leave them out with --streams.";
+            if (selected) {
+                throw new MirrorException(text);
+            }
+            mirror.context.notices().accept("warning: " + text);
         }
     }
 

@@ -44,6 +44,10 @@ final class ShardCopy {
     private final ImportState original;
     private final ImportState before;
     private final TopicInfo topic;
+
+    /** How long the source keeps tombstones. The copy's own config may be longer, because of the {@link DeletionDelay}. */
+    private final long tombstoneMillis;
+
     private final long observedMillis;
     private long doubtMillis;
 
@@ -57,6 +61,9 @@ final class ShardCopy {
         original = source.state(number);
         before = copy.state(number);
         topic = TopicInfo.NONE.withConfigs(copy.layout().getSettings().getConfigsMap());
+        tombstoneMillis = TopicInfo.NONE
+                .withConfigs(source.layout().getSettings().getConfigsMap())
+                .deleteRetentionMillis();
         doubtMillis = before.getSourcePosition().isEmpty()
                 ? parents().mapToLong(ShardCopy::doubtMillis).max().orElse(0)
                 : doubtMillis(before);
@@ -162,7 +169,7 @@ final class ShardCopy {
         if (topic.isCompacted()
                 && page.gapsBelow() > 0
                 && !onlyForcedGap
-                && observedMillis - sinceMillis() > topic.deleteRetentionMillis()) {
+                && observedMillis - sinceMillis() > tombstoneMillis) {
             doubtMillis = observedMillis;
         }
         if (page.missingBelow() == 0) {
@@ -211,7 +218,7 @@ final class ShardCopy {
         return before.getSourcePosition().isEmpty()
                 || (topic.isCompacted()
                         && !original.getClosed()
-                        && observedMillis - sinceMillis() > topic.deleteRetentionMillis() / 10);
+                        && observedMillis - sinceMillis() > tombstoneMillis / 10);
     }
 
     private boolean isNew() {
