@@ -61,7 +61,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     private final Executor flushThread;
     private final AtomicReference<@Nullable Checkpoint> staged = new AtomicReference<>();
 
-    /** A checkpoint that Ratis has not been told of, because the leader changed during its transfer. */
+    /** A checkpoint that Ratis has not been told of yet; see {@link #arrived}. */
     private final AtomicReference<@Nullable Checkpoint> unclaimed = new AtomicReference<>();
 
     private volatile CompletableFuture<?> transfer = CompletableFuture.completedFuture(null);
@@ -297,6 +297,10 @@ final class RatisStateMachine<R> extends BaseStateMachine {
         if (have.index() + 1 >= firstInLog.getIndex() && have.index() >= 0) {
             return lastInLog > have.index() ? alreadyHere() : installedAlready(have);
         }
+        Optional<Checkpoint> fetched = claim(Math.max(have.index(), lastInLog - 1));
+        if (fetched.isPresent()) {
+            return CompletableFuture.completedFuture(stage(fetched.get()));
+        }
         NodeId leader = new NodeId(
                 role.getFollowerInfo().getLeaderInfo().getId().getId().toStringUtf8());
         LOG.info(
@@ -305,15 +309,14 @@ final class RatisStateMachine<R> extends BaseStateMachine {
                 leader,
                 firstInLog.getIndex(),
                 have.index());
-        long term = currentTerm();
+
         endBeforeTransfer = Math.max(have.index(), lastInLog);
         if (progress.copy().isEmpty()) {
             progress.copying(CopyStatus.STARTING);
         }
-        CompletableFuture<TermIndex> result = claim(endBeforeTransfer)
-                .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> checkpoints.fetch(group, leader, Math.max(firstInLog.getIndex() - 1, lastInLog)))
-                .thenApplyAsync(checkpoint -> stageUnlessLeaderChanged(checkpoint, term), flushThread);
+        CompletableFuture<TermIndex> result = checkpoints
+                .fetch(group, leader, Math.max(firstInLog.getIndex() - 1, lastInLog))
+                .thenApplyAsync(this::arrived, flushThread);
         transfer = result;
         return result;
     }
@@ -330,15 +333,15 @@ final class RatisStateMachine<R> extends BaseStateMachine {
 
     /**
      * Ratis rejects entries until a leader collects the result of an installation, which a new leader with a longer log never does.
-     * After a failure, that leader can send entries, or ask again and get this checkpoint at once.
+     * So a transfer ends as a failure. Whoever leads can then send entries, or ask again and collect the checkpoint in the same call.
      */
-    private TermIndex stageUnlessLeaderChanged(Checkpoint checkpoint, long term) {
-        if (currentTerm() != term) {
-            unclaimed.set(checkpoint);
-            throw new MillraceException(
-                    ErrorCode.UNAVAILABLE, "The leader changed during the copy, which is kept for the new one.");
+    private TermIndex arrived(Checkpoint checkpoint) {
+        if (checkpoint.position().index() <= applied.index()) {
+            return stage(checkpoint);
         }
-        return stage(checkpoint);
+        unclaimed.set(checkpoint);
+        throw new MillraceException(
+                ErrorCode.UNAVAILABLE, "The copy is complete, and is installed when the leader asks again.");
     }
 
     /** Gives up an unfinished copy if a leader has sent the entries after all. On the flush thread. */
@@ -361,8 +364,13 @@ final class RatisStateMachine<R> extends BaseStateMachine {
 
     /** Once Ratis has dropped the log, a crash must find the applied entries in the state. */
     private void prepareToDropLog(LogPosition position) {
-        keptFiles.logIsCut(position);
-        flush();
+        try {
+            keptFiles.logIsCut(position);
+            flush();
+        } catch (RuntimeException e) {
+            LOG.error("{}: the state could not be made durable before its log is dropped", group, e);
+            throw e;
+        }
     }
 
     /**

@@ -20,6 +20,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,19 +48,7 @@ class RatisStateMachineTest {
         leader.open();
         leader.advance(APPLIED);
         try (SystemEnvironment environment = new SystemEnvironment()) {
-            RatisStateMachine<String> machine = new RatisStateMachine<>(
-                    RaftCluster.GROUP,
-                    state,
-                    new LeadershipTracker(new NodeId("a"), Runnable::run),
-                    new GroupProgress(directory, environment.time()),
-                    (group, from, minIndex) -> CompletableFuture.completedFuture(leader.checkpoint()),
-                    (message, cause) -> {
-                        throw new AssertionError(message, cause);
-                    },
-                    new MemberList(List.of()),
-                    Runnable::run);
-            machine.open(OnDamage.KEEP_FILES);
-            machine.initialize(serverWithoutLog(), RaftGroupId.emptyGroupId(), null);
+            RatisStateMachine<String> machine = follower(state, leader, directory, environment);
             machine.notifyTermIndexUpdated(APPLIED.term(), APPLIED.index());
 
             machine.notifyInstallSnapshotFromLeader(FOLLOWER, TermIndex.valueOf(1, startOfLeadersLog))
@@ -69,6 +58,43 @@ class RatisStateMachineTest {
         assertThat(new RecordingStateMachine(disk).open())
                 .as("the state after a crash")
                 .isEqualTo(APPLIED);
+    }
+
+    /** A result that waited in Ratis would make it reject the entries of a new leader for good. */
+    @Test
+    void aCheckpointIsHandedToRatisOnlyWhileALeaderAsksForIt(@TempDir Path directory) throws IOException {
+        RecordingStateMachine leader = new RecordingStateMachine(new RecordingStateMachine.Disk());
+        leader.open();
+        leader.advance(APPLIED);
+        try (SystemEnvironment environment = new SystemEnvironment()) {
+            RatisStateMachine<String> machine = follower(
+                    new RecordingStateMachine(new RecordingStateMachine.Disk()), leader, directory, environment);
+
+            assertThat(machine.notifyInstallSnapshotFromLeader(FOLLOWER, TermIndex.valueOf(1, 4)))
+                    .isCompletedExceptionally();
+            leader.advance(new LogPosition(1, 6));
+            assertThat(machine.notifyInstallSnapshotFromLeader(FOLLOWER, TermIndex.valueOf(1, 4)))
+                    .isCompletedWithValue(TermIndex.valueOf(1, 5));
+        }
+    }
+
+    private static RatisStateMachine<String> follower(
+            RecordingStateMachine state, RecordingStateMachine leader, Path directory, SystemEnvironment environment)
+            throws IOException {
+        RatisStateMachine<String> machine = new RatisStateMachine<>(
+                RaftCluster.GROUP,
+                state,
+                new LeadershipTracker(new NodeId("a"), Runnable::run),
+                new GroupProgress(directory, environment.time()),
+                (group, from, minIndex) -> CompletableFuture.completedFuture(leader.checkpoint()),
+                (message, cause) -> {
+                    throw new AssertionError(message, cause);
+                },
+                new MemberList(List.of()),
+                Runnable::run);
+        machine.open(OnDamage.KEEP_FILES);
+        machine.initialize(serverWithoutLog(), RaftGroupId.emptyGroupId(), null);
+        return machine;
     }
 
     private static RaftServer serverWithoutLog() {

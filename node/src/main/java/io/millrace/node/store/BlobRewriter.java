@@ -73,17 +73,16 @@ final class BlobRewriter {
     private int reserve(List<Path> files, SpaceBudget.Reservation reserved)
             throws RocksDBException, SpaceBudget.NoSpaceException {
         long index = db.indexBytes();
-        long limit = Math.min(
-                Math.max(STEP_BYTES, STEP_INDEXES * index), space.available(SpaceBudget.Priority.SPARE) / 2 - index);
+        SpaceBudget.Priority priority =
+                files.isEmpty() ? SpaceBudget.Priority.ESSENTIAL : RewriteSpace.priorityOf(files.get(0));
+        long limit = Math.min(Math.max(STEP_BYTES, STEP_INDEXES * index), (space.available(priority) - index) / 4);
         long bytes = 0;
         int count = 0;
         while (count < files.size()
                 && (count == 0 || bytes + files.get(count).toFile().length() <= limit)) {
             bytes += files.get(count++).toFile().length();
         }
-        reserved.add(
-                index + Math.min(bytes, blobBytes(db) - garbageBytes(db)),
-                count == 0 ? SpaceBudget.Priority.ESSENTIAL : RewriteSpace.priorityOf(files.get(0)));
+        reserved.add(index + Math.min(bytes, blobBytes(db) - garbageBytes(db)), priority);
         return count;
     }
 

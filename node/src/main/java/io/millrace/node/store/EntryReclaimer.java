@@ -36,6 +36,9 @@ final class EntryReclaimer {
     /** Limits the files examined in one step. For each of them, the step reads how much of each shard it contains. */
     private static final int MAX_FILES = 1000;
 
+    /** A run that finds nothing to delete pauses after this many shards of files, which takes a fraction of a second. */
+    private static final int MAX_FRUITLESS_PARTS = 1_000_000;
+
     private static final long TIMEOUT_MILLIS = 200;
 
     /** What a file, and each of its entries, may need for other things than blocks. */
@@ -56,6 +59,7 @@ final class EntryReclaimer {
     private final Set<Long> postponed = new HashSet<>();
 
     private long seen = -1;
+    private long fruitlessParts;
     private Optional<String> obstacle = Optional.empty();
 
     /** The parameters are those of {@link SpaceReclaimer}. */
@@ -77,6 +81,7 @@ final class EntryReclaimer {
     void retry() {
         pending.addAll(postponed);
         postponed.clear();
+        fruitlessParts = 0;
         obstacle = Optional.empty();
     }
 
@@ -89,7 +94,7 @@ final class EntryReclaimer {
         return obstacle;
     }
 
-    /** Examines the next files. Returns true if it has deleted some and more remain, so that the next step should follow at once. */
+    /** Examines the next files. Returns true if the next step should follow at once. */
     boolean step(RocksDatabase db) throws RocksDBException {
         if (pending.isEmpty() || !knowsShards()) {
             return false;
@@ -111,7 +116,10 @@ final class EntryReclaimer {
             if (pending.isEmpty()) {
                 seen = -1;
             }
-            return !dead.isEmpty() && delete(db, dead, moved) && !pending.isEmpty();
+            if (!dead.isEmpty() && delete(db, dead, moved)) {
+                fruitlessParts = 0;
+            }
+            return !pending.isEmpty() && fruitlessParts < MAX_FRUITLESS_PARTS;
         }
     }
 
@@ -122,6 +130,7 @@ final class EntryReclaimer {
             // After a crash, the blocks of the newest files are not known until the log has been replayed.
             if (file.last() <= applied.getAsLong()) {
                 FileContents contents = FileContents.of(db, file);
+                fruitlessParts += contents.parts().size();
                 long living = contents.livingBytes(firstOffsets);
                 boolean allLive = !hasCopies(file, living)
                         && contents.parts().stream().allMatch(part -> part.lives(firstOffsets));

@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -50,10 +52,14 @@ public final class DiskSampler implements Supplier<DiskSpace> {
 
     private long used() throws IOException {
         AtomicLong bytes = new AtomicLong();
+        // The log, the store and checkpoints have links to the same files.
+        Set<Object> counted = new HashSet<>();
         Files.walkFileTree(directory, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                bytes.addAndGet(attributes.size());
+                if (attributes.fileKey() == null || counted.add(attributes.fileKey())) {
+                    bytes.addAndGet(attributes.size());
+                }
                 return FileVisitResult.CONTINUE;
             }
 

@@ -19,8 +19,8 @@ public final class SpaceBudget {
 
     private static final long MAX_FLOOR_BYTES = 1L << 30;
 
-    /** Spare space ends this far below the fill at which writers are slowed down. */
-    private static final double SPARE_MARGIN = 0.05;
+    /** Spare space ends this far below, and that of lasting jobs this far above, the fill at which writers are slowed down. */
+    private static final double MARGIN = 0.05;
 
     private final Supplier<Disk> disk;
     private final DoubleSupplier slowAt;
@@ -28,8 +28,10 @@ public final class SpaceBudget {
 
     /** How far a job may fill the disk. */
     public enum Priority {
-        /** The job frees space or restores a replica, so it may use the space that writers leave. */
+        /** The job frees space soon, so it may use the space that writers leave. */
         ESSENTIAL,
+        /** The job keeps its space for long. It may slow writers down, but not stop them, unless the disk slows them already. */
+        LASTING,
         /** The job must not bring the disk close to slowing down writers. */
         SPARE
     }
@@ -52,13 +54,22 @@ public final class SpaceBudget {
     }
 
     /** Returns the bytes that a job could reserve now. */
-    public synchronized long available(Priority priority) {
+    public long available(Priority priority) {
+        return Math.max(0, balance(priority));
+    }
+
+    /** Is negative if writers have used space that was reserved or is to stay free. */
+    private synchronized long balance(Priority priority) {
         Disk now = disk.get();
         long floor = Math.min(MAX_FLOOR_BYTES, (long) (FLOOR_SHARE * (double) now.sizeBytes()));
+        double freeWhenSlow = (1 - slowAt.getAsDouble()) * (double) now.sizeBytes();
+        double margin = MARGIN * (double) now.sizeBytes();
         if (priority == Priority.SPARE) {
-            floor = Math.max(floor, (long) ((1 - slowAt.getAsDouble() + SPARE_MARGIN) * (double) now.sizeBytes()));
+            floor = Math.max(floor, (long) (freeWhenSlow + margin));
+        } else if (priority == Priority.LASTING && (double) now.freeBytes() > freeWhenSlow) {
+            floor = Math.max(floor, (long) (freeWhenSlow - margin));
         }
-        return Math.max(0, now.freeBytes() - reserved - floor);
+        return now.freeBytes() - reserved - floor;
     }
 
     /** Returns a reservation that has no bytes yet. */
@@ -76,12 +87,20 @@ public final class SpaceBudget {
         /** Reserves more bytes, or none if they do not fit. */
         public void add(long more, Priority priority) throws NoSpaceException {
             synchronized (SpaceBudget.this) {
-                long available = available(priority);
-                if (more > available) {
+                long available = balance(priority);
+                if (more > 0 && more > available) {
                     throw new NoSpaceException(more - available);
                 }
                 bytes += more;
                 reserved += more;
+            }
+        }
+
+        /** Checks that the reserved bytes still fit. A long job must do this, because writers reserve nothing. */
+        public void confirm() throws NoSpaceException {
+            long balance = balance(Priority.ESSENTIAL);
+            if (balance < 0) {
+                throw new NoSpaceException(-balance);
             }
         }
 

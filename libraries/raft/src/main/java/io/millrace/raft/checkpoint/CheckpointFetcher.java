@@ -63,7 +63,8 @@ public final class CheckpointFetcher implements AutoCloseable {
 
     /** Deletes what earlier processes have left behind, except what these groups can resume from. Call it before any transfer. */
     public void recover(Set<GroupId> groups) throws IOException {
-        shared.staging().recover(groups);
+        // These files may be what has filled the disk and halted the last process.
+        shared.staging().recover(shared.space().available(SpaceBudget.Priority.ESSENTIAL) > 0 ? groups : Set.of());
     }
 
     /**
@@ -99,8 +100,13 @@ public final class CheckpointFetcher implements AutoCloseable {
                         : e.getMessage() + " to copy what it has missed; enlarge its disk";
                 LOG.warn("{}: this replica {}", group, problem);
                 status.accept(new CopyStatus(problem, transfer.remainingBytes(), true));
+                if (shared.space().available(SpaceBudget.Priority.SPARE) == 0) {
+                    // A copy that waits must not hold the space that writers need.
+                    deleteStaged(group);
+                }
                 outcome = failLater(e, PAUSES_WITHOUT_SPACE);
             } catch (RuntimeException e) {
+                LOG.warn("{}: the copy has ended unfinished: {}", group, e.toString());
                 outcome = CompletableFuture.failedFuture(e);
             }
             ended(group, result);
@@ -133,8 +139,12 @@ public final class CheckpointFetcher implements AutoCloseable {
         CompletableFuture<Checkpoint> running = transfers.get(group);
         if (running != null) {
             running.cancel(false);
-            return;
+        } else {
+            deleteStaged(group);
         }
+    }
+
+    private void deleteStaged(GroupId group) {
         try {
             shared.staging().delete(group);
         } catch (IOException e) {

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One transfer of a checkpoint to this server, on one thread (ADR 0112). Each attempt lists the sender's files, keeps or links what
- * the local disk already has, reserves space for the rest, and downloads it. Whatever ends the transfer, complete files stay for the next.
+ * the local disk already has, reserves space for the rest, and downloads it. If the transfer fails, complete files stay for the next.
  */
 final class CheckpointTransfer {
 
@@ -133,8 +133,9 @@ final class CheckpointTransfer {
             List<Checkpoint.File> missing = missing(stub, opened, reuse);
             totalBytes = missing.stream().mapToLong(Checkpoint.File::size).sum();
             receivedBytes = 0;
-            space.add(totalBytes, SpaceBudget.Priority.ESSENTIAL);
+            space.add(totalBytes, SpaceBudget.Priority.LASTING);
             for (Checkpoint.File file : missing) {
+                space.confirm();
                 fetch(stub, opened.getCheckpointId(), file);
             }
         } finally {

@@ -273,6 +273,27 @@ class CheckpointTransferTest {
         assertSame(fetch());
     }
 
+    @Test
+    void givesItsSpaceBackWhenWritersFillTheDisk() {
+        source.files = Map.of("a", bytes(500_000), "b", bytes(500_000));
+        trouble.change = chunk -> {
+            freeBytes = 3_100_000;
+            return chunk;
+        };
+
+        assertThatThrownBy(this::fetch).hasCauseInstanceOf(SpaceBudget.NoSpaceException.class);
+
+        assertThat(staging.resolve("in")).isEmptyDirectory();
+    }
+
+    @Test
+    void doesNotFillADiskSoFarThatWritersStop() {
+        source.files = Map.of("a", bytes(9_000_000));
+        freeBytes = 16_000_000;
+
+        assertThatThrownBy(this::fetch).hasCauseInstanceOf(SpaceBudget.NoSpaceException.class);
+    }
+
     private AtomicInteger countSentBytes() {
         AtomicInteger sent = new AtomicInteger();
         trouble.change = chunk -> {
