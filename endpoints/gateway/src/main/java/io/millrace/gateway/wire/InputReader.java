@@ -87,6 +87,9 @@ public final class InputReader {
             return structure(structure);
         }
         if (shape instanceof ListShape list) {
+            if (scalars.isEmptyList(parser)) {
+                return JsonNodeFactory.instance.arrayNode();
+            }
             requireContainer(JsonToken.START_ARRAY, "Expected list or null");
             return list(list);
         }

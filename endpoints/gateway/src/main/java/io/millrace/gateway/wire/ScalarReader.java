@@ -33,6 +33,11 @@ final class ScalarReader {
         this.format = format;
     }
 
+    /** A form writes an empty list as a name without a value. */
+    boolean isEmptyList(JsonParser parser) throws IOException {
+        return format == BodyFormat.FORM && parser.getText().isEmpty();
+    }
+
     /** The value at the parser's token, which is not null. */
     JsonNode read(JsonParser parser, Shape shape) throws IOException, SerializationException {
         JsonToken token = parser.currentToken();

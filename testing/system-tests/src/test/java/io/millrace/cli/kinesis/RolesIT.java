@@ -154,6 +154,18 @@ class RolesIT {
     }
 
     @Test
+    void emptyListsAreAccepted() {
+        try (StsClient sts = client(StsClient.builder(), OPERATOR)) {
+            put(session(sts.assumeRole(r -> r.roleArn(ARN + "boss")
+                            .roleSessionName("test")
+                            .policyArns(List.of())
+                            .tags(List.of())
+                            .transitiveTagKeys(List.of()))
+                    .credentials()));
+        }
+    }
+
+    @Test
     void aPermanentKeyIgnoresAStraySessionToken() {
         put(AwsSessionCredentials.create(TestCluster.OPERATOR, TestCluster.OPERATOR_SECRET, "stray"));
         AwsCredentials nobody = key("nobody");

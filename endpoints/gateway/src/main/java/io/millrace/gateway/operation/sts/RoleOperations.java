@@ -1,5 +1,6 @@
 package io.millrace.gateway.operation.sts;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.common.auth.Loopback;
 import io.millrace.common.env.Timers;
@@ -59,7 +60,8 @@ public final class RoleOperations {
     private CompletionStage<ObjectNode> assume(Input input, RequestContext context) {
         requirePrivate(context.caller());
         for (String member : UNSUPPORTED) {
-            if (input.has(member)) {
+            JsonNode value = input.tree().path(member);
+            if (value.isArray() ? !value.isEmpty() : input.has(member)) {
                 throw invalid(member
                         + " is not supported. Leave it out, and give the role only the permissions that it needs.");
             }
