@@ -19,10 +19,12 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,49 +93,64 @@ public final class RegistryPort implements AutoCloseable {
     private CompletableFuture<Answer> accept(Request request) {
         long deadline = environment.time().monotonicNanos() + Calls.TIMEOUT.toNanos();
         Routes.Match route = Routes.find(request);
-        CompletableFuture<Answer> response = new CompletableFuture<>();
-        try {
-            (request.method().equals("GET") ? readers : writers)
-                    .execute(() -> serve(request, route, deadline, response));
-        } catch (RejectedExecutionException e) {
-            response.complete(Responses.error(
-                    new MillraceException(ErrorCode.OVERLOADED, "Too many requests are waiting. Try again later.")));
-        }
-        return response.thenApply(answer -> {
-            requests.labels(route.operation(), String.valueOf(answer.status())).inc();
-            return answer;
-        });
-    }
-
-    private void serve(Request request, Routes.Match route, long deadline, CompletableFuture<Answer> response) {
         Caller anonymous = Callers.ANONYMOUS.toBuilder()
                 .setSourceIp(request.address())
                 .setUserAgent(request.headers().apply("user-agent").orElse(""))
                 .setSecureTransport(request.secure())
                 .build();
-        try {
-            // Otherwise any web page could make a visitor's browser change a registry that needs no credentials.
-            if (request.headers().apply("origin").isPresent()) {
-                throw new MillraceException(
-                        ErrorCode.ACCESS_DENIED, "Web pages cannot call the schema registry. Use the console instead.");
-            }
-            Caller caller = authenticator.identify(anonymous, request.headers().apply("authorization"));
+        Executor pool = request.method().equals("GET") ? readers : writers;
+        Function<Caller, Answer> handler = caller -> {
             Calls calls = new Calls(Callers.callFor(caller, services), environment, deadline);
-            response.complete(route.handler().apply(new Exchange(request, route.variables(), calls)));
-        } catch (MillraceException | StatusRuntimeException e) {
-            MillraceException failure = GrpcErrors.fromStatus(e);
-            Duration pause =
-                    failure.code() == ErrorCode.UNAUTHENTICATED ? authenticator.failed(anonymous) : Duration.ZERO;
-            if (pause.isZero()) {
-                response.complete(Responses.error(failure));
-            } else {
-                environment.timers().after(pause, () -> response.complete(Responses.error(failure)));
-            }
-        } catch (RuntimeException e) {
-            LOG.error("The registry operation {} failed", route.operation(), e);
-            response.complete(Responses.error(
-                    new MillraceException(ErrorCode.INTERNAL, "An internal error occurred. See the server's log.")));
+            return route.handler().apply(new Exchange(request, route.variables(), calls));
+        };
+        CompletableFuture<Answer> response;
+        try {
+            response = CompletableFuture.completedFuture(request)
+                    .thenComposeAsync(it -> serve(it, anonymous, handler, pool), pool);
+        } catch (RejectedExecutionException e) {
+            response = CompletableFuture.failedFuture(e);
         }
+        return response.exceptionallyCompose(failure -> failed(GrpcErrors.unwrap(failure), route, anonymous))
+                .thenApply(answer -> {
+                    requests.labels(route.operation(), String.valueOf(answer.status()))
+                            .inc();
+                    return answer;
+                });
+    }
+
+    private CompletableFuture<Answer> serve(
+            Request request, Caller anonymous, Function<Caller, Answer> handler, Executor pool) {
+        // Otherwise any web page could make a visitor's browser change a registry that needs no credentials.
+        if (request.headers().apply("origin").isPresent()) {
+            throw new MillraceException(
+                    ErrorCode.ACCESS_DENIED, "Web pages cannot call the schema registry. Use the console instead.");
+        }
+        CompletableFuture<Caller> caller =
+                authenticator.identify(anonymous, request.headers().apply("authorization"));
+        // No thread waits for a password, because a few wrong ones would then hold up all other callers.
+        return caller.isDone() ? caller.thenApply(handler) : caller.thenApplyAsync(handler, pool);
+    }
+
+    private CompletableFuture<Answer> failed(Throwable cause, Routes.Match route, Caller anonymous) {
+        MillraceException failure = translated(cause, route);
+        Duration pause = failure.code() == ErrorCode.UNAUTHENTICATED ? authenticator.failed(anonymous) : Duration.ZERO;
+        if (pause.isZero()) {
+            return CompletableFuture.completedFuture(Responses.error(failure));
+        }
+        CompletableFuture<Answer> response = new CompletableFuture<>();
+        environment.timers().after(pause, () -> response.complete(Responses.error(failure)));
+        return response;
+    }
+
+    private static MillraceException translated(Throwable cause, Routes.Match route) {
+        if (cause instanceof MillraceException || cause instanceof StatusRuntimeException) {
+            return GrpcErrors.fromStatus(cause);
+        }
+        if (cause instanceof RejectedExecutionException) {
+            return new MillraceException(ErrorCode.OVERLOADED, "Too many requests are waiting. Try again later.");
+        }
+        LOG.error("The registry operation {} failed", route.operation(), cause);
+        return new MillraceException(ErrorCode.INTERNAL, "An internal error occurred. See the server's log.");
     }
 
     @Override

@@ -13,9 +13,11 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.proto.api.v1.ScramCredential;
 import io.millrace.proto.storage.v1.PasswordState;
 import java.security.MessageDigest;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
@@ -36,6 +38,11 @@ public final class Passwords implements AutoCloseable {
     /** A fast hash of the password that has matched each credential, because Basic authentication sends it with every request. */
     private final Cache<ScramCredential, byte[]> verified =
             Caffeine.newBuilder().maximumSize(MAX_REMEMBERED).build();
+
+    /** The instances of an application connect at the same time, and share one place in the queue. */
+    private final Map<Attempt, CompletableFuture<Optional<Password>>> waiting = new ConcurrentHashMap<>();
+
+    private record Attempt(String user, String given) {}
 
     /** A stored password of a user. */
     record Password(String principal, long uid, ScramCredential credential) {}
@@ -83,14 +90,23 @@ public final class Passwords implements AutoCloseable {
             return CompletableFuture.completedFuture(known);
         }
         try {
-            return CompletableFuture.supplyAsync(
-                    () -> Stream.of(ScramMechanism.values())
-                            .flatMap(mechanism -> stretch(user, given, mechanism).stream())
-                            .findFirst(),
-                    executor);
+            return waiting.computeIfAbsent(
+                            new Attempt(user, given),
+                            attempt -> CompletableFuture.supplyAsync(() -> match(attempt), executor))
+                    .copy();
         } catch (RejectedExecutionException e) {
             throw new MillraceException(
                     ErrorCode.OVERLOADED, "too many passwords are waiting to be verified; try again", e);
+        }
+    }
+
+    private Optional<Password> match(Attempt attempt) {
+        try {
+            return Stream.of(ScramMechanism.values())
+                    .flatMap(mechanism -> stretch(attempt.user(), attempt.given(), mechanism).stream())
+                    .findFirst();
+        } finally {
+            var unused = waiting.remove(attempt);
         }
     }
 

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.proto.api.v1.Caller;
 import io.millrace.registry.Authenticator;
 import io.millrace.server.accesslog.AccessLogging;
@@ -13,7 +12,7 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletableFuture;
 
 /** Identifies clients of the schema registry by an access key or a password in Basic authentication, or by a bearer token. Thread-safe. */
 public final class RegistryCallers implements Authenticator {
@@ -43,7 +42,7 @@ public final class RegistryCallers implements Authenticator {
     }
 
     @Override
-    public Caller identify(Caller anonymous, Optional<String> authorization) {
+    public CompletableFuture<Caller> identify(Caller anonymous, Optional<String> authorization) {
         Optional<String> basic = credentials(authorization, "Basic ");
         if (basic.isPresent()) {
             return ofBasic(anonymous, basic.get());
@@ -51,7 +50,8 @@ public final class RegistryCallers implements Authenticator {
         Optional<BearerTokens.Owner> owner =
                 tokens.flatMap(provider -> credentials(authorization, "Bearer ").map(provider::owner));
         try {
-            return authentication.withoutKey(anonymous.toBuilder(), EVENT, owner, Optional.empty());
+            return CompletableFuture.completedFuture(
+                    authentication.withoutKey(anonymous.toBuilder(), EVENT, owner, Optional.empty()));
         } catch (MillraceException e) {
             throw e.code() != ErrorCode.UNAUTHENTICATED
                     ? e
@@ -68,7 +68,7 @@ public final class RegistryCallers implements Authenticator {
                 .map(value -> value.substring(scheme.length()).strip());
     }
 
-    private Caller ofBasic(Caller anonymous, String encoded) {
+    private CompletableFuture<Caller> ofBasic(Caller anonymous, String encoded) {
         String[] parts;
         try {
             parts = new String(Base64.getDecoder().decode(encoded), UTF_8).split(":", 2);
@@ -84,24 +84,18 @@ public final class RegistryCallers implements Authenticator {
                         .isEmpty()) {
             throw wrongCredentials();
         }
-        return anonymous.toBuilder()
+        return CompletableFuture.completedFuture(anonymous.toBuilder()
                 .setAccessKeyId(parts[0])
                 .setPrincipal(Callers.ofUser(keys.user(parts[0])))
-                .build();
+                .build());
     }
 
-    private Caller ofPassword(Caller anonymous, String user, String password) {
-        try {
-            return passwords
-                    .verify(user, password)
-                    .join()
-                    .map(match -> anonymous.toBuilder()
-                            .setPrincipal(match.principal())
-                            .build())
-                    .orElseThrow(RegistryCallers::wrongCredentials);
-        } catch (CompletionException e) {
-            throw GrpcErrors.fromStatus(GrpcErrors.unwrap(e));
-        }
+    private CompletableFuture<Caller> ofPassword(Caller anonymous, String user, String password) {
+        return passwords
+                .verify(user, password)
+                .thenApply(match -> match.orElseThrow(RegistryCallers::wrongCredentials))
+                .thenApply(match ->
+                        anonymous.toBuilder().setPrincipal(match.principal()).build());
     }
 
     private static MillraceException wrongCredentials() {
