@@ -7,6 +7,7 @@ import io.millrace.access.Permission;
 import io.millrace.access.RequestTags;
 import io.millrace.access.TagContext;
 import io.millrace.access.acl.KafkaUsers;
+import io.millrace.access.acl.Subjects;
 import io.millrace.access.policy.Decision;
 import io.millrace.access.policy.PolicyDocument;
 import io.millrace.access.policy.PolicyType;
@@ -326,7 +327,7 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
                 : Optional.empty();
         return Caller.newBuilder()
                 .setPrincipal(subject.flatMap(KafkaUsers::identity).orElse(principal))
-                .setCertificateSubject(subject.orElse(""))
+                .setCertificateSubject(subject.map(Subjects::normalized).orElse(""))
                 .build();
     }
 

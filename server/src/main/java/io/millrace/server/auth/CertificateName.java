@@ -2,6 +2,7 @@ package io.millrace.server.auth;
 
 import io.millrace.access.acl.KafkaUsers;
 import io.millrace.access.acl.PrincipalRules;
+import io.millrace.access.acl.Subjects;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -44,7 +45,7 @@ final class CertificateName {
      */
     static Optional<Caller> holder(X509Certificate certificate, PrincipalRules rules) {
         String subject = certificate.getSubjectX500Principal().getName();
-        Caller.Builder holder = Caller.newBuilder().setCertificateSubject(subject);
+        Caller.Builder holder = Caller.newBuilder().setCertificateSubject(Subjects.normalized(subject));
         if (rules.isEmpty()) {
             return of(certificate)
                     .map(name -> holder.setPrincipal(Callers.CERTIFICATE + name).build());

@@ -137,6 +137,31 @@ class AclTableTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # principal                 | certificate                 | rules   | allows | denies
+            CN=app,title=Dev            | CN=app,2.5.4.12=#0c03446576 | DEFAULT | true   | true
+            CN=app,T=Dev                | CN=app,2.5.4.12=#0c03446576 | DEFAULT | true   | true
+            CN=app,2.5.4.12=#0c03446576 | CN=app,2.5.4.12=#0c03446576 | DEFAULT | true   | true
+            CN=app,GN=Jö                | CN=app,2.5.4.42=#0c034ac3b6 | DEFAULT | true   | true
+            CN=app,title=Ops            | CN=app,2.5.4.12=#0c03446576 | ''      | false  | false
+            CN=app,houseIdentifier=1    | CN=app,2.5.4.51=#0c0131     | DEFAULT | false  | true
+            OU=Test,CN=app              | CN=app,OU=test              | ''      | false  | true
+            CN=app,OU=test              | CN=app,OU=test,O=shop       | ''      | false  | true
+            CN=app,OU=test              | CN=app,OU=test,O=shop       | DEFAULT | false  | false
+            CN=app,OU=test              | CN=app,OU=prod              | ''      | false  | false
+            """)
+    void aDenyIsNotLostToTheSpellingOfASubject(
+            String principal, String subject, String rules, boolean allows, boolean denies) throws Exception {
+        Caller holder = CertificateNameTest.holder(subject, rules);
+        String acl = " User:" + principal + " WRITE TOPIC *";
+        try (CallerAuthorization allow = authorization(null, "ALLOW" + acl);
+                CallerAuthorization deny = authorization(null, "ALLOW User:* WRITE TOPIC *; DENY" + acl)) {
+            assertThat(allowed(allow, holder)).isEqualTo(allows ? "describe put" : "");
+            assertThat(allowed(deny, holder)).isEqualTo(denies ? "describe" : "describe put");
+        }
+    }
+
     @Test
     void aCachedDecisionIsNotReusedForAnotherAddressOrKey() {
         Caller alice = CALLERS.get("alice");

@@ -47,7 +47,7 @@ class CertificateNameTest {
                 .hasMessageContainingAll("tls.principal-mapping-rules", rule);
     }
 
-    private static Caller holder(String subject, String rules) throws CertificateException {
+    static Caller holder(String subject, String rules) throws CertificateException {
         byte[] pem = AUTHORITY.certifySubject(subject).certificate().getBytes(UTF_8);
         var certificate = (X509Certificate)
                 CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(pem));

@@ -18,7 +18,7 @@ final class PrincipalFindings {
     private static final int MAX_LISTED = 20;
 
     private enum Difference {
-        COMMON_NAME("also match certificates with a longer subject, unless the servers have"
+        LONGER_SUBJECT("also match certificates with a longer subject, unless the servers have"
                 + " tls.principal-mapping-rules, such as DEFAULT"),
         SPELLING("are not written as Kafka prints subjects, so they may match a certificate only in Millrace"),
         RESERVED("have a meaning of their own in Millrace, so check whom they name in docs/kafka-acls.md"),
@@ -59,7 +59,9 @@ final class PrincipalFindings {
         if (!subject.get().equals(name)) {
             return Optional.of(Difference.SPELLING);
         }
-        return KafkaUsers.isCommonNameOnly(name) ? Optional.of(Difference.COMMON_NAME) : Optional.empty();
+        return KafkaUsers.isCommonNameOnly(name) || acl.getEffect() == Acl.Effect.DENY
+                ? Optional.of(Difference.LONGER_SUBJECT)
+                : Optional.empty();
     }
 
     private static Finding finding(Difference kind, Set<String> principals) {

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import javax.naming.ldap.Rdn;
 
 /**
  * Presents ACLs to the policy evaluator. It selects those whose principal, resource and operation match a request, and
@@ -37,7 +38,8 @@ public final class AclPolicies {
 
     private record Owner(String key, Acl.ResourceType type) {}
 
-    private record Entry(Acl acl, PolicyDocument document) {}
+    /** @param parts what the subject of the caller's certificate must contain */
+    private record Entry(Acl acl, PolicyDocument document, List<Rdn> parts) {}
 
     /** The ACLs of one principal on one type of resource. */
     private record Patterns(Map<String, List<Entry>> literal, List<Entry> prefixed) {}
@@ -57,21 +59,36 @@ public final class AclPolicies {
             Entry entry = new Entry(
                     acl,
                     documents.computeIfAbsent(
-                            acl.getEffect() + acl.getHost(), key -> document(acl.getEffect(), acl.getHost())));
+                            acl.getEffect() + acl.getHost(), key -> document(acl.getEffect(), acl.getHost())),
+                    List.of());
             identities.add(state.getIdentity());
-            Optional<String> subject = AclValidation.user(acl).flatMap(KafkaUsers::subject);
+            Optional<String> subject =
+                    AclValidation.user(acl).flatMap(KafkaUsers::subject).map(Subjects::normalized);
+            boolean denies = acl.getEffect() == Acl.Effect.DENY;
             subject.map(Callers.CERTIFICATE::concat).ifPresent(identities::add);
             if (subject.filter(KafkaUsers::isCommonNameOnly).isPresent()) {
                 add(COMMON_NAME + arn(state.getIdentity()), entry);
-                add(EXACT_SUBJECT + subject.orElseThrow(), entry);
+                add((denies ? SUBJECT : EXACT_SUBJECT) + subject.orElseThrow(), entry);
             } else {
                 subject.ifPresent(whole -> add(SUBJECT + whole, entry));
                 // A name such as OU=shop is also a valid user name.
                 if (subject.isEmpty() || state.getIdentity().startsWith(Callers.USER)) {
                     add(arn(state.getIdentity()), entry);
+                } else if (denies) {
+                    addLoosely(arn(state.getIdentity()), subject.orElseThrow(), entry);
                 }
             }
         }
+    }
+
+    /**
+     * Nobody notices a Deny that matches nothing, so it also covers the subjects that contain its parts. Mapping rules ask for
+     * Kafka's exact comparison instead, which is possible only if the subject can be read.
+     */
+    private void addLoosely(String certificate, String subject, Entry deny) {
+        add(
+                Subjects.isReadable(subject) ? COMMON_NAME + certificate : certificate,
+                new Entry(deny.acl(), deny.document(), Subjects.parts(subject)));
     }
 
     private void add(String owner, Entry entry) {
@@ -119,6 +136,8 @@ public final class AclPolicies {
             owners.stream()
                     .flatMap(owner -> matching(new Owner(owner, target.type()), target.name()))
                     .filter(entry -> target.isCoveredBy(entry.acl()))
+                    .filter(entry -> entry.parts().isEmpty()
+                            || Subjects.parts(request.acl().subject()).containsAll(entry.parts()))
                     .filter(entry -> !repairs || entry.acl().getEffect() == Acl.Effect.ALLOW)
                     .forEach(entry -> policies.add(new Policy(name(entry.acl()), entry.document())));
         }

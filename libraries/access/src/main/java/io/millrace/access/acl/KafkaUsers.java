@@ -52,7 +52,7 @@ public final class KafkaUsers {
         try {
             return Optional.of(new X500Principal(name).getName());
         } catch (IllegalArgumentException unknownAttribute) {
-            // No certificate has this subject, but it must not be taken for its common name alone.
+            // Java does not know one of its attributes, but it must not be taken for its common name alone.
             return commonName(name).map(any -> name);
         }
     }
