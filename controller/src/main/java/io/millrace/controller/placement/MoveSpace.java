@@ -19,7 +19,6 @@ import java.util.OptionalLong;
  */
 public final class MoveSpace {
 
-    private final MetadataImage image;
     private final Usage usage;
     private final Sizes sizes;
     private final Map<NodeId, Long> arriving = new HashMap<>();
@@ -33,7 +32,6 @@ public final class MoveSpace {
     }
 
     public MoveSpace(MetadataImage image, Usage usage, Sizes sizes) {
-        this.image = image;
         this.usage = usage;
         this.sizes = sizes;
         for (PartitionMove move : image.balance().moves().values()) {

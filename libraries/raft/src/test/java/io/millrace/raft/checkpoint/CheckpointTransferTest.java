@@ -269,7 +269,7 @@ class CheckpointTransferTest {
         assertThat(statuses)
                 .containsExactly(new CopyStatus(
                         "needs 2 MB more disk space to copy what it has missed; enlarge its disk", 3_500_000, true));
-        freeBytes += 2_000_000;
+        freeBytes = 7_000_000;
         assertSame(fetch());
     }
 
