@@ -121,7 +121,7 @@ final class FetchAttempt {
                 DownloadWindow.Position.ifEvicted(partition.replica(), shard.uid(), from);
         boolean evicted = position.isPresent();
         // A read that has passed an emptied shard keeps its place, or it would never get further.
-        if (evicted && shards == MAX_READS && !window.admit(position.get())) {
+        if (position.isPresent() && shards == MAX_READS && !window.admit(position.get())) {
             return CompletableFuture.completedFuture(PartitionRead.nothing(partition, Duration.ZERO));
         }
         CompletableFuture<Page> begun = evicted ? cold.read(shard.uid(), from, reading) : reading.get();
