@@ -157,6 +157,7 @@ class StoreCostTest {
 
             Await.until("it waits", () -> activities.stream().anyMatch(it -> it.contains("more disk space")));
             rig.diskBytes = used * 100 / 70;
+            Await.until("the purge ends", purge::isDone);
             PurgedStore purged = purge.join();
             Await.until("the old files are gone", () -> purged.remaining().isEmpty());
             assertThat(activities)
