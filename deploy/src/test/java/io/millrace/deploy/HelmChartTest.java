@@ -311,7 +311,7 @@ class HelmChartTest {
     /** A server ignores an unknown environment variable, so the chart checks the names of settings itself. */
     @Test
     void theChartKnowsEverySetting() throws IOException {
-        List<String> documented = Pattern.compile("^\\| `([a-z0-9.-]+)` \\|", Pattern.MULTILINE)
+        List<String> documented = Pattern.compile("^\\| `((?:[a-z0-9.-]|NAME)+)` \\|", Pattern.MULTILINE)
                 .matcher(Files.readString(Path.of("../docs/configuration.md")))
                 .results()
                 .map(row -> row.group(1))
