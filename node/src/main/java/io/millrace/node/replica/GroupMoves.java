@@ -12,6 +12,7 @@ import io.millrace.common.record.BlockHeader;
 import io.millrace.node.queuestate.Rows;
 import io.millrace.node.shard.MoveState;
 import io.millrace.node.shard.MoveState.Role;
+import io.millrace.node.shard.ProducerRetention;
 import io.millrace.node.shard.Shard;
 import io.millrace.node.store.MoveRows;
 import io.millrace.node.tierstate.TierState;
@@ -129,7 +130,7 @@ final class GroupMoves {
 
     private static ShardHandover handover(Shard shard) {
         ShardHandover.Builder handover = ShardHandover.newBuilder().setRow(ByteString.copyFrom(RowCodec.shard(shard)));
-        new TreeMap<>(shard.producerMemories())
+        new TreeMap<>(ProducerRetention.moving(shard))
                 .forEach((id, memory) -> handover.addProducersBuilder()
                         .setHigh(id.high())
                         .setLow(id.low())

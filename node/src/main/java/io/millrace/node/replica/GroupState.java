@@ -15,6 +15,7 @@ import io.millrace.node.shard.BlockOffer;
 import io.millrace.node.shard.KafkaSequences;
 import io.millrace.node.shard.MoveState;
 import io.millrace.node.shard.OffsetRange;
+import io.millrace.node.shard.ProducerRetention;
 import io.millrace.node.shard.Shard;
 import io.millrace.node.shard.ShardSpec;
 import io.millrace.node.shard.TransactionId;
@@ -129,7 +130,7 @@ final class GroupState {
             case APPEND ->
                 command.getAppend().hasImported()
                         ? imported(command.getAppend(), changes)
-                        : append(command.getAppend(), logIndex, changes);
+                        : append(command.getAppend(), command.getFeatureLevel(), logIndex, changes);
             case OPEN_SHARDS -> reshard(List.of(), command.getOpenShards().getShardsList(), changes);
             case RESHARD -> reshard(command.getReshard(), changes);
             case TRIM_SHARDS -> trim(command.getTrimShards().getTrimsList(), changes);
@@ -151,11 +152,12 @@ final class GroupState {
         };
     }
 
-    private GroupResult append(Append append, long logIndex, Changes changes) {
+    private GroupResult append(Append append, int featureLevel, long logIndex, Changes changes) {
         List<AppendOutcome> results = new ArrayList<>(append.getBlocksCount());
         for (int number = 0; number < append.getBlocksCount(); number++) {
-            results.add(append(append, number, logIndex, changes));
+            results.add(append(append, number, featureLevel, logIndex, changes));
         }
+        ProducerRetention.sweep(shards.values(), logIndex, append.getArrivalMillis(), changes::producer);
         List<StepResult> steps = new ArrayList<>(append.getQueueStepsCount());
         for (QueueStep step : append.getQueueStepsList()) {
             steps.add(queues.apply(step, append.getArrivalMillis(), number -> sentBlock(append, results, number)));
@@ -170,7 +172,7 @@ final class GroupState {
                 : null;
     }
 
-    private AppendOutcome append(Append entry, int number, long logIndex, Changes changes) {
+    private AppendOutcome append(Append entry, int number, int featureLevel, long logIndex, Changes changes) {
         BlockAppend block = entry.getBlocks(number);
         if (moves.isElsewhere(block.getShardUid())) {
             return MoveState.REJECTION;
@@ -201,7 +203,8 @@ final class GroupState {
                 block.getProducerSequence(),
                 header.span(),
                 block.getRetryAgeMillis(),
-                block.getResumeBeforeMillis());
+                block.getResumeBeforeMillis(),
+                ProducerRetention.maxPerShard(featureLevel));
         Consumer<ProducerId> changed = id -> changes.producer(shard, id);
         AppendOutcome outcome = header.isBatch() && KafkaSequences.isKafka(producer)
                 ? shard.appendKafka(offer, entry.getArrivalMillis(), logIndex, changed)

@@ -8,18 +8,22 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Producers that a shard remembers, at most {@link #LIMIT}. The one forgotten first is the one with the lowest log index,
- * and of several in one entry the one with the lowest id: an order that does not depend on how the memory was built, so it
+ * The producers that a shard remembers. {@link ProducerRetention} says how many. The one forgotten first is the one with the lowest
+ * log index, and of several in one entry the one with the lowest ID. That order does not depend on how the memory was built, so it
  * is the same on a replica that has restarted or was installed from a checkpoint.
+ *
+ * <p>The apply thread writes. Other threads answer for a sealed shard, whose producers can only be forgotten.
  */
 final class Producers {
-
-    /** Producers remembered per shard. */
-    static final int LIMIT = 1000;
 
     /** Added to the age of a repeated block, for its time in transit and for differences between clocks. */
     static final long RETRY_MARGIN_MILLIS = 120_000;
@@ -29,23 +33,36 @@ final class Producers {
                             entry -> entry.getValue().lastIndex())
                     .thenComparing(Map.Entry::getKey);
 
-    private final Map<ProducerId, ProducerMemory> memories = new HashMap<>(4);
+    private final Map<ProducerId, ProducerMemory> memories = new ConcurrentHashMap<>(4);
+
+    /** Built when it is first needed, because most shards never forget a producer. */
+    private @Nullable NavigableSet<Map.Entry<ProducerId, ProducerMemory>> byAge;
 
     @Nullable ProducerMemory get(ProducerId producer) {
         return memories.get(producer);
     }
 
     Map<ProducerId, ProducerMemory> all() {
-        return Map.copyOf(memories);
+        return new HashMap<>(memories);
+    }
+
+    int size() {
+        return memories.size();
     }
 
     void restore(ProducerId producer, ProducerMemory memory) {
-        memories.put(producer, memory);
+        ProducerMemory former = memories.put(producer, memory);
+        if (byAge != null) {
+            if (former != null) {
+                byAge.remove(Map.entry(producer, former));
+            }
+            byAge.add(Map.entry(producer, memory));
+        }
     }
 
     /** Returns whether a producer may have been forgotten. Once one was, the memory stays full. */
     boolean isFull() {
-        return memories.size() >= LIMIT;
+        return memories.size() >= ProducerRetention.MIN_PER_SHARD;
     }
 
     /** Answers the block without storing anything, if the memory alone can: as a repeat, or as out of order. */
@@ -82,7 +99,7 @@ final class Producers {
      * producer was forgotten the memory stays full.
      */
     Optional<AppendOutcome> forgotten(BlockOffer offer, long nowMillis) {
-        if (memories.size() < LIMIT || memories.containsKey(offer.producer())) {
+        if (!isFull() || memories.containsKey(offer.producer())) {
             return Optional.empty();
         }
         if (offer.sequence() > 0) {
@@ -91,7 +108,7 @@ final class Producers {
         return offer.retryAgeMillis() > 0 && !remembersSince(nowMillis - RETRY_MARGIN_MILLIS - offer.retryAgeMillis())
                 ? Optional.of(new AppendOutcome.Refused(
                         ErrorCode.UNKNOWN_PRODUCER,
-                        "an earlier attempt may have stored this block, and " + LIMIT
+                        "an earlier attempt may have stored this block, and at least " + ProducerRetention.MIN_PER_SHARD
                                 + " other producers have written to the shard since"))
                 : Optional.empty();
     }
@@ -109,14 +126,14 @@ final class Producers {
     }
 
     /** Remembers a stored block; returns the producer that had to be forgotten for it, or null. */
-    @Nullable ProducerId remember(ProducerId producer, ProducerBlock block, long logIndex) {
+    @Nullable ProducerId remember(ProducerId producer, ProducerBlock block, long logIndex, int limit) {
         ProducerMemory memory = memories.get(producer);
         if (memory != null) {
-            memories.put(producer, memory.plus(block, logIndex));
+            restore(producer, memory.plus(block, logIndex));
             return null;
         }
-        ProducerId forgotten = memories.size() < LIMIT ? null : forgetOldest();
-        memories.put(producer, new ProducerMemory(List.of(block), logIndex));
+        ProducerId forgotten = memories.size() < limit ? null : forgetOldest();
+        restore(producer, new ProducerMemory(List.of(block), logIndex));
         return forgotten;
     }
 
@@ -131,10 +148,27 @@ final class Producers {
         return new AppendOutcome.Stored(first, block.arrivalMillis(), true);
     }
 
-    private ProducerId forgetOldest() {
-        ProducerId oldest =
-                memories.entrySet().stream().min(OLDEST_FIRST).orElseThrow().getKey();
+    ProducerId forgetOldest() {
+        ProducerId oldest = Objects.requireNonNull(byAge().pollFirst()).getKey();
         memories.remove(oldest);
         return oldest;
+    }
+
+    /** Returns when the producer that would be forgotten next has last written. */
+    long oldestArrivalMillis() {
+        return byAge().first().getValue().lastArrivalMillis();
+    }
+
+    Stream<Map.Entry<ProducerId, ProducerMemory>> newestFirst() {
+        return byAge().descendingSet().stream();
+    }
+
+    private NavigableSet<Map.Entry<ProducerId, ProducerMemory>> byAge() {
+        if (byAge == null) {
+            NavigableSet<Map.Entry<ProducerId, ProducerMemory>> sorted = new TreeSet<>(OLDEST_FIRST);
+            memories.forEach((producer, memory) -> sorted.add(Map.entry(producer, memory)));
+            byAge = sorted;
+        }
+        return byAge;
     }
 }

@@ -148,7 +148,7 @@ public final class Shard {
 
     /**
      * Returns the outcome for a block, which is either a duplicate or rejected. The shard must be sealed. Its outcomes
-     * then never change, so any thread that has seen it sealed may call this method, and no log entry is needed.
+     * can then only become unknown, so any thread that has seen it sealed may call this method without a log entry.
      */
     public AppendOutcome answerSealed(BlockOffer offer) {
         if (!sealed) {
@@ -397,7 +397,7 @@ public final class Shard {
     private AppendOutcome storeOnce(BlockOffer offer, long leaderMillis, long logIndex, Consumer<ProducerId> changed) {
         long arrival = arrival(leaderMillis);
         ProducerBlock block = new ProducerBlock(offer.sequence(), nextOffset, arrival, offer.count());
-        @Nullable ProducerId forgotten = producers().remember(offer.producer(), block, logIndex);
+        @Nullable ProducerId forgotten = producers().remember(offer.producer(), block, logIndex, offer.maxProducers());
         changed.accept(offer.producer());
         if (forgotten != null) {
             changed.accept(forgotten);
@@ -428,7 +428,11 @@ public final class Shard {
         return new AppendOutcome.Refused(ErrorCode.SHARD_CLOSED, "shard " + spec.number() + " is closed");
     }
 
-    private Producers producers() {
+    int producerCount() {
+        return producers == null ? 0 : producers.size();
+    }
+
+    Producers producers() {
         if (producers == null) {
             producers = new Producers();
         }

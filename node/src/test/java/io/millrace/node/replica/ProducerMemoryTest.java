@@ -3,12 +3,14 @@ package io.millrace.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.error.ErrorCode;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.ProducerId;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.shard.BlockOffer;
 import io.millrace.proto.storage.v1.BlockAppend;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +48,30 @@ class ProducerMemoryTest {
                 assertThat(restarted.replica.digest(1).sha256()).isEqualTo(digest);
                 assertThat(installed.replica.digest(1).sha256()).isEqualTo(digest);
             }
+        }
+    }
+
+    @Test
+    void aShardRemembersMoreOnlyAfterTheUpgradeAndExpiredProducersStayForgotten() {
+        try (ReplicaRig rig = new ReplicaRig(directory)) {
+            fill(rig);
+            assertThat(rig.replica.transactions().producers(1)).hasSize(LIMIT);
+            appendUpgraded(rig, 2_000, 5);
+        }
+        try (ReplicaRig rig = new ReplicaRig(directory)) {
+            assertThat(rig.replica.transactions().producers(1)).hasSize(LIMIT + 300);
+            appendUpgraded(rig, 2_000, Duration.ofDays(2).toMillis());
+        }
+        try (ReplicaRig rig = new ReplicaRig(directory)) {
+            assertThat(rig.replica.transactions().producers(1)).hasSize(LIMIT);
+        }
+    }
+
+    private static void appendUpgraded(ReplicaRig rig, int firstProducer, long nowMillis) {
+        for (int i = 0; i < 300; i++) {
+            rig.apply(Commands.append(nowMillis, next(firstProducer + i, 0)).toBuilder()
+                    .setFeatureLevel(FeatureLevels.PRODUCERS_BY_TIME)
+                    .build());
         }
     }
 

@@ -91,15 +91,17 @@ class ShardTest {
 
     @Test
     void forgetsTheLeastRecentProducerAtTheLimit() {
-        for (int i = 0; i < Producers.LIMIT; i++) {
+        for (int i = 0; i < ProducerRetention.MIN_PER_SHARD; i++) {
             offer(new ProducerId(9, i), 0, 1);
         }
         offer(new ProducerId(9, 0), 1, 1); // now producer 1 is the least recent
         ProducerId oneMore = new ProducerId(8, 0);
         changed.clear();
-        assertThat(offer(oneMore, 0, 1)).isEqualTo(stored(Producers.LIMIT + 1, 100, false));
+        assertThat(offer(oneMore, 0, 1)).isEqualTo(stored(ProducerRetention.MIN_PER_SHARD + 1, 100, false));
         assertThat(changed).containsExactly(oneMore, new ProducerId(9, 1));
-        assertThat(shard.producerMemories()).hasSize(Producers.LIMIT).containsKey(oneMore);
+        assertThat(shard.producerMemories())
+                .hasSize(ProducerRetention.MIN_PER_SHARD)
+                .containsKey(oneMore);
         assertThat(describe(offer(new ProducerId(9, 1), 1, 1))).isEqualTo("UNKNOWN_PRODUCER");
         assertThat(describe(offer(new ProducerId(9, 0), 2, 1))).startsWith("STORE");
     }
@@ -107,9 +109,9 @@ class ShardTest {
     @Test
     void forgetsByIdWithinOneEntryHoweverTheMemoryWasBuilt() {
         Shard restored = Shard.open(shard.spec());
-        for (int i = 0; i < Producers.LIMIT; i++) {
+        for (int i = 0; i < ProducerRetention.MIN_PER_SHARD; i++) {
             // All of one entry; the order of ids is neither that of arrival nor that of their hashes.
-            ProducerId producer = new ProducerId(0, 1_000_003L * (1 + i * 7 % Producers.LIMIT));
+            ProducerId producer = new ProducerId(0, 1_000_003L * (1 + i * 7 % ProducerRetention.MIN_PER_SHARD));
             shard.append(new BlockOffer(producer, 0, 1), 1, 1, changed::add);
         }
         shard.producerMemories().entrySet().stream()
@@ -125,7 +127,7 @@ class ShardTest {
 
     @Test
     void aRefusedOrRepeatedBlockDoesNotFreshenItsProducer() {
-        for (int i = 0; i < Producers.LIMIT; i++) {
+        for (int i = 0; i < ProducerRetention.MIN_PER_SHARD; i++) {
             offer(new ProducerId(9, i), 0, 1);
         }
         assertThat(describe(offer(new ProducerId(9, 0), 0, 1))).startsWith("REPEAT");
@@ -150,7 +152,7 @@ class ShardTest {
     /** "Closed" would let the producer store the block in a child, although it may be here. */
     @Test
     void aSealedShardThatHasForgottenProducersDoesNotSayClosedToThem() {
-        for (int i = 0; i <= Producers.LIMIT; i++) {
+        for (int i = 0; i <= ProducerRetention.MIN_PER_SHARD; i++) {
             offer(new ProducerId(9, i), 0, 1);
         }
         shard.seal();
@@ -161,7 +163,7 @@ class ShardTest {
 
     @Test
     void aRepeatedFirstBlockOfAForgottenProducerIsNotStoredAgain() {
-        for (int i = 0; i <= Producers.LIMIT; i++) {
+        for (int i = 0; i <= ProducerRetention.MIN_PER_SHARD; i++) {
             offer(new ProducerId(9, i), 0, 1);
         }
         BlockOffer again = new BlockOffer(new ProducerId(9, 0), 0, 1, 5000);
@@ -172,7 +174,7 @@ class ShardTest {
 
     @Test
     void aRepeatedFirstBlockIsStoredIfNobodyWasForgottenSinceItsFirstAttempt() {
-        for (int i = 0; i <= Producers.LIMIT; i++) {
+        for (int i = 0; i <= ProducerRetention.MIN_PER_SHARD; i++) {
             offer(new ProducerId(9, i), 0, 1);
         }
         BlockOffer again = new BlockOffer(new ProducerId(8, 8), 0, 1, 5000);

@@ -176,6 +176,15 @@ public final class FeatureLevels {
     /** Producers can write records and commit offsets in transactions. */
     public static final int TRANSACTIONS = 7;
 
+    /** Shards remember producers for a day, instead of only the last 1,000. */
+    public static final int PRODUCERS_BY_TIME = 8;
+
+    /** A plain commit supersedes the offset that an open transaction holds for the same partition. */
+    public static final int SUPERSEDED_OFFSETS = 8;
+
+    /** A Kafka group can have members of both protocols. */
+    public static final int MIXED_GROUPS = 8;
+
     /** The former group of a moving shard goes on tiering it. */
     public static final int TIERING_DURING_MOVES = 8;
 
