@@ -75,7 +75,7 @@ final class PartitionOffsets {
         }
         return CompletableFuture.supplyAsync(
                 () -> {
-                    TimestampSearch search = new TimestampSearch(reader, partition);
+                    TimestampSearch search = new TimestampSearch(reader, partition, uncommitted);
                     return (timestamp == MAX_TIMESTAMP ? search.highest() : search.firstFrom(timestamp))
                             .map(match -> at(partition, match.offset(), match.timestampMillis()))
                             .orElseGet(() -> none().build());

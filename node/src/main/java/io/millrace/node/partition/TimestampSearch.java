@@ -39,29 +39,28 @@ final class TimestampSearch {
     private final ShardReader reader;
     private final LedPartition partition;
     private final GroupReplica replica;
+    private final boolean uncommitted;
     private final List<Part> parts = new ArrayList<>();
 
     /** The retained records of one shard, from {@code from} to before {@code to}; the time index covers those from {@code indexed}. */
     private record Part(long uid, long baseOffset, long from, long indexed, long to) {}
 
-    TimestampSearch(ShardReader reader, LedPartition partition) {
+    /** @param uncommitted whether the search also covers open and aborted transactions, and what follows an open one */
+    TimestampSearch(ShardReader reader, LedPartition partition, boolean uncommitted) {
+        this.uncommitted = uncommitted;
         this.reader = reader;
         this.partition = partition;
         replica = partition.replica();
         long start = partition.startOffset();
+        long end = partition.readableEnd(uncommitted);
         for (PartitionInfo.Link link : partition.info().links()) {
             replica.shard(partition.shard(link).uid()).ifPresent(view -> {
                 long from = view.offsets().startOfRead(start - link.baseOffset());
-                if (from < view.offsets().stable()) {
-                    long indexed = Math.min(
-                            Math.max(from, reader.positions().timeIndexedFrom(replica, view.uid())),
-                            view.offsets().stable());
-                    parts.add(new Part(
-                            view.uid(),
-                            link.baseOffset(),
-                            from,
-                            indexed,
-                            view.offsets().stable()));
+                long to = Math.min(view.offsets().end(), end - link.baseOffset());
+                if (from < to) {
+                    long indexed =
+                            Math.min(Math.max(from, reader.positions().timeIndexedFrom(replica, view.uid())), to);
+                    parts.add(new Part(view.uid(), link.baseOffset(), from, indexed, to));
                 }
             });
         }
@@ -104,7 +103,7 @@ final class TimestampSearch {
             }
         }
         // The index may already include records that arrived after this search began.
-        return highest < 0 ? Optional.empty() : new TimestampSearch(reader, partition).firstFrom(highest);
+        return highest < 0 ? Optional.empty() : new TimestampSearch(reader, partition, uncommitted).firstFrom(highest);
     }
 
     /** Before the index, timestamps are arrival times, which rise. The range is widened until it reaches past any gaps. */
@@ -178,7 +177,8 @@ final class TimestampSearch {
     private void visit(Part part, long from, long to, long millis, Predicate<Match> visitor) {
         long offset = from;
         while (offset < to) {
-            ReadLimit limit = new ReadLimit((int) Math.min(Integer.MAX_VALUE, to - offset), READ_BYTES);
+            ReadLimit limit =
+                    new ReadLimit((int) Math.min(Integer.MAX_VALUE, to - offset), READ_BYTES, uncommitted, true);
             Page page = reader.read(replica, part.uid(), offset, limit).join();
             if (!page.advances() || page.from() > offset) {
                 throw PartitionException.retry("records of " + partition + " were deleted during the search");

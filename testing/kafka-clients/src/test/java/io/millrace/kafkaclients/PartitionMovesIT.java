@@ -143,7 +143,8 @@ class PartitionMovesIT {
                         .start();
                 KafkaProducer<String, String> producer =
                         first.kafka().producer(Map.of("transactional.id", "clerk", "transaction.timeout.ms", 900_000));
-                KafkaConsumer<String, String> consumer = first.kafka().consumer(Map.of())) {
+                KafkaConsumer<String, String> consumer =
+                        first.kafka().consumer(Map.of("isolation.level", "read_committed"))) {
             create(first, "ledger", Map.of());
             producer.initTransactions();
             producer.beginTransaction();
@@ -282,7 +283,7 @@ class PartitionMovesIT {
     }
 
     /** Waits until the other group owns the stream. A handover that a stalled machine has canceled begins again, as the balancer's would. */
-    private static void handOver(TestCluster on, String stream, Runnable load) {
+    static void handOver(TestCluster on, String stream, Runnable load) {
         on.client().admin().awaitActive(stream, TIMEOUT);
         int target = 3 - on.client().admin().listShards(stream).get(0).group();
         await("the handover", load, () -> {
@@ -293,7 +294,7 @@ class PartitionMovesIT {
         });
     }
 
-    private static void awaitEnd(TestCluster on, Runnable load) {
+    static void awaitEnd(TestCluster on, Runnable load) {
         await(
                 "the end of the move",
                 load,
