@@ -76,7 +76,8 @@ final class AutoCreation {
         };
     }
 
-    private static CompletableFuture<Errors> awaitOpen(RequestContext context, String name) {
+    /** Waits briefly for a topic that is being created, and returns the error to report if it is not open then. */
+    static CompletableFuture<Errors> awaitOpen(RequestContext context, String name) {
         CompletableFuture<Errors> outcome = new CompletableFuture<>();
         poll(context, name, MAX_WAIT.dividedBy(POLL_INTERVAL), outcome);
         return outcome;

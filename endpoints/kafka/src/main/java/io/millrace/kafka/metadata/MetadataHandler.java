@@ -1,6 +1,7 @@
 package io.millrace.kafka.metadata;
 
 import com.google.protobuf.ByteString;
+import io.millrace.common.metadata.Partitions;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.net.Endpoint;
 import io.millrace.kafka.api.Handler;
@@ -93,6 +94,7 @@ final class MetadataHandler implements Handler<MetadataRequestData> {
                         visible(
                                 context,
                                 DescribeTopicsRequest.newBuilder().setAll(true).build()))
+                .thenApply(found -> withoutUnopened(context, found))
                 .thenApply(found -> {
                     Cluster cluster = new Cluster(context, found.response());
                     found.response().getTopicsList().stream()
@@ -108,7 +110,7 @@ final class MetadataHandler implements Handler<MetadataRequestData> {
                 .putLong(id.getMostSignificantBits())
                 .putLong(id.getLeastSignificantBits())
                 .flip())));
-        return directory.describe(context, visible(context, query.build())).thenApply(found -> {
+        return describeOpened(context, visible(context, query.build())).thenApply(found -> {
             Cluster cluster = new Cluster(context, found.response());
             Map<Uuid, Topic> topics = new HashMap<>();
             found.response().getTopicsList().forEach(topic -> topics.put(id(topic), topic));
@@ -129,6 +131,39 @@ final class MetadataHandler implements Handler<MetadataRequestData> {
             }
             return cluster.response;
         });
+    }
+
+    /** Waits briefly for topics that are being created, because their clients may just have been told that they exist. */
+    private CompletableFuture<TopicDirectory.Found> describeOpened(
+            RequestContext context, DescribeTopicsRequest query) {
+        return directory.describe(context, query).thenCompose(found -> {
+            CompletableFuture<?>[] opening = found.response().getTopicsList().stream()
+                    .filter(topic -> isUnopened(context, topic))
+                    .map(topic -> AutoCreation.awaitOpen(context, topic.getName()))
+                    .toArray(CompletableFuture<?>[]::new);
+            return opening.length == 0
+                    ? CompletableFuture.completedFuture(found)
+                    : CompletableFuture.allOf(opening)
+                            .thenCompose(waited -> directory.describe(context, query))
+                            .thenApply(current -> withoutUnopened(context, current));
+        });
+    }
+
+    /** In Kafka, a topic either has its partitions or does not exist, and admin clients throw for anything in between. */
+    private static TopicDirectory.Found withoutUnopened(RequestContext context, TopicDirectory.Found found) {
+        List<Topic> opened = found.response().getTopicsList().stream()
+                .filter(topic -> !isUnopened(context, topic))
+                .toList();
+        return new TopicDirectory.Found(
+                found.response().toBuilder().clearTopics().addAllTopics(opened).build(), found.confirmed());
+    }
+
+    /** A stream whose partitions are being numbered after an upgrade is not ready either, but must not look deleted. */
+    private static boolean isUnopened(RequestContext context, Topic topic) {
+        return !topic.getReady()
+                && context.backend().image().get().stream(topic.getName())
+                        .filter(Partitions::needNumbers)
+                        .isEmpty();
     }
 
     /** A caller who may not list the streams still gets those that it may describe, as in Kafka. */
@@ -157,8 +192,11 @@ final class MetadataHandler implements Handler<MetadataRequestData> {
                 query.addNames(name);
             }
         }
+        if (!create || context.backend().autoCreatePartitions() == 0) {
+            return describeOpened(context, query.build()).thenApply(found -> response(context, names, found, rejected));
+        }
         return directory.describe(context, query.build()).thenCompose(found -> {
-            if (!create || !found.confirmed() || context.backend().autoCreatePartitions() == 0) {
+            if (!found.confirmed()) {
                 return CompletableFuture.completedFuture(response(context, names, found, rejected));
             }
             return AutoCreation.ensure(context, query.getNamesList(), topicsByName(found))
