@@ -215,6 +215,7 @@ public final class Controller implements AutoCloseable {
                 threads.groups(),
                 env.time(),
                 new Coordination.Settings(
+                        config.settings().kafkaSessions(),
                         this::quotas,
                         () -> config.limits().get().workersPerGroup(),
                         new GrpcShardMeter(channels, this::image, this::groupLeader),
@@ -315,7 +316,11 @@ public final class Controller implements AutoCloseable {
                 new GroupApi(coordination, calls),
                 new KafkaGroupApi(coordination, calls, env.random("kafka-members")),
                 new TransactionApi(
-                        coordination, calls, env.time(), config.settings().maxTransactionTimeout()),
+                        coordination,
+                        calls,
+                        new GrpcShardMeter(channels, this::image, this::groupLeader),
+                        env.time(),
+                        config.settings().maxTransactionTimeout()),
                 new TableApi(coordination, calls, env.timers()));
         return new Services(
                 handlers.map(handler -> ServerInterceptors.intercept(handler, Forwarding.interceptor()))

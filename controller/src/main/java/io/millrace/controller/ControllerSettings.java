@@ -1,6 +1,7 @@
 package io.millrace.controller;
 
 import io.millrace.controller.autoscale.AutoscaleSettings;
+import io.millrace.controller.coordination.kafkastate.SessionTimeouts;
 import io.millrace.controller.coordination.transactionstate.TransactionLimits;
 import io.millrace.controller.placement.PlacementSettings;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.time.Duration;
  * @param autoscale when on-demand streams get more and fewer shards
  * @param historyRecords records kept for followers of the image that are a little behind
  * @param maxTransactionTimeout the longest timeout that a transactional producer may ask for
+ * @param kafkaSessions the session timeouts of the members of Kafka groups
  */
 public record ControllerSettings(
         PlacementSettings placement,
@@ -21,7 +23,8 @@ public record ControllerSettings(
         Duration tick,
         AutoscaleSettings autoscale,
         int historyRecords,
-        Duration maxTransactionTimeout) {
+        Duration maxTransactionTimeout,
+        SessionTimeouts kafkaSessions) {
 
     /** Three replicas in three zones; a node is given up after 5 s of silence. */
     public static final ControllerSettings DEFAULT = new ControllerSettings(
@@ -30,7 +33,8 @@ public record ControllerSettings(
             Duration.ofMillis(500),
             AutoscaleSettings.DEFAULT,
             20_000,
-            TransactionLimits.DEFAULT_MAX_TIMEOUT);
+            TransactionLimits.DEFAULT_MAX_TIMEOUT,
+            SessionTimeouts.DEFAULT);
 
     public ControllerSettings {
         if (nodeTimeout.isNegative() || nodeTimeout.isZero() || tick.isNegative() || tick.isZero()) {
@@ -44,14 +48,21 @@ public record ControllerSettings(
     }
 
     public ControllerSettings withPlacement(PlacementSettings other) {
-        return new ControllerSettings(other, nodeTimeout, tick, autoscale, historyRecords, maxTransactionTimeout);
+        return new ControllerSettings(
+                other, nodeTimeout, tick, autoscale, historyRecords, maxTransactionTimeout, kafkaSessions);
     }
 
     public ControllerSettings withAutoscale(AutoscaleSettings other) {
-        return new ControllerSettings(placement, nodeTimeout, tick, other, historyRecords, maxTransactionTimeout);
+        return new ControllerSettings(
+                placement, nodeTimeout, tick, other, historyRecords, maxTransactionTimeout, kafkaSessions);
     }
 
     public ControllerSettings withMaxTransactionTimeout(Duration other) {
-        return new ControllerSettings(placement, nodeTimeout, tick, autoscale, historyRecords, other);
+        return new ControllerSettings(placement, nodeTimeout, tick, autoscale, historyRecords, other, kafkaSessions);
+    }
+
+    public ControllerSettings withKafkaSessions(SessionTimeouts other) {
+        return new ControllerSettings(
+                placement, nodeTimeout, tick, autoscale, historyRecords, maxTransactionTimeout, other);
     }
 }

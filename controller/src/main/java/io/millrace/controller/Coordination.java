@@ -15,6 +15,7 @@ import io.millrace.controller.coordination.command.CoordinationOutcome.Refused;
 import io.millrace.controller.coordination.command.ItemResult;
 import io.millrace.controller.coordination.kafka.KafkaCoordinator;
 import io.millrace.controller.coordination.kafka.KafkaGroupReports;
+import io.millrace.controller.coordination.kafkastate.SessionTimeouts;
 import io.millrace.controller.coordination.lag.LagReports;
 import io.millrace.controller.coordination.lag.ShardMeter;
 import io.millrace.controller.coordination.session.CheckpointWrites;
@@ -111,6 +112,7 @@ final class Coordination implements GroupBackend, CoordinationLog {
                         time::wallMillis,
                         settings.quotas(),
                         settings.workersPerGroup(),
+                        settings.kafkaSessions(),
                         (group, event) -> LOG.info("Kafka group {}: {}", group, event)));
         reports = new GroupReports(
                 this, coordinator, new KafkaGroupReports(kafka), time::monotonicNanos, time::wallMillis);
@@ -138,6 +140,7 @@ final class Coordination implements GroupBackend, CoordinationLog {
      * @param groups ends transactions in replica groups
      */
     record Settings(
+            SessionTimeouts kafkaSessions,
             Supplier<Quotas> quotas,
             IntSupplier workersPerGroup,
             ShardMeter meter,

@@ -11,6 +11,7 @@ import io.millrace.controller.ControllerConfig;
 import io.millrace.controller.ControllerSettings;
 import io.millrace.controller.MetadataResult;
 import io.millrace.controller.autoscale.AutoscaleSettings;
+import io.millrace.controller.coordination.kafkastate.SessionTimeouts;
 import io.millrace.controller.encryption.EncryptionSettings;
 import io.millrace.controller.placement.PlacementSettings;
 import io.millrace.controller.registry.SubjectAccess;
@@ -121,6 +122,10 @@ final class ControllerRole implements AutoCloseable {
                         config.cluster().groupsPerThreeNodes().isEmpty(),
                         config.cluster().replaceAfter()))
                 .withMaxTransactionTimeout(config.kafka().maxTransactionTimeout())
+                .withKafkaSessions(new SessionTimeouts(
+                        config.kafka().minSessionTimeout(),
+                        config.kafka().maxSessionTimeout(),
+                        config.kafka().consumerSessionTimeout()))
                 .withAutoscale(autoscale(config.autoscale()));
     }
 

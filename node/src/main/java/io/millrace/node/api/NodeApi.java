@@ -99,6 +99,10 @@ public final class NodeApi extends NodeServiceGrpc.NodeServiceImplBase {
     }
 
     private CompletableFuture<MeasureShardsResponse> measures(GroupReplica replica, MeasureShardsRequest request) {
+        if (request.getOpenTransaction() != 0) {
+            return CompletableFuture.completedFuture(
+                    reader.positions().withTransaction(replica, request.getOpenTransaction()));
+        }
         return request.getEndsOnly()
                 ? CompletableFuture.completedFuture(reader.positions().ends(replica, request.getPositionsList()))
                 : CompletableFuture.completedFuture(request.getPositionsList())

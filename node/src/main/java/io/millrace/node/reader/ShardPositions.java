@@ -147,6 +147,18 @@ public final class ShardPositions {
         TieredTimeSpans.visit(replica, shardUid, reached, visitor);
     }
 
+    /** Names the shards in which a transaction is open. Reads nothing. */
+    public MeasureShardsResponse withTransaction(GroupReplica replica, long number) {
+        MeasureShardsResponse.Builder response = MeasureShardsResponse.newBuilder();
+        for (ShardView shard : replica.shards()) {
+            if (replica.transactions().openIn(shard.uid()).stream()
+                    .anyMatch(open -> open.id().number() == number)) {
+                response.addShardsBuilder().setShardUid(shard.uid());
+            }
+        }
+        return response.build();
+    }
+
     /** Returns where those of the shards end that the replica has. Reads nothing. */
     public MeasureShardsResponse ends(GroupReplica replica, List<ShardPosition> positions) {
         MeasureShardsResponse.Builder response = MeasureShardsResponse.newBuilder();

@@ -60,8 +60,9 @@ public record KafkaConfig(
         DataSize maxRequestSize,
 
         @Setting(
-                doc = "The memory for requests that are in progress. The same amount is available for responses to"
-                        + " Fetch requests. When it is used up, clients wait.",
+                doc =
+                        "The memory for requests that are in progress. The same amount is available for responses to"
+                                + " Fetch requests. When it is used up, clients wait. Fetch sessions can take half as much again.",
                 fallback = "64MiB")
         DataSize memory,
 
@@ -73,7 +74,25 @@ public record KafkaConfig(
                         "The longest `transaction.timeout.ms` that a producer may ask for. An open transaction holds up the"
                                 + " readers of its partitions for at most this long. Set it on every controller.",
                 fallback = "1h")
-        Duration maxTransactionTimeout) {
+        Duration maxTransactionTimeout,
+
+        @Setting(
+                doc =
+                        "The shortest `session.timeout.ms` that a member of a group may ask for. Set it on every controller.",
+                fallback = "6s")
+        Duration minSessionTimeout,
+
+        @Setting(
+                doc =
+                        "The longest `session.timeout.ms` that a member of a group may ask for. Set it on every controller.",
+                fallback = "30m")
+        Duration maxSessionTimeout,
+
+        @Setting(
+                doc = "The session timeout of members with `group.protocol=consumer`, which cannot choose their own."
+                        + " Set it on every controller.",
+                fallback = "45s")
+        Duration consumerSessionTimeout) {
 
     /** The name of the listener on {@code kafka.port}. */
     public static final String DEFAULT_LISTENER = "default";
@@ -87,6 +106,9 @@ public record KafkaConfig(
         Check.between(1, 10_000, "auto-create-partitions", autoCreatePartitions);
         Check.between(1, 1_000_000, "max-connections", maxConnections);
         Check.between(Duration.ofSeconds(1), Duration.ofDays(7), "max-transaction-timeout", maxTransactionTimeout);
+        Check.between(Duration.ofMillis(1), Duration.ofDays(7), "min-session-timeout", minSessionTimeout);
+        Check.between(minSessionTimeout, Duration.ofDays(7), "max-session-timeout", maxSessionTimeout);
+        Check.between(Duration.ofSeconds(6), Duration.ofDays(7), "consumer-session-timeout", consumerSessionTimeout);
         var unused = TopicDefaults.parse(topicDefaults);
         checkAddress("advertised-address", advertisedAddress);
         checkAddress("external-address", externalAddress);

@@ -39,6 +39,9 @@ import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData.UserName;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -78,6 +81,7 @@ final class AclScript {
         script.scramCredentials();
         script.quotas();
         script.enforcement();
+        script.lists();
         return script.results;
     }
 
@@ -254,6 +258,38 @@ final class AclScript {
         allowedWith("ALLOW User:alice WRITE TOPIC * 127.0.0.1");
         allowedWith("ALLOW User:alice WRITE TOPIC * 10.0.0.7");
         allowedWith("ALLOW User:alice WRITE TOPIC *", "DENY User:* WRITE TOPIC " + TOPIC + " 127.0.0.1");
+    }
+
+    private void lists() {
+        admin.send(new FindCoordinatorRequestData().setKey("any"), 3);
+        admin.send(new FindCoordinatorRequestData().setKeyType((byte) 1).setKey("any"), 3);
+        for (String name : List.of("team-a", "team-secret", "other")) {
+            for (ApiMessage request :
+                    List.<ApiMessage>of(Requests.initProducerId(name), Requests.commit(name, TOPIC, 0, 0, ""))) {
+                Await.until(
+                        name + " exists",
+                        () -> admin.send(request, 4).orElseThrow().toString().contains("errorCode=0"));
+            }
+        }
+        list("without ACLs");
+        admin.send(
+                AclRequests.create(
+                        "ALLOW User:alice ALL GROUP team-+",
+                        "ALLOW User:alice ALL TRANSACTIONAL_ID team-+",
+                        "DENY User:alice ALL GROUP team-secret",
+                        "DENY User:alice ALL TRANSACTIONAL_ID team-secret"),
+                3);
+        awaitCount(4);
+        list("with a prefix and a Deny");
+    }
+
+    private void list(String when) {
+        results.put(
+                "list groups " + when,
+                ResponseText.of(alice.send(new ListGroupsRequestData(), 4).orElseThrow()));
+        results.put(
+                "list transactions " + when,
+                ResponseText.of(alice.send(new ListTransactionsRequestData(), 1).orElseThrow()));
     }
 
     private void allowedWith(String... acls) {

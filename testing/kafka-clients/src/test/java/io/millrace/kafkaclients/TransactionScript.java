@@ -69,6 +69,7 @@ final class TransactionScript {
             script.fencing("current", 5, 12, 5);
             script.timeouts();
             script.listing();
+            script.searches();
             return script.responses;
         }
     }
@@ -311,6 +312,22 @@ final class TransactionScript {
             ask(name + ": abort", late.abort(), endVersion);
             ask(name + ": bump", late.bump(), 4);
         }
+    }
+
+    private void searches() {
+        topic("searched");
+        RawProducer open = open("searched", 60_000, 12);
+        send(produce("searched", 0, batch(record(5, "k", "later"), record(9, "k", "last"))), 9);
+        for (long time : new long[] {1, 2, 6, 10, -3}) {
+            ask("search for " + time + " behind a transaction", listOffsets("searched", 0, time), 7);
+        }
+        ask(
+                "committed search behind a transaction",
+                listOffsets("searched", 0, 2).setIsolationLevel(COMMITTED),
+                7);
+        ask("partitions of a transaction", describe("searched"), 0);
+        end("abort before a search", open, open.abort(), 5);
+        ask("search for an aborted record", listOffsets("searched", 0, 1), 7);
     }
 
     private void listing() {

@@ -21,6 +21,8 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -55,6 +57,17 @@ public final class GrpcShardMeter implements ShardMeter {
         MeasureShardsRequest.Builder request = MeasureShardsRequest.newBuilder().setGroup(group.value());
         positions.forEach((shard, position) -> request.addPositions(position(shard, position)));
         new Call(request.build(), answer).askLeader(members.of(group));
+    }
+
+    /** Returns the UIDs of a group's shards in which a transaction is open, or none if the group has no leader. */
+    CompletableFuture<Set<Long>> shardsOfTransaction(int group, long number) {
+        CompletableFuture<Set<Long>> shards = new CompletableFuture<>();
+        MeasureShardsRequest request = MeasureShardsRequest.newBuilder()
+                .setGroup(group)
+                .setOpenTransaction(number)
+                .build();
+        new Call(request, found -> shards.complete(found.keySet())).askLeader(members.of(new GroupId(group)));
+        return shards;
     }
 
     private static ShardPosition position(long shard, LeasePosition position) {

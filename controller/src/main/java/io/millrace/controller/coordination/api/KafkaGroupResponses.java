@@ -133,6 +133,7 @@ final class KafkaGroupResponses {
         for (KafkaMemberState member : group.members().values()) {
             response.addMembers(member(member, group.header())
                     .setAssignment(member.getAssignment())
+                    .setClassic(KafkaGroup.isClassic(member))
                     .setRack(member.getRack())
                     .setEpoch(member.getEpoch())
                     .addAllTopicNames(member.getTopicsList())

@@ -31,20 +31,25 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** TransactionService on a controller. The leader responds, and the others forward calls to it. Handlers do not block. */
 public final class TransactionApi extends TransactionServiceGrpc.TransactionServiceImplBase {
     private final GroupBackend backend;
     private final AdminCalls calls;
+    private final GrpcShardMeter nodes;
     private final TimeSource time;
     private final Duration maxTimeout;
 
     /** @param maxTimeout the longest timeout that a producer may ask for */
-    public TransactionApi(GroupBackend backend, AdminCalls calls, TimeSource time, Duration maxTimeout) {
+    public TransactionApi(
+            GroupBackend backend, AdminCalls calls, GrpcShardMeter nodes, TimeSource time, Duration maxTimeout) {
         this.backend = backend;
         this.calls = calls;
+        this.nodes = nodes;
         this.time = time;
         this.maxTimeout = maxTimeout;
     }
@@ -126,7 +131,24 @@ public final class TransactionApi extends TransactionServiceGrpc.TransactionServ
                 request,
                 caller,
                 it -> view().thenApply(all -> describe(
-                        all.find(it.getTransactionalId()).orElseThrow(() -> notFound(it.getTransactionalId())))));
+                                all.find(it.getTransactionalId()).orElseThrow(() -> notFound(it.getTransactionalId()))))
+                        .thenCompose(found -> it.getWithPartitions()
+                                ? withPartitions(found)
+                                : CompletableFuture.completedFuture(found)));
+    }
+
+    /** The coordinator knows only the replica groups of a transaction. */
+    private CompletableFuture<TransactionDescription> withPartitions(TransactionDescription found) {
+        Set<Long> shards = ConcurrentHashMap.newKeySet();
+        return CompletableFuture.allOf(found.getReplicaGroupsList().stream()
+                        .map(group -> nodes.shardsOfTransaction(group, found.getNumber())
+                                .thenAccept(shards::addAll))
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> shards.isEmpty()
+                        ? found
+                        : found.toBuilder()
+                                .addAllPartitions(TransactionDescriptions.partitions(shards, backend.image()))
+                                .build());
     }
 
     @Override

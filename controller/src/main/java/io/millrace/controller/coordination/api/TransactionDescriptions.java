@@ -2,14 +2,21 @@ package io.millrace.controller.coordination.api;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.PartitionInfo;
+import io.millrace.common.metadata.Partitions;
+import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.coordination.transactionstate.Transactions;
 import io.millrace.proto.api.v1.ListTransactionsRequest;
 import io.millrace.proto.api.v1.ListTransactionsResponse;
 import io.millrace.proto.api.v1.TransactionDescription;
+import io.millrace.proto.api.v1.WrittenPartitions;
 import io.millrace.proto.storage.v1.PendingOffsets;
 import io.millrace.proto.storage.v1.TransactionOutcome;
 import io.millrace.proto.storage.v1.TransactionPhase;
 import io.millrace.proto.storage.v1.TransactionState;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 
 /** Describes and lists transactional IDs. Pure. */
@@ -69,6 +76,26 @@ final class TransactionDescriptions {
                         .sorted()
                         .toList())
                 .build();
+    }
+
+    /** Returns the partitions to which some shards belong. */
+    static List<WrittenPartitions> partitions(Set<Long> shardUids, MetadataImage image) {
+        List<WrittenPartitions> written = new ArrayList<>();
+        for (StreamInfo stream : image.streams().values()) {
+            List<Integer> numbers = Partitions.all(stream).stream()
+                    .filter(partition -> partition.links().stream()
+                            .anyMatch(link -> shardUids.contains(
+                                    stream.shard(link.shard()).orElseThrow().uid())))
+                    .map(PartitionInfo::number)
+                    .toList();
+            if (!numbers.isEmpty()) {
+                written.add(WrittenPartitions.newBuilder()
+                        .setStreamUid(stream.uid())
+                        .addAllNumbers(numbers)
+                        .build());
+            }
+        }
+        return written;
     }
 
     private static long durationMillis(TransactionState state, long nowMillis) {

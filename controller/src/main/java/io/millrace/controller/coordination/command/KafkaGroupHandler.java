@@ -27,6 +27,7 @@ import io.millrace.proto.storage.v1.KafkaOffsetDeletion;
 import io.millrace.proto.storage.v1.KafkaOffsetState;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -190,9 +191,19 @@ public final class KafkaGroupHandler {
             throw GroupError.ILLEGAL_GENERATION.because("The group '" + name + "' does not exist. Join it again.");
         }
         existingOrNew(name).checkCommitter(commit.getMemberId(), commit.getInstanceId(), commit.getGeneration());
-        return commit.getOffsetsList().stream()
-                .map(offset -> store(name, offset))
-                .toList();
+        List<GroupError> results = new ArrayList<>();
+        Set<StreamPartition> stored = new HashSet<>();
+        for (KafkaOffsetState offset : commit.getOffsetsList()) {
+            GroupError result = store(name, offset);
+            results.add(result);
+            if (result == GroupError.NONE) {
+                stored.add(StreamPartition.of(offset));
+            }
+        }
+        if (image.cluster().allows(FeatureLevels.SUPERSEDED_OFFSETS)) {
+            TransactionOffsets.supersede(state.transactions(), name, stored).forEach(this::write);
+        }
+        return results;
     }
 
     private GroupError store(String name, KafkaOffsetState offset) {
@@ -289,8 +300,10 @@ public final class KafkaGroupHandler {
     }
 
     private void write(KafkaGroupRecord.Builder change) {
-        CoordinationRecord written =
-                CoordinationRecord.newBuilder().setKafkaGroup(change).build();
+        write(CoordinationRecord.newBuilder().setKafkaGroup(change).build());
+    }
+
+    private void write(CoordinationRecord written) {
         records.add(written);
         state = state.apply(List.of(written));
     }

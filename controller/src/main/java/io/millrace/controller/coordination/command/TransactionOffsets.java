@@ -16,10 +16,12 @@ import io.millrace.proto.storage.v1.KafkaOffsetCommit;
 import io.millrace.proto.storage.v1.KafkaOffsetState;
 import io.millrace.proto.storage.v1.PendingOffsets;
 import io.millrace.proto.storage.v1.TransactionOffsetCommit;
+import io.millrace.proto.storage.v1.TransactionRecord;
 import io.millrace.proto.storage.v1.TransactionState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Decides about the offsets of Kafka groups that a transaction holds. Pure. */
@@ -126,5 +128,33 @@ final class TransactionOffsets {
                 .map(change ->
                         CoordinationRecord.newBuilder().setKafkaGroup(change).build())
                 .toList();
+    }
+
+    /** Returns the records that remove a group's offsets from all open transactions, because later ones were committed. */
+    static List<CoordinationRecord> supersede(
+            Transactions transactions, String group, Set<StreamPartition> partitions) {
+        List<CoordinationRecord> changes = new ArrayList<>();
+        for (TransactionState transaction : transactions.unfinished().values()) {
+            for (int i = 0; i < transaction.getOffsetsCount(); i++) {
+                PendingOffsets pending = transaction.getOffsets(i);
+                if (!pending.getGroup().equals(group)) {
+                    continue;
+                }
+                List<KafkaOffsetState> kept = pending.getOffsetsList().stream()
+                        .filter(offset -> !partitions.contains(StreamPartition.of(offset)))
+                        .toList();
+                if (kept.size() < pending.getOffsetsCount()) {
+                    TransactionState.Builder next = kept.isEmpty()
+                            ? transaction.toBuilder().removeOffsets(i)
+                            : transaction.toBuilder()
+                                    .setOffsets(
+                                            i,
+                                            pending.toBuilder().clearOffsets().addAllOffsets(kept));
+                    changes.add(
+                            Transactions.recordOf(TransactionRecord.newBuilder().setState(next)));
+                }
+            }
+        }
+        return changes;
     }
 }

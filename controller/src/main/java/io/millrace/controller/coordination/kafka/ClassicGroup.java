@@ -11,6 +11,7 @@ import io.millrace.proto.storage.v1.KafkaGroupHeader;
 import io.millrace.proto.storage.v1.KafkaGroupPhase;
 import io.millrace.proto.storage.v1.KafkaMemberState;
 import io.millrace.proto.storage.v1.KafkaProtocolState;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -135,19 +136,28 @@ public final class ClassicGroup extends Membership {
 
     private void check(Join request, Optional<KafkaMemberState> old, Capacity capacity) {
         KafkaMemberState given = request.member();
-        int session = given.getSessionTimeoutMillis();
-        if (session < KafkaGroupLimits.MIN_SESSION_MILLIS || session > KafkaGroupLimits.MAX_SESSION_MILLIS) {
-            throw GroupError.INVALID_SESSION_TIMEOUT.because("session.timeout.ms is " + session + ". Set it between "
-                    + KafkaGroupLimits.MIN_SESSION_MILLIS + " and " + KafkaGroupLimits.MAX_SESSION_MILLIS + ".");
-        }
+        capacity.sessions().check(given.getSessionTimeoutMillis());
         if (request.protocolType().isEmpty()
                 || (!members().isEmpty() && !request.protocolType().equals(header.getProtocolType()))) {
             throw GroupError.INCONSISTENT_GROUP_PROTOCOL.because("The group has the protocol type '"
                     + header.getProtocolType() + "', not '" + request.protocolType() + "'. Choose another group.id.");
         }
+        checkCommonProtocol(given, old, members().values());
+        if (old.isEmpty() && !offeredIds.containsKey(given.getId())) {
+            checkCount(members().size() + offeredIds.size(), capacity);
+        }
+        int oldSize = old.map(it -> it.getSerializedSize() - it.getAssignment().size())
+                .orElse(0);
+        checkGrowth((long) given.getSerializedSize() - oldSize, capacity);
+    }
+
+    /** Rejects a member that shares no protocol with the classic ones among the others. */
+    static void checkCommonProtocol(
+            KafkaMemberState given, Optional<KafkaMemberState> old, Collection<KafkaMemberState> members) {
         Set<String> common = protocolNames(given);
-        for (KafkaMemberState member : members().values()) {
-            if (old.isEmpty() || !old.get().getId().equals(member.getId())) {
+        for (KafkaMemberState member : members) {
+            if (KafkaGroup.isClassic(member)
+                    && (old.isEmpty() || !old.get().getId().equals(member.getId()))) {
                 common.retainAll(protocolNames(member));
             }
         }
@@ -155,12 +165,6 @@ public final class ClassicGroup extends Membership {
             throw GroupError.INCONSISTENT_GROUP_PROTOCOL.because("None of the protocols " + protocolNames(given)
                     + " is supported by all members. Give them a common partition.assignment.strategy.");
         }
-        if (old.isEmpty() && !offeredIds.containsKey(given.getId())) {
-            checkCount(members().size() + offeredIds.size(), capacity);
-        }
-        int oldSize = old.map(it -> it.getSerializedSize() - it.getAssignment().size())
-                .orElse(0);
-        checkGrowth((long) given.getSerializedSize() - oldSize, capacity);
     }
 
     /** A leader joins again when it wants to change the assignment, for example because a topic has grown. */

@@ -9,6 +9,7 @@ import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.kafkastate.GroupException;
 import io.millrace.controller.coordination.kafkastate.KafkaGroup;
 import io.millrace.controller.coordination.kafkastate.KafkaGroupLimits;
+import io.millrace.controller.coordination.kafkastate.SessionTimeouts;
 import io.millrace.controller.coordination.session.CoordinationLog;
 import io.millrace.controller.coordination.session.WriteQueue;
 import io.millrace.proto.storage.v1.KafkaGroupCommand;
@@ -61,6 +62,7 @@ public final class KafkaCoordinator {
             LongSupplier wallMillis,
             Supplier<Quotas> quotas,
             IntSupplier maxMembers,
+            SessionTimeouts sessions,
             BiConsumer<String, String> events) {}
 
     public KafkaCoordinator(CoordinationLog log, Settings settings) {
@@ -95,8 +97,7 @@ public final class KafkaCoordinator {
         long now = now();
         groups.values().removeIf(this::abandonIfRejected);
         for (LiveKafkaGroup group : groups.values()) {
-            group.membership().tick(log.image(), now);
-            group.settle(now);
+            group.tick(log.image(), now);
         }
         groups.values().removeIf(LiveKafkaGroup::isIdle);
         recount();
@@ -151,6 +152,10 @@ public final class KafkaCoordinator {
     public CompletableFuture<Optional<ClassicGroup.Joined>> join(
             String name, ClassicGroup.Join request, String newId, String creator) {
         return change(name, Optional.of(creator), group -> {
+            Optional<ClassicGuests> guests = group.guests(log.image(), now());
+            if (guests.isPresent()) {
+                return group.whenStored(Optional.of(guests.get().join(request, newId, capacity())));
+            }
             ClassicGroup classic = group.asClassic(now());
             Optional<ClassicGroup.Joined> answer = classic.join(request, newId, capacity(), now());
             String id = request.member().getId().isEmpty()
@@ -165,16 +170,26 @@ public final class KafkaCoordinator {
     /** Returns a member's assignment. The result is empty if the leader has not sent it; the caller then repeats the request. */
     public CompletableFuture<Optional<ClassicGroup.Synced>> sync(String name, ClassicGroup.Sync request) {
         return change(name, Optional.empty(), group -> {
+            Optional<ClassicGuests> guests = group.guests(log.image(), now());
+            if (guests.isPresent()) {
+                return group.whenStored(Optional.of(guests.get().sync(request)));
+            }
             ClassicGroup classic = classic(group, request.memberId());
             classic.sync(request, capacity(), now());
             return group.await(() -> classic.synced(request), now() + MAX_WAIT_MILLIS);
         });
     }
 
-    /** Renews the session of a member of a classic group. */
+    /** Renews the session of a member of the classic protocol. */
     public void heartbeat(String name, String memberId, String instanceId, int generation) {
         requireLeading();
-        classic(groups.get(name), memberId).heartbeat(memberId, instanceId, generation, now());
+        LiveKafkaGroup group = groups.get(name);
+        Optional<ClassicGuests> guests = group == null ? Optional.empty() : group.guests(log.image(), now());
+        if (guests.isPresent()) {
+            guests.get().heartbeat(memberId, instanceId, generation);
+        } else {
+            classic(group, memberId).heartbeat(memberId, instanceId, generation, now());
+        }
     }
 
     private static ClassicGroup classic(@Nullable LiveKafkaGroup group, String memberId) {
@@ -218,7 +233,8 @@ public final class KafkaCoordinator {
             if (request.epoch() != 0 && !(group.membership() instanceof ServerAssignedGroup)) {
                 throw GroupException.unknownMember(request.identity().getId());
             }
-            return group.whenStored(group.asServerAssigned(now()).heartbeat(request, log.image(), capacity(), now()));
+            return group.whenStored(group.asServerAssigned(
+                    log.image(), now(), assigned -> assigned.heartbeat(request, log.image(), capacity(), now())));
         });
     }
 
@@ -305,7 +321,9 @@ public final class KafkaCoordinator {
 
     private Membership.Capacity capacity() {
         return new Membership.Capacity(
-                settings.maxMembers().getAsInt(), KafkaGroupLimits.MAX_CLUSTER_BYTES - memberBytes);
+                settings.maxMembers().getAsInt(),
+                KafkaGroupLimits.MAX_CLUSTER_BYTES - memberBytes,
+                settings.sessions());
     }
 
     private void requireLeading() {

@@ -1,5 +1,7 @@
 package io.millrace.controller.coordination.kafka;
 
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.coordination.kafkastate.CommandResult;
 import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.kafkastate.GroupException;
@@ -7,6 +9,7 @@ import io.millrace.controller.coordination.kafkastate.KafkaGroup;
 import io.millrace.controller.coordination.session.WriteQueue;
 import io.millrace.proto.storage.v1.KafkaGroupCommand;
 import io.millrace.proto.storage.v1.KafkaGroupHeader;
+import io.millrace.proto.storage.v1.KafkaGroupPhase;
 import io.millrace.proto.storage.v1.KafkaMemberState;
 import io.millrace.proto.storage.v1.KafkaMembershipChange;
 import java.util.ArrayList;
@@ -15,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.pcollections.TreePMap;
 
@@ -68,19 +72,56 @@ final class LiveKafkaGroup {
         return (ClassicGroup) membership;
     }
 
-    /** Returns the group for a member of the consumer protocol. A group without members changes its protocol. */
-    ServerAssignedGroup asServerAssigned(long now) {
-        if (!(membership instanceof ServerAssignedGroup)) {
-            requireEmpty(GroupError.GROUP_ID_NOT_FOUND, "classic");
-            membership = new ServerAssignedGroup(membership.header.build(), membership.members(), now, events);
+    /** Serves a request of the consumer protocol. A classic group changes its protocol, unless the request is rejected. */
+    <A> A asServerAssigned(MetadataImage image, long now, Function<ServerAssignedGroup, A> request) {
+        if (membership instanceof ServerAssignedGroup assigned) {
+            return request.apply(assigned);
         }
-        return (ServerAssignedGroup) membership;
+        if (!image.cluster().allows(FeatureLevels.MIXED_GROUPS)) {
+            requireEmpty(GroupError.GROUP_ID_NOT_FOUND, "classic");
+        }
+        ServerAssignedGroup converted = new ServerAssignedGroup(
+                membership.header.build().toBuilder().clearPhase().clearLeader().build(),
+                ClassicGuests.of(membership, image),
+                now,
+                events);
+        A answer = request.apply(converted);
+        if (!membership.members().isEmpty()) {
+            events.accept("The group has changed to the consumer protocol.");
+        }
+        membership = converted;
+        abandon(GroupException.rebalancing());
+        return answer;
+    }
+
+    /** Returns what serves classic members, if the group has members and uses the consumer protocol. */
+    Optional<ClassicGuests> guests(MetadataImage image, long now) {
+        return membership instanceof ServerAssignedGroup assigned
+                        && !assigned.members().isEmpty()
+                        && image.cluster().allows(FeatureLevels.MIXED_GROUPS)
+                ? Optional.of(new ClassicGuests(assigned, image, now))
+                : Optional.empty();
+    }
+
+    /** Applies the timeouts that have passed, and gives the group back to its classic members if no others are left. */
+    void tick(MetadataImage image, long now) {
+        membership.tick(image, now);
+        guests(image, now).filter(ClassicGuests::areAlone).ifPresent(guests -> {
+            KafkaGroupHeader header = membership.header.build().toBuilder()
+                    .setServerAssigned(false)
+                    .clearProtocolName()
+                    .setPhase(KafkaGroupPhase.KAFKA_GROUP_JOINING)
+                    .build();
+            membership = new ClassicGroup(header, guests.asClassicMembers(), now, events);
+            events.accept("A rebalance begins, because the group has returned to the classic protocol.");
+        });
+        settle(now);
     }
 
     private void requireEmpty(GroupError error, String protocol) {
         if (!membership.members().isEmpty()) {
             throw error.because("The members of the group '" + name + "' use group.protocol=" + protocol
-                    + ". Stop all of them before you change the protocol.");
+                    + ". Stop all of them before you change the protocol, or run 'millrace cluster finalize-upgrade'.");
         }
     }
 

@@ -3,6 +3,7 @@ package io.millrace.controller.coordination.kafka;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.kafkastate.KafkaGroupLimits;
+import io.millrace.controller.coordination.kafkastate.SessionTimeouts;
 import io.millrace.proto.storage.v1.KafkaGroupHeader;
 import io.millrace.proto.storage.v1.KafkaMemberState;
 import java.util.HashMap;
@@ -41,8 +42,8 @@ abstract sealed class Membership permits ClassicGroup, ServerAssignedGroup {
         }
     }
 
-    /** Room for further members and their data. */
-    record Capacity(int maxMembers, long freeClusterBytes) {}
+    /** Room for further members and their data, and how long their sessions may last. */
+    record Capacity(int maxMembers, long freeClusterBytes, SessionTimeouts sessions) {}
 
     /** Applies the timeouts that have passed. */
     abstract void tick(MetadataImage image, long now);

@@ -6,6 +6,7 @@ import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.kafkastate.GroupException;
 import io.millrace.controller.coordination.kafkastate.KafkaGroup;
 import io.millrace.controller.coordination.kafkastate.KafkaGroupLimits;
+import io.millrace.controller.coordination.kafkastate.SessionTimeouts;
 import io.millrace.controller.coordination.kafkastate.StreamPartition;
 import io.millrace.proto.storage.v1.KafkaGroupHeader;
 import io.millrace.proto.storage.v1.KafkaMemberState;
@@ -94,7 +95,21 @@ public final class ServerAssignedGroup extends Membership {
             return new Reply(id, request.epoch(), 0, Optional.empty(), Optional.empty());
         }
         Optional<KafkaMemberState> old = request.epoch() == 0 ? predecessor(request) : Optional.of(current(request));
-        KafkaMemberState member = updated(old.orElse(KafkaMemberState.getDefaultInstance()), request);
+        KafkaMemberState member =
+                updated(old.orElse(KafkaMemberState.getDefaultInstance()), request, capacity.sessions());
+        KafkaMemberState next = advance(old, member, request.owned(), image, capacity, now);
+        return reply(request, next, !next.getAssignedList().equals(member.getAssignedList()), now);
+    }
+
+    /** Adds a member of either protocol, or replaces an old one with it, and moves it one step toward its target. */
+    KafkaMemberState advance(
+            Optional<KafkaMemberState> old,
+            KafkaMemberState member,
+            Optional<Set<StreamPartition>> owned,
+            MetadataImage image,
+            Capacity capacity,
+            long now) {
+        String id = member.getId();
         if (old.isEmpty()) {
             checkCount(members().size(), capacity);
         }
@@ -105,14 +120,32 @@ public final class ServerAssignedGroup extends Membership {
         old.filter(it -> !it.getId().equals(id)).ifPresent(this::forget);
         put(member);
         touch(member, now);
-        if (old.isEmpty() || !subscribesAlike(old.get(), member)) {
+        if (old.isEmpty() || !subscribesAlike(old.get(), member) || !header.getServerAssigned()) {
             retarget(image, id + (old.isEmpty() ? " has joined" : " has changed its subscription"));
         } else {
             followTopics(image);
         }
-        KafkaMemberState next = reconcile(Objects.requireNonNull(members().get(id)), request.owned(), now);
+        KafkaMemberState next = reconcile(Objects.requireNonNull(members().get(id)), owned, now);
         put(next);
-        return reply(request, next, !next.getAssignedList().equals(member.getAssignedList()), now);
+        if (next.getRevokingCount() == 0) {
+            revocationEnds.remove(id);
+        }
+        return next;
+    }
+
+    /** Returns whether a classic member must join again to get closer to its target. It has its rebalance timeout to do so. */
+    boolean demandsJoin(String id, MetadataImage image, long now) {
+        followTopics(image);
+        KafkaMemberState member = Objects.requireNonNull(members().get(id));
+        Set<StreamPartition> missing = StreamPartition.decode(member.getTargetList());
+        missing.removeAll(held(member));
+        boolean due = member.getEpoch() != header.getGeneration()
+                || member.getRevokingCount() > 0
+                || (!missing.isEmpty() && heldByOthers(member, missing).isEmpty());
+        if (due) {
+            revocationEnds.putIfAbsent(id, now + member.getRebalanceTimeoutMillis());
+        }
+        return due;
     }
 
     private static void validate(Heartbeat request) {
@@ -146,7 +179,8 @@ public final class ServerAssignedGroup extends Membership {
             return Optional.of(KafkaGroup.requireMember(members(), id, instanceId));
         }
         Optional<KafkaMemberState> old = KafkaGroup.instance(members(), instanceId);
-        if (old.isPresent() && old.get().getEpoch() != KafkaGroup.AWAY) {
+        // A static member of the classic protocol does not say that it stops.
+        if (old.isPresent() && old.get().getEpoch() != KafkaGroup.AWAY && !KafkaGroup.isClassic(old.get())) {
             throw GroupError.UNRELEASED_INSTANCE_ID.because(
                     "The member " + old.get().getId() + " still has the group.instance.id '" + instanceId
                             + "'. Stop it, or wait for its session to expire.");
@@ -170,10 +204,11 @@ public final class ServerAssignedGroup extends Membership {
         return member;
     }
 
-    private static KafkaMemberState updated(KafkaMemberState old, Heartbeat request) {
+    private static KafkaMemberState updated(KafkaMemberState old, Heartbeat request, SessionTimeouts sessions) {
         KafkaMemberState.Builder member = old.toBuilder()
                 .mergeFrom(request.identity())
-                .setSessionTimeoutMillis(KafkaGroupLimits.CONSUMER_SESSION_MILLIS);
+                .clearProtocols()
+                .setSessionTimeoutMillis((int) sessions.consumer().toMillis());
         if (request.epoch() == 0) {
             member.clearEpoch().clearTopics().clearRegex().clearMatchedTopics().clearAssignor();
         }

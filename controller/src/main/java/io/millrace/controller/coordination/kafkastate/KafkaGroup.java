@@ -117,9 +117,14 @@ public record KafkaGroup(
             throw GroupException.unknownMember(memberId);
         }
         if (epoch < member.getMinCommitEpoch() || epoch > member.getEpoch()) {
-            throw GroupError.STALE_MEMBER_EPOCH.because(
-                    "The member has the epoch " + member.getEpoch() + ", not " + epoch + ".");
+            GroupError error = isClassic(member) ? GroupError.ILLEGAL_GENERATION : GroupError.STALE_MEMBER_EPOCH;
+            throw error.because("The member has the epoch " + member.getEpoch() + ", not " + epoch + ".");
         }
+    }
+
+    /** Returns whether a member uses the classic protocol, whichever its group has. */
+    public static boolean isClassic(KafkaMemberState member) {
+        return member.getProtocolsCount() > 0;
     }
 
     /** Returns the static member with this instance ID. */

@@ -16,17 +16,11 @@ public final class KafkaGroupLimits {
     /** The maximum size of all offsets, and separately of all members, in a cluster. */
     public static final long MAX_CLUSTER_BYTES = 128L << 20;
 
-    public static final int MIN_SESSION_MILLIS = 6_000;
-    public static final int MAX_SESSION_MILLIS = 30 * 60_000;
-
     /** How long the first rebalance of a group waits for another member, so that those that start together share it. */
     public static final int INITIAL_REBALANCE_DELAY_MILLIS = 500;
 
     /** Added to sessions after a failover. A client notices a silent broker only after its session timeout. */
     public static final int FAILOVER_GRACE_MILLIS = 10_000;
-
-    /** The session timeout in the consumer protocol, where the servers choose it. */
-    public static final int CONSUMER_SESSION_MILLIS = 45_000;
 
     public static final int HEARTBEAT_MILLIS = 2_000;
 

@@ -20,6 +20,7 @@ import io.millrace.controller.coordination.command.CoordinationOutcome;
 import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.kafkastate.GroupException;
 import io.millrace.controller.coordination.kafkastate.KafkaGroup;
+import io.millrace.controller.coordination.kafkastate.SessionTimeouts;
 import io.millrace.controller.coordination.kafkastate.StreamPartition;
 import io.millrace.controller.coordination.session.CoordinationLog;
 import io.millrace.proto.storage.v1.CoordinationEntry;
@@ -47,6 +48,7 @@ public final class KafkaRig implements CoordinationLog {
     Limits limits = Limits.UNLIMITED;
     int featureLevel = FeatureLevels.KNOWN;
     int maxMembers = MAX_MEMBERS;
+    SessionTimeouts sessions = SessionTimeouts.DEFAULT;
     boolean failing;
     int entries;
     private CoordinationState state = CoordinationState.EMPTY;
@@ -61,7 +63,12 @@ public final class KafkaRig implements CoordinationLog {
         return new KafkaCoordinator(
                 log,
                 new KafkaCoordinator.Settings(
-                        () -> 0, () -> 0, () -> Quotas.of(Limits.UNLIMITED), () -> 0, (group, event) -> {}));
+                        () -> 0,
+                        () -> 0,
+                        () -> Quotas.of(Limits.UNLIMITED),
+                        () -> 0,
+                        SessionTimeouts.DEFAULT,
+                        (group, event) -> {}));
     }
 
     Quotas quotas() {
@@ -72,7 +79,12 @@ public final class KafkaRig implements CoordinationLog {
         KafkaCoordinator next = new KafkaCoordinator(
                 this,
                 new KafkaCoordinator.Settings(
-                        () -> millis, world::nowMillis, this::quotas, () -> maxMembers, (group, event) -> {}));
+                        () -> millis,
+                        world::nowMillis,
+                        this::quotas,
+                        () -> maxMembers,
+                        sessions,
+                        (group, event) -> {}));
         next.lead();
         return next;
     }

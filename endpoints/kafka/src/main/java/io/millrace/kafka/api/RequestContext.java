@@ -38,11 +38,25 @@ public final class RequestContext {
     private volatile boolean canceled;
 
     public RequestContext(Backend backend, Client client, short version, String clientId) {
+        this(backend, client, client.caller(), version, clientId);
+    }
+
+    private RequestContext(Backend backend, Client client, Caller caller, short version, String clientId) {
         this.backend = backend;
         this.client = client;
-        this.caller = client.caller();
+        this.caller = caller;
         this.version = version;
         this.clientId = clientId;
+    }
+
+    /** Returns a context whose calls need no permission. The handler must pass on only what the real caller may see. */
+    public RequestContext asServer() {
+        return new RequestContext(
+                backend,
+                client,
+                Caller.newBuilder().setPrincipal(Callers.SERVER).build(),
+                version,
+                clientId);
     }
 
     /** Returns the version of the request, which is also that of the response. */

@@ -93,7 +93,7 @@ public final class CoordinatorLookup {
                 .isPresent();
     }
 
-    private static boolean mayDescribe(RequestContext context, String group) {
+    static boolean mayDescribe(RequestContext context, String group) {
         return context.allows(
                 KafkaGroupServiceGrpc.getDescribeKafkaGroupMethod(),
                 KafkaGroupRequest.newBuilder().setGroupName(group).build());

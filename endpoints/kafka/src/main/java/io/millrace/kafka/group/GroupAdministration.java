@@ -21,10 +21,16 @@ final class GroupAdministration {
 
     private GroupAdministration() {}
 
-    /** Clients ask every broker and join the lists, so only the coordinator lists groups. */
+    /**
+     * Clients ask every broker and join the lists, so only the coordinator lists groups. A caller who may not list all of them gets
+     * those that it may describe.
+     */
     static CompletableFuture<ListGroupsResponseData> list(RequestContext context, ListGroupsRequestData request) {
+        boolean listsAll = context.authorize(
+                KafkaGroupServiceGrpc.getListKafkaGroupsMethod(), ListKafkaGroupsRequest.getDefaultInstance());
+        Predicate<String> visible = name -> listsAll || CoordinatorLookup.mayDescribe(context, name);
         return ControllerCalls.retrying(
-                        context,
+                        listsAll ? context : context.asServer(),
                         KafkaGroupServiceGrpc.getListKafkaGroupsMethod(),
                         ListKafkaGroupsRequest.getDefaultInstance())
                 .thenCombine(
@@ -32,17 +38,18 @@ final class GroupAdministration {
                         (all, brokers) -> new ListGroupsResponseData()
                                 .setGroups(
                                         CoordinatorLookup.isCoordinator(context, brokers)
-                                                ? select(all, request)
+                                                ? select(all, visible, request)
                                                 : List.of()))
                 .exceptionally(failure ->
                         new ListGroupsResponseData().setErrorCode(GroupCalls.code(GroupCalls.errorOf(failure))));
     }
 
     private static List<ListGroupsResponseData.ListedGroup> select(
-            ListKafkaGroupsResponse all, ListGroupsRequestData request) {
+            ListKafkaGroupsResponse all, Predicate<String> visible, ListGroupsRequestData request) {
         Predicate<String> states = filter(request.statesFilter());
         Predicate<String> types = filter(request.typesFilter());
         return all.getGroupsList().stream()
+                .filter(group -> visible.test(group.getGroupName()))
                 .map(group -> new ListGroupsResponseData.ListedGroup()
                         .setGroupId(group.getGroupName())
                         .setProtocolType(group.getProtocolType())

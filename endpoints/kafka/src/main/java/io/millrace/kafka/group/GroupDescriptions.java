@@ -22,6 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class GroupDescriptions {
 
     private static final int FIRST_VERSION_WITH_NOT_FOUND = 6;
+    private static final byte CLASSIC_MEMBER = 0;
     private static final byte CONSUMER_MEMBER = 1;
 
     private GroupDescriptions() {}
@@ -127,7 +128,7 @@ final class GroupDescriptions {
                             .setSubscribedTopicRegex(member.getRegex())
                             .setAssignment(assignment(member.getAssigned()))
                             .setTargetAssignment(assignment(member.getTarget()))
-                            .setMemberType(CONSUMER_MEMBER));
+                            .setMemberType(member.getClassic() ? CLASSIC_MEMBER : CONSUMER_MEMBER));
         }
         return withOperations ? group.setAuthorizedOperations(operations(context, name)) : group;
     }

@@ -2,21 +2,25 @@ package io.millrace.kafka.transaction;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.common.metadata.StreamInfo;
 import io.millrace.kafka.api.ControllerCalls;
 import io.millrace.kafka.api.NamePatterns;
 import io.millrace.kafka.api.RequestContext;
 import io.millrace.kafka.api.Upgrade;
 import io.millrace.kafka.group.CoordinatorLookup;
+import io.millrace.proto.api.v1.DescribeTopicsRequest;
 import io.millrace.proto.api.v1.DescribeTransactionRequest;
 import io.millrace.proto.api.v1.ListTransactionsRequest;
+import io.millrace.proto.api.v1.TopicServiceGrpc;
 import io.millrace.proto.api.v1.TransactionDescription;
 import io.millrace.proto.api.v1.TransactionServiceGrpc;
+import io.millrace.proto.api.v1.WrittenPartitions;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
+import java.util.function.Predicate;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
@@ -39,7 +43,10 @@ final class TransactionDescriptions {
 
     private TransactionDescriptions() {}
 
-    /** Clients ask every broker and join the lists, so only the coordinator lists transactional IDs. */
+    /**
+     * Clients ask every broker and join the lists, so only the coordinator lists transactional IDs. A caller who may not list all
+     * of them gets those that it may describe.
+     */
     static CompletableFuture<ListTransactionsResponseData> list(
             RequestContext context, ListTransactionsRequestData request) {
         Upgrade.requireTransactions(context);
@@ -50,10 +57,13 @@ final class TransactionDescriptions {
         if (request.durationFilter() >= 0) {
             query.setMinDurationMillis(request.durationFilter());
         }
-        if (!context.authorize(TransactionServiceGrpc.getListTransactionsMethod(), query.build())) {
-            throw new TransactionalIdAuthorizationException(
-                    "The caller does not have the permission millrace:ListTransactions.");
-        }
+        boolean all = context.authorize(TransactionServiceGrpc.getListTransactionsMethod(), query.build());
+        Predicate<String> visible = id -> all
+                || context.allows(
+                        TransactionServiceGrpc.getDescribeTransactionMethod(),
+                        DescribeTransactionRequest.newBuilder()
+                                .setTransactionalId(id)
+                                .build());
         ListTransactionsResponseData data = new ListTransactionsResponseData()
                 .setUnknownStateFilters(request.stateFilters().stream()
                         .filter(state -> !STATES.contains(state))
@@ -64,7 +74,7 @@ final class TransactionDescriptions {
         String pattern = Objects.requireNonNullElse(request.transactionalIdPattern(), "");
         return CoordinatorLookup.brokers(context)
                 .thenCompose(brokers -> CoordinatorLookup.isCoordinator(context, brokers)
-                        ? addPages(context, query, pattern, data)
+                        ? addPages(all ? context : context.asServer(), query, visible, pattern, data)
                         : CompletableFuture.completedFuture(data))
                 .exceptionally(failure -> new ListTransactionsResponseData()
                         .setErrorCode(listError(failure).code()));
@@ -79,6 +89,7 @@ final class TransactionDescriptions {
     private static CompletableFuture<ListTransactionsResponseData> addPages(
             RequestContext context,
             ListTransactionsRequest.Builder query,
+            Predicate<String> visible,
             String pattern,
             ListTransactionsResponseData data) {
         return ControllerCalls.retrying(context, TransactionServiceGrpc.getListTransactionsMethod(), query.build())
@@ -86,7 +97,8 @@ final class TransactionDescriptions {
                     List<String> ids = page.getTransactionsList().stream()
                             .map(TransactionDescription::getTransactionalId)
                             .toList();
-                    Set<String> matching = new HashSet<>(matching(context, pattern, ids));
+                    Set<String> matching = new HashSet<>(matching(
+                            context, pattern, ids.stream().filter(visible).toList()));
                     page.getTransactionsList().stream()
                             .filter(found -> matching.contains(found.getTransactionalId()))
                             .forEach(found -> data.transactionStates()
@@ -95,7 +107,12 @@ final class TransactionDescriptions {
                                             .setProducerId(found.getProducerId())
                                             .setTransactionState(found.getState())));
                     return page.getMore()
-                            ? addPages(context, query.setAfterTransactionalId(ids.get(ids.size() - 1)), pattern, data)
+                            ? addPages(
+                                    context,
+                                    query.setAfterTransactionalId(ids.get(ids.size() - 1)),
+                                    visible,
+                                    pattern,
+                                    data)
                             : CompletableFuture.completedFuture(data);
                 });
     }
@@ -120,17 +137,19 @@ final class TransactionDescriptions {
                 .thenApply(states -> new DescribeTransactionsResponseData().setTransactionStates(states));
     }
 
-    /** The coordinator knows the replica groups of a transaction but not its partitions, so no topics are listed. */
     private static CompletableFuture<DescribeTransactionsResponseData.TransactionState> describe(
             RequestContext context, String id) {
         var state = new DescribeTransactionsResponseData.TransactionState();
         if (id.isEmpty()) {
             return CompletableFuture.completedFuture(state.setErrorCode(Errors.INVALID_REQUEST.code()));
         }
-        DescribeTransactionRequest query =
-                DescribeTransactionRequest.newBuilder().setTransactionalId(id).build();
+        DescribeTransactionRequest query = DescribeTransactionRequest.newBuilder()
+                .setTransactionalId(id)
+                .setWithPartitions(true)
+                .build();
         return ControllerCalls.retrying(context, TransactionServiceGrpc.getDescribeTransactionMethod(), query)
                 .thenApply(found -> state.setTransactionState(found.getState())
+                        .setTopics(topics(context, found))
                         .setTransactionTimeoutMs(found.getTimeoutMillis())
                         .setTransactionStartTimeMs(found.getStartedMillis() == 0 ? -1 : found.getStartedMillis())
                         .setProducerId(found.getProducerId())
@@ -141,5 +160,22 @@ final class TransactionDescriptions {
                             : listError(failure);
                     return state.setErrorCode(error.code());
                 });
+    }
+
+    /** As in Kafka, topics that the caller may not describe are left out. */
+    private static DescribeTransactionsResponseData.TopicDataCollection topics(
+            RequestContext context, TransactionDescription found) {
+        var topics = new DescribeTransactionsResponseData.TopicDataCollection();
+        for (WrittenPartitions written : found.getPartitionsList()) {
+            context.backend().image().get().stream(written.getStreamUid())
+                    .map(StreamInfo::name)
+                    .filter(name -> context.allows(
+                            TopicServiceGrpc.getDescribeTopicsMethod(),
+                            DescribeTopicsRequest.newBuilder().addNames(name).build()))
+                    .ifPresent(name -> topics.add(new DescribeTransactionsResponseData.TopicData()
+                            .setTopic(name)
+                            .setPartitions(written.getNumbersList())));
+        }
+        return topics;
     }
 }
