@@ -185,7 +185,8 @@ final class CallerGuard implements AutoCloseable {
     }
 
     KafkaCallers kafkaCallers() {
-        return new KafkaCallers(authentication, keys, passwords, tokens, logging, failed, connections::opened);
+        return new KafkaCallers(
+                authentication, keys, passwords, tokens, logging, failed, connections::opened, meters::writeUsage);
     }
 
     KafkaAuthorizer kafkaAuthorizer() {

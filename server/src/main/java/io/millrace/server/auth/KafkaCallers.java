@@ -2,6 +2,7 @@ package io.millrace.server.auth;
 
 import io.millrace.common.auth.Callers;
 import io.millrace.common.auth.ConnectionQuota;
+import io.millrace.common.auth.RateUsage;
 import io.millrace.common.auth.ScramMechanism;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -14,6 +15,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Identifies Kafka clients by the rules of the gRPC port. Thread-safe. */
@@ -28,6 +30,7 @@ public final class KafkaCallers implements Authenticator {
     private final AccessLogging log;
     private final FailedAuthentications failed;
     private final Supplier<ConnectionQuota> connections;
+    private final Function<Caller, RateUsage> writeUsage;
 
     public KafkaCallers(
             CallerAuthentication authentication,
@@ -36,7 +39,9 @@ public final class KafkaCallers implements Authenticator {
             Optional<TokenIssuers> tokens,
             AccessLogging log,
             FailedAuthentications failed,
-            Supplier<ConnectionQuota> connections) {
+            Supplier<ConnectionQuota> connections,
+            Function<Caller, RateUsage> writeUsage) {
+        this.writeUsage = writeUsage;
         this.connections = connections;
         this.authentication = authentication;
         this.keys = keys;
@@ -139,6 +144,11 @@ public final class KafkaCallers implements Authenticator {
     @Override
     public ConnectionQuota connectionQuota() {
         return connections.get();
+    }
+
+    @Override
+    public RateUsage writeUsage(Caller caller) {
+        return writeUsage.apply(caller);
     }
 
     private static Session checked(Supplier<Caller> caller, Duration lifetime) {

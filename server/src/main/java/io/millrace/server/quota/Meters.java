@@ -1,6 +1,7 @@
 package io.millrace.server.quota;
 
 import io.millrace.common.auth.Callers;
+import io.millrace.common.auth.RateUsage;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.Timers;
 import io.millrace.common.metadata.MetadataImage;
@@ -71,6 +72,11 @@ public final class Meters implements AutoCloseable {
             }
         }
         return null;
+    }
+
+    public RateUsage writeUsage(Caller caller) {
+        Meter meter = of(caller, Direction.WRITE);
+        return meter == null ? RateUsage.UNLIMITED : new RateUsage(meter.rate(), meter.debt());
     }
 
     Timers timers() {

@@ -85,6 +85,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
     private final Map<Class<?>, Object> attachments = new HashMap<>();
     private final ConnectionMemory memory;
     private final ConnectionQuota quota;
+    private final WriteThrottle writes;
     private final long openedNanos;
     private final long acceptedMicros;
 
@@ -103,6 +104,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
     private static final class Exchange {
         final Request request;
         final FrameReader.Frame frame;
+        final int bytes;
         long startedNanos;
         boolean done;
 
@@ -113,6 +115,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
         Exchange(Request request, FrameReader.Frame frame) {
             this.request = request;
             this.frame = frame;
+            bytes = frame.bytes().limit();
         }
     }
 
@@ -125,6 +128,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
         authentication = new Authentication(shared.mechanisms, () -> new Peer(address, tls(), userAgent));
         memory = new ConnectionMemory(shared, channel, address.getHostAddress(), authentication, frames, this);
         quota = shared.mechanisms.authenticator().connectionQuota();
+        writes = new WriteThrottle(() -> shared.mechanisms.authenticator().writeUsage(caller), shared::nanos);
         openedNanos = shared.nanos();
         acceptedMicros = shared.acceptedMicros();
         authenticatedNanos = openedNanos;
@@ -256,6 +260,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
             return false;
         }
         if (waiting == null) {
+            if (isThrottled()) {
+                return false;
+            }
             FrameReader.Frame frame = frames.next(memory::admit, inProgress.isEmpty());
             if (frame == null) {
                 if (!frames.isWaitingForMemory()) {
@@ -286,6 +293,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
         if (next.request.key() == ApiKeys.PRODUCE) {
             // The client cannot prolong a write, so one producer may use all of the port's memory.
             next.frame.ofShare().release();
+            writes.started(next.bytes);
         }
         if (response.isDone()) {
             var unused = response.whenComplete((message, failure) -> guarded(() -> finish(next, message, failure)));
@@ -298,6 +306,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
                     channel.eventLoop());
         }
         return true;
+    }
+
+    private boolean isThrottled() {
+        Duration pause = writes.pause();
+        if (!pause.isZero()) {
+            pauseNow(pause);
+        }
+        return pauses > 0 || writes.isFull();
     }
 
     private Exchange parse(FrameReader.Frame frame) throws BadRequestException {
@@ -423,6 +439,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
     private void finish(Exchange exchange, @Nullable ApiMessage response, @Nullable Throwable failure) {
         Request request = exchange.request;
         exchange.frame.release();
+        if (request.key() == ApiKeys.PRODUCE) {
+            writes.finished(exchange.bytes);
+        }
         exchange.done = true;
         exchange.response = response;
         if (closing) {
@@ -571,17 +590,19 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
 
     @Override
     public void pause(Duration time) {
-        channel.eventLoop().execute(() -> {
-            pauses++;
-            var unused = channel.eventLoop()
-                    .schedule(
-                            () -> {
-                                pauses--;
-                                advance();
-                            },
-                            time.toMillis(),
-                            TimeUnit.MILLISECONDS);
-        });
+        channel.eventLoop().execute(() -> pauseNow(time));
+    }
+
+    private void pauseNow(Duration time) {
+        pauses++;
+        var unused = channel.eventLoop()
+                .schedule(
+                        () -> {
+                            pauses--;
+                            advance();
+                        },
+                        time.toNanos(),
+                        TimeUnit.NANOSECONDS);
     }
 
     @Override

@@ -1,7 +1,9 @@
 package io.millrace.kafka.sasl;
 
 import io.millrace.common.auth.ConnectionQuota;
+import io.millrace.common.auth.RateUsage;
 import io.millrace.common.auth.ScramMechanism;
+import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.api.v1.ScramCredential;
 import java.time.Duration;
 import java.util.Optional;
@@ -45,5 +47,10 @@ public interface Authenticator {
     /** Returns the share of a new connection in its user's quota. */
     default ConnectionQuota connectionQuota() {
         return ConnectionQuota.UNLIMITED;
+    }
+
+    /** Returns the caller's use of its write quota. */
+    default RateUsage writeUsage(Caller caller) {
+        return RateUsage.UNLIMITED;
     }
 }
