@@ -2,8 +2,11 @@ package io.millrace.server;
 
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.log.Leadership;
+import io.millrace.common.metadata.ShardInfo;
 import io.millrace.kafka.api.LocalNode;
 import io.millrace.node.cluster.DiskSpace;
+import io.millrace.node.cluster.Listening;
 import io.millrace.node.cluster.MetadataFreshness;
 import io.millrace.node.cluster.NodeCluster;
 import io.millrace.node.replica.ShardSizes;
@@ -52,6 +55,18 @@ final class KafkaNode implements LocalNode {
     @Override
     public Optional<LocalNode.Leader> leader(GroupId group) {
         return cluster.leaderWithTerm(group).map(heard -> new LocalNode.Leader(heard.leader(), heard.term()));
+    }
+
+    @Override
+    public Leadership leadership(GroupId group) {
+        return cluster.replica(group).map(replica -> replica.log().leadership()).orElse(Leadership.UNKNOWN);
+    }
+
+    @Override
+    public Runnable watch(ShardInfo shard, Runnable changed) {
+        Optional<AutoCloseable> listener = cluster.replica(shard.group())
+                .map(replica -> replica.records().listen(shard.uid(), view -> changed.run()));
+        return () -> listener.ifPresent(Listening::stop);
     }
 
     @Override

@@ -29,17 +29,19 @@ public final class KafkaPort implements AutoCloseable {
      */
     public KafkaPort(KafkaSettings settings, Backend backend, Authenticator authenticator) throws IOException {
         ByteBudget responses = new ByteBudget(settings.memoryBytes());
-        Handlers handlers =
-                handlers(settings, responses, id -> authenticator.secret(id).isPresent());
-        server = new KafkaServer(settings, backend, authenticator, handlers, responses);
+        ByteBudget sessions = new ByteBudget(settings.memoryBytes() / 2);
+        Handlers handlers = handlers(
+                settings, responses, sessions, id -> authenticator.secret(id).isPresent());
+        server = new KafkaServer(settings, backend, authenticator, handlers, responses, sessions);
     }
 
     /** Returns the requests that are served, apart from those that a connection handles itself. */
-    static Handlers handlers(KafkaSettings settings, ByteBudget responses, Predicate<String> isAccessKey) {
+    static Handlers handlers(
+            KafkaSettings settings, ByteBudget responses, ByteBudget sessions, Predicate<String> isAccessKey) {
         Handlers handlers = new Handlers();
         TopicDirectory directory = new TopicDirectory();
         MetadataHandlers.register(handlers, directory, settings.advertised());
-        RecordHandlers.register(handlers, responses);
+        RecordHandlers.register(handlers, responses, sessions);
         AdminHandlers.register(handlers, settings.topicDefaults());
         AclHandlers.register(handlers, isAccessKey);
         QuotaHandlers.register(handlers);

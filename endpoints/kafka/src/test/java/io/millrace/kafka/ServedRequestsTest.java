@@ -48,7 +48,8 @@ class ServedRequestsTest {
     private static Stream<ApiVersion> offered() {
         KafkaSettings settings = new KafkaSettings("", Map.of(), Map.of(), Map.of(), 1, 2, 1, Map.of());
 
-        return new ApiVersions(KafkaPort.handlers(settings, new ByteBudget(1), id -> false)).offered().stream();
+        return new ApiVersions(KafkaPort.handlers(settings, new ByteBudget(1), new ByteBudget(1), id -> false))
+                .offered().stream();
     }
 
     private static String row(ApiVersion offered) {

@@ -8,6 +8,7 @@ import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.proto.api.v1.FetchBatchesRequest;
 import io.millrace.proto.api.v1.FetchBatchesResponse;
+import io.millrace.proto.api.v1.FetchWait;
 import io.millrace.proto.api.v1.PartitionBatches;
 import io.millrace.proto.api.v1.PartitionFetch;
 import java.time.Duration;
@@ -18,6 +19,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** One reading of all partitions of a fetch, in the order of the request. It reads from disk on the calling thread. */
 final class FetchAttempt {
@@ -31,12 +34,13 @@ final class FetchAttempt {
     private final ZoneReads zones;
     private final List<Lookup> lookups;
     private final ColdReads cold;
-    private final DownloadWindow window;
+
     private final List<CompletableFuture<PartitionRead>> reads;
     /** The numbers of the partitions whose evicted blocks cannot be read. */
     private final BitSet failedDownloads = new BitSet();
 
     private final long overrun;
+    private @Nullable DownloadWindow window;
     private long room;
     private boolean any;
     private boolean full;
@@ -54,6 +58,13 @@ final class FetchAttempt {
         reads = new ArrayList<>(lookups.size());
         room = Math.min(request.getMaxBytes(), MAX_BYTES);
         overrun = Math.max(0, Math.min(request.getOverrunBytes(), MAX_BYTES - room));
+    }
+
+    /** Returns the window, which is planned only when a read needs evicted blocks. */
+    private DownloadWindow window() {
+        if (window != null) {
+            return window;
+        }
         List<DownloadWindow.Position> evicted = new ArrayList<>();
         for (int i = 0; i < lookups.size(); i++) {
             long offset = request.getPartitions(i).getOffset();
@@ -63,6 +74,7 @@ final class FetchAttempt {
                     .ifPresent(evicted::add);
         }
         window = new DownloadWindow(reader.remote(), cold, evicted);
+        return window;
     }
 
     private static Optional<DownloadWindow.Position> evicted(LedPartition partition, long offset) {
@@ -115,13 +127,14 @@ final class FetchAttempt {
         }
         long from = offset - link.baseOffset();
         int limit = (int) Math.max(0, Math.min(room, wanted.getMaxBytes()));
-        Supplier<CompletableFuture<Page>> reading =
-                () -> reader.read(partition.replica(), shard.uid(), from, limit(limit));
+
         Optional<DownloadWindow.Position> position =
                 DownloadWindow.Position.ifEvicted(partition.replica(), shard.uid(), from);
         boolean evicted = position.isPresent();
+        Supplier<CompletableFuture<Page>> reading =
+                () -> reader.read(partition.replica(), shard.uid(), from, limit(limit, evicted));
         // A read that has passed an emptied shard keeps its place, or it would never get further.
-        if (position.isPresent() && shards == MAX_READS && !window.admit(position.get())) {
+        if (position.isPresent() && shards == MAX_READS && !window().admit(position.get())) {
             return CompletableFuture.completedFuture(PartitionRead.nothing(partition, Duration.ZERO));
         }
         CompletableFuture<Page> begun = evicted ? cold.read(shard.uid(), from, reading) : reading.get();
@@ -153,8 +166,8 @@ final class FetchAttempt {
                 });
     }
 
-    private ReadLimit limit(int bytes) {
-        return new ReadLimit(Integer.MAX_VALUE, bytes, request.getReadUncommitted(), window.readsAhead());
+    private ReadLimit limit(int bytes, boolean evicted) {
+        return new ReadLimit(Integer.MAX_VALUE, bytes, request.getReadUncommitted(), evicted && window().readsAhead());
     }
 
     private PartitionRead fitted(PartitionRead read) {
@@ -182,10 +195,11 @@ final class FetchAttempt {
             return CompletableFuture.completedFuture(page);
         }
         Optional<DownloadWindow.Position> evicted = DownloadWindow.Position.ifEvicted(replica, shardUid, page.next());
-        if (evicted.isPresent() && !window.admitsMore(evicted.get())) {
+        if (evicted.isPresent() && !window().admitsMore(evicted.get())) {
             return CompletableFuture.completedFuture(page);
         }
-        CompletableFuture<Page> next = reader.read(replica, shardUid, page.next(), limit((int) (limit - size)));
+        CompletableFuture<Page> next =
+                reader.read(replica, shardUid, page.next(), limit((int) (limit - size), evicted.isPresent()));
         if (!next.isDone() && evicted.isPresent()) {
             return CompletableFuture.completedFuture(page);
         }
@@ -227,11 +241,22 @@ final class FetchAttempt {
     }
 
     FetchBatchesResponse response() {
+        return response(UnaryOperator.identity()).build();
+    }
+
+    /** Returns the answer to a probe that has not found enough. It charges nothing to the shards. */
+    FetchBatchesResponse offsetsOnly() {
+        return response(read -> PartitionRead.nothing(read.partition(), Duration.ZERO))
+                .setWait(downloading ? FetchWait.FETCH_WAIT_DOWNLOAD : FetchWait.FETCH_WAIT_RECORDS)
+                .build();
+    }
+
+    private FetchBatchesResponse.Builder response(UnaryOperator<PartitionRead> delivered) {
         FetchBatchesResponse.Builder response = FetchBatchesResponse.newBuilder();
         long debtMillis = Long.MAX_VALUE;
         for (CompletableFuture<PartitionRead> read : reads) {
             try {
-                response.addResults(read.join().deliver(reader.quotas()));
+                response.addResults(delivered.apply(read.join()).deliver(reader.quotas()));
                 debtMillis = Math.min(debtMillis, read.join().debt().toMillis());
             } catch (RuntimeException e) {
                 PartitionException failure = PartitionException.of(e);
@@ -245,7 +270,6 @@ final class FetchAttempt {
             }
         }
         // A pause of the whole connection is asked for only if no partition could be served before it ends.
-        return response.setThrottleMillis(reads.isEmpty() ? 0 : (int) debtMillis)
-                .build();
+        return response.setThrottleMillis(reads.isEmpty() || request.getPartial() ? 0 : (int) debtMillis);
     }
 }

@@ -102,7 +102,9 @@ final class Fetcher {
         }
 
         private void looked(FetchAttempt attempt, int seen) {
-            if ((expired && !attempt.awaitsDownload())
+            if (request.getProbe()) {
+                response.complete(attempt.isEnough() ? attempt.response() : attempt.offsetsOnly());
+            } else if ((expired && !attempt.awaitsDownload())
                     || attempt.isEnough()
                     || (!listening && !listen(attempt.partitions()))) {
                 response.complete(attempt.response());

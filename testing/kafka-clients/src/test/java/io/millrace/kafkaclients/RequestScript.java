@@ -30,6 +30,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -41,6 +44,7 @@ import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
@@ -58,6 +62,7 @@ import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequest
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
@@ -90,6 +95,9 @@ final class RequestScript {
             script.administration();
             script.replicas();
             script.topicConfigs();
+            script.topicsInCreation();
+            script.manyProducers();
+            script.sessions();
             return script.responses;
         }
     }
@@ -119,6 +127,77 @@ final class RequestScript {
             awaitLeader(topic, 0);
         }
         awaitLeader("t", 1);
+    }
+
+    /** Without a timeout, a topic's creation is answered before it is complete. */
+    private void topicsInCreation() {
+        Set<Errors> errors = new TreeSet<>();
+        for (int i = 0; i < 20; i++) {
+            String name = "fresh" + i;
+            client.send(createTopic(name, 1, 1).setTimeoutMs(0), 4);
+            errors.add(Errors.forCode(client.call(metadata(false, name), 12, MetadataResponseData.class)
+                    .topics()
+                    .find(name)
+                    .errorCode()));
+        }
+        errors.removeAll(Set.of(Errors.NONE, Errors.UNKNOWN_TOPIC_OR_PARTITION));
+        responses.put("other errors of topics in creation", errors.toString());
+    }
+
+    private void manyProducers() {
+        client.send(createTopic("crowd", 1, 1), 4);
+        awaitLeader("crowd", 0);
+        for (int i = 0; i <= 1_001; i++) {
+            client.send(
+                    produce(
+                            "crowd",
+                            0,
+                            MemoryRecords.withIdempotentRecords(
+                                    Compression.NONE,
+                                    5_000 + i % 1_001,
+                                    (short) 0,
+                                    0,
+                                    record(System.currentTimeMillis(), "k", "v"))),
+                    9);
+        }
+        ask("end after the first of 1,001 producers has repeated its batch", listOffsets("crowd", 0, -1), 7);
+    }
+
+    private void sessions() {
+        client.send(createTopic("s", 2, 1), 4);
+        awaitLeader("s", 0);
+        awaitLeader("s", 1);
+        int id = ((FetchResponseData) ask("open a session", fetch("s", 0, 0).setSessionEpoch(0), 12)).sessionId();
+        IntFunction<FetchRequestData> unchanged =
+                epoch -> new FetchRequestData().setSessionId(id).setSessionEpoch(epoch);
+        ask("session without news", unchanged.apply(1), 12);
+        ask("session with another partition", fetch("s", 1, 0).setSessionId(id).setSessionEpoch(2), 12);
+        client.send(produce("s", 1, one()), 9);
+        ask("session with a record", unchanged.apply(3), 12);
+        ask("session that has not advanced", unchanged.apply(4), 12);
+        ask("session that has advanced", fetch("s", 1, 1).setSessionId(id).setSessionEpoch(5), 12);
+        ask("session that goes back", fetch("s", 1, 0).setSessionId(id).setSessionEpoch(6), 12);
+        ask("session beyond the end", fetch("s", 1, 9).setSessionId(id).setSessionEpoch(7), 12);
+        ask("session after an error", fetch("s", 1, 1).setSessionId(id).setSessionEpoch(8), 12);
+        client.send(Requests.deleteRecords("s", 1, 1), 2);
+        ask("session with a new start", unchanged.apply(9), 12);
+        client.send(produce("s", 1, one()), 9);
+        ask(
+                "session below its minimum",
+                unchanged.apply(10).setMinBytes(100_000).setMaxWaitMs(50),
+                12);
+        ask(
+                "session that forgets a partition",
+                unchanged
+                        .apply(11)
+                        .setForgottenTopicsData(List.of(new FetchRequestData.ForgottenTopic()
+                                .setTopic("s")
+                                .setPartitions(List.of(1)))),
+                12);
+        ask("session with an old epoch", unchanged.apply(11), 12);
+        ask("session that changes to IDs", unchanged.apply(12), 13);
+        ask("close a session", fetch("s", 0, 0).setSessionId(id), 12);
+        ask("closed session", unchanged.apply(12), 12);
     }
 
     private void cluster() {

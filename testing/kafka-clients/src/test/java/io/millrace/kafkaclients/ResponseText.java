@@ -17,7 +17,7 @@ final class ResponseText {
     private static final Pattern VARYING = Pattern.compile(
             "(host|clientHost|clusterId|rack|leader|memberId)=('[^']+'|null)|(port|producerId|logAppendTimeMs)=\\d+|topicId=(?!A{22})[\\w-]+");
     private static final Pattern MEASURED = Pattern.compile(
-            "(logDir='[^']+'|(totalBytes|usableBytes|partitionSize|logEndOffset|last\\w+Timestamp)=[1-9]\\d*|highWatermark=[1-9]\\d*(?=, currentVoters))");
+            "(logDir='[^']+'|(sessionId|totalBytes|usableBytes|partitionSize|logEndOffset|last\\w+Timestamp)=[1-9]\\d*|highWatermark=[1-9]\\d*(?=, currentVoters))");
     private static final Pattern DEFAULTS = Pattern.compile(
             "(, )?(errorMessage=null|topicId=A{22}|throttleTimeMs=0|nodeEndpoints=\\[]|recordErrors=\\[]|offlineReplicas=\\[]|preferredReadReplica=-1|\\w+AuthorizedOperations=-2147483648"
                     + "|(divergingEpoch|currentLeader|snapshotId)=\\w+\\([^)]*\\)|records=MemoryRecords\\(.*?]\\)|abortedTransactions=(null|\\[]))");

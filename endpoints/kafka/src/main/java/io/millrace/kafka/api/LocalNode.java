@@ -2,6 +2,8 @@ package io.millrace.kafka.api;
 
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.log.Leadership;
+import io.millrace.common.metadata.ShardInfo;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +34,16 @@ public interface LocalNode {
 
     /** Returns whether a replica on this node is following a leader or is one, so that the node is not cut off. */
     boolean reachesALeader();
+
+    /** Returns what this node's replica of a group knows of its leader, which is nothing if there is no replica. */
+    Leadership leadership(GroupId group);
+
+    /**
+     * Runs a task after each change of a shard on this node. The task runs on the apply thread, so it must only hand work to another.
+     *
+     * @return what ends the watch
+     */
+    Runnable watch(ShardInfo shard, Runnable changed);
 
     /** Measures the disk on another thread. */
     CompletableFuture<Storage> storage();

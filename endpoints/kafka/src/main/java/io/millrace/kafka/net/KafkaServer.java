@@ -51,9 +51,10 @@ public final class KafkaServer implements AutoCloseable {
             Backend backend,
             Authenticator authenticator,
             Handlers handlers,
-            ByteBudget responses)
+            ByteBudget responses,
+            ByteBudget sessions)
             throws IOException {
-        shared = new Shared(settings, backend, authenticator, handlers, responses);
+        shared = new Shared(settings, backend, authenticator, handlers, responses, sessions);
         for (Map.Entry<String, KafkaSettings.Tls> listener : settings.tls().entrySet()) {
             tls.put(listener.getKey(), context(listener.getValue()));
         }

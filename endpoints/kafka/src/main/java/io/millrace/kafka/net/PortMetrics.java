@@ -25,7 +25,7 @@ final class PortMetrics {
     private final Counter errors;
     private final Histogram seconds;
 
-    PortMetrics(CollectorRegistry registry, RequestMemory requests, ByteBudget responses) {
+    PortMetrics(CollectorRegistry registry, RequestMemory requests, ByteBudget responses, ByteBudget sessions) {
         connections = Gauge.build("millrace_kafka_connections", "Open connections of Kafka clients.")
                 .register(registry);
         receivedBytes = Counter.build("millrace_kafka_received_bytes_total", "Bytes of Kafka requests.")
@@ -53,11 +53,12 @@ final class PortMetrics {
                 .register(registry);
         Gauge memory = Gauge.build(
                         "millrace_kafka_memory_bytes",
-                        "Memory in use for Kafka requests and responses. Clients wait when either reaches kafka.memory.")
+                        "Memory in use for Kafka requests, responses and fetch sessions. Clients wait when one of the first two reaches kafka.memory.")
                 .labelNames("use")
                 .register(registry);
         memory.setChild(used(requests::used), "requests");
         memory.setChild(used(responses::used), "responses");
+        memory.setChild(used(sessions::used), "sessions");
     }
 
     void closed(CloseReason reason) {

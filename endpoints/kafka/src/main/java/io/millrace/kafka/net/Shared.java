@@ -44,7 +44,8 @@ final class Shared {
             Backend backend,
             Authenticator authenticator,
             Handlers handlers,
-            ByteBudget responses) {
+            ByteBudget responses,
+            ByteBudget sessions) {
         this.settings = settings;
         this.backend = backend;
         this.handlers = handlers;
@@ -52,7 +53,7 @@ final class Shared {
         versions = new ApiVersions(handlers);
         mechanisms = new Mechanisms(authenticator, backend.environment().random("kafka-sasl"));
         requests = new RequestMemory(settings.memoryBytes());
-        metrics = new PortMetrics(backend.metrics(), requests, responses);
+        metrics = new PortMetrics(backend.metrics(), requests, responses, sessions);
     }
 
     long nanos() {

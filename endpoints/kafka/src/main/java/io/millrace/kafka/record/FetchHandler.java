@@ -4,295 +4,47 @@ import io.millrace.kafka.api.ByteBudget;
 import io.millrace.kafka.api.Handler;
 import io.millrace.kafka.api.RequestContext;
 import io.millrace.kafka.api.TopicRef;
-import io.millrace.kafka.protocol.FetchedRecords;
-import io.millrace.proto.api.v1.FetchBatchesRequest;
-import io.millrace.proto.api.v1.FetchBatchesResponse;
-import io.millrace.proto.api.v1.PartitionBatches;
-import io.millrace.proto.api.v1.PartitionError;
-import io.millrace.proto.api.v1.PartitionFetch;
-import io.millrace.proto.api.v1.PartitionServiceGrpc;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
-import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.FetchMetadata;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Reads record batches. It creates no fetch sessions, so every request lists all its partitions. The node leaves out
- * aborted records, so the list of aborted transactions is always empty.
+ * Serves Fetch, with sessions (KIP-227) or without. A connection has at most one session, which ends with it. A client for whose
+ * session there is no room lists all its partitions in every request.
  */
 final class FetchHandler implements Handler<FetchRequestData> {
 
-    /**
-     * The limit for a consumer that keeps up. It mostly waits, so its response is charged to the budget only when it
-     * exists. A consumer that is behind gets larger responses, whose memory is reserved first. These use at most
-     * half of the budget, so that consumers that stop reading cannot make the others wait.
-     * A call with a reservation never waits for records, because other consumers would wait with it.
-     */
-    private static final int CAUGHT_UP_BYTES = 512 * 1024;
+    private final FetchReader reader;
+    private final ByteBudget sessionMemory;
 
-    private static final int MAX_MIN_BYTES = 1024 * 1024;
-    private static final int BEHIND_BYTES = 8 * 1024 * 1024;
-    private static final int MAX_WAIT_MILLIS = 30_000;
-    private static final int ZSTD_VERSION = 10;
-    private static final int TOPIC_ID_VERSION = 13;
-    private static final int LEADER_HINT_VERSION = 16;
-
-    private final ByteBudget responses;
-
-    /** What a connection's previous response means for the next one. Used only on the connection's thread. */
-    private static final class Lag {
-        /** Whether the response was large. */
-        boolean behind;
-
-        /** The partition for which the server's limit left no room. It goes first, so that it cannot starve. */
-        @Nullable PartitionFetch leftOut;
-    }
-
-    /** A partition that is to be read, and its place in the response. */
-    private record Read(PartitionFetch query, PartitionData result) {}
-
-    FetchHandler(ByteBudget responses) {
-        this.responses = responses;
+    FetchHandler(ByteBudget responses, ByteBudget sessionMemory) {
+        reader = new FetchReader(responses);
+        this.sessionMemory = sessionMemory;
     }
 
     @Override
     public CompletableFuture<FetchResponseData> handle(RequestContext context, FetchRequestData request) {
-        if (request.sessionEpoch() != FetchMetadata.INITIAL_EPOCH
-                && request.sessionEpoch() != FetchMetadata.FINAL_EPOCH) {
-            return CompletableFuture.completedFuture(
-                    new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code()));
+        FetchSession session = context.client()
+                .attachment(FetchSession.class, () -> new FetchSession(sessionMemory, context.backend()));
+        Errors error = session.accept(request, context.version() >= FetchReader.TOPIC_ID_VERSION);
+        if (error != Errors.NONE) {
+            return CompletableFuture.completedFuture(new FetchResponseData().setErrorCode(error.code()));
         }
         return TopicRef.awaitIds(context, request.topics().stream().map(FetchTopic::topicId))
-                .thenCompose(known -> fetch(context, request));
+                .thenCompose(known -> session.isOpen() && request.sessionEpoch() != FetchMetadata.FINAL_EPOCH
+                        ? new SessionFetch(reader, session, context, request).start()
+                        : withoutSession(context, request));
     }
 
-    private CompletableFuture<FetchResponseData> fetch(RequestContext context, FetchRequestData request) {
-        FetchResponseData response = new FetchResponseData();
-        List<Read> reads = new ArrayList<>();
-        boolean rejected = false;
-        for (FetchTopic wanted : request.topics()) {
-            FetchableTopicResponse topicResults =
-                    new FetchableTopicResponse().setTopic(wanted.topic()).setTopicId(wanted.topicId());
-            response.responses().add(topicResults);
-            TopicRef topic = context.version() >= TOPIC_ID_VERSION
-                    ? TopicRef.withId(context, wanted.topicId())
-                    : TopicRef.named(wanted.topic());
-            Errors error = topic.error() == Errors.NONE ? admit(context, topic.name()) : topic.error();
-            for (FetchPartition partition : wanted.partitions()) {
-                PartitionData result = new PartitionData()
-                        .setPartitionIndex(partition.partition())
-                        .setErrorCode(error.code())
-                        .setHighWatermark(-1)
-                        .setRecords(MemoryRecords.EMPTY);
-                topicResults.partitions().add(result);
-                if (error == Errors.NONE) {
-                    boolean mayRedirect = !request.rackId().isEmpty()
-                            && redirects(context).isAllowed(topic.name(), partition.partition(), now(context));
-                    reads.add(new Read(
-                            query(topic, partition).setMayRedirect(mayRedirect).build(), result));
-                } else {
-                    rejected = true;
-                }
-            }
-        }
-        if (reads.isEmpty()) {
-            return CompletableFuture.completedFuture(response);
-        }
-        boolean uncommitted = request.isolationLevel() == IsolationLevel.READ_UNCOMMITTED.id();
-        Lag lag = context.client().attachment(Lag.class, Lag::new);
-        if (lag.leftOut != null) {
-            startAt(lag.leftOut, reads);
-        }
-        FetchBatchesRequest.Builder fetch = FetchBatchesRequest.newBuilder()
-                .setZone(request.rackId())
-                .setReadUncommitted(uncommitted)
-                .setMaxBytes(request.maxBytes())
-                .setMinBytes(clamp(request.minBytes(), MAX_MIN_BYTES))
-                .setWaitMillis(rejected ? 0 : clamp(request.maxWaitMs(), MAX_WAIT_MILLIS));
-        reads.forEach(read -> fetch.addPartitions(read.query()));
-        return (lag.behind ? catchUp(context, fetch.build()) : await(context, fetch.build()))
-                .handleAsync(
-                        (fetched, failure) -> {
-                            if (failure == null) {
-                                complete(context, response, reads, fetched);
-                                lag.behind = bytes(fetched) >= CAUGHT_UP_BYTES / 2;
-                                lag.leftOut = request.maxBytes() > CAUGHT_UP_BYTES
-                                        ? leftOut(reads, fetched, uncommitted)
-                                        : null;
-                            } else {
-                                short error = ReadErrors.of(failure).code();
-                                reads.forEach(read -> read.result().setErrorCode(error));
-                            }
-                            if (context.version() >= LEADER_HINT_VERSION) {
-                                addLeaders(context, response, reads);
-                            }
-                            return response;
-                        },
-                        context.client().executor());
-    }
-
-    /** Rotates the reads so that they begin with the given partition, if it is among them. */
-    private static void startAt(PartitionFetch first, List<Read> reads) {
-        for (int i = 0; i < reads.size(); i++) {
-            PartitionFetch query = reads.get(i).query();
-            if (query.getPartition() == first.getPartition()
-                    && query.getStreamName().equals(first.getStreamName())) {
-                Collections.rotate(reads, -i);
-                return;
-            }
-        }
-    }
-
-    /** Returns the first partition that has records but got none, after one that did. */
-    private static @Nullable PartitionFetch leftOut(
-            List<Read> reads, FetchBatchesResponse fetched, boolean uncommitted) {
-        boolean served = false;
-        for (int i = 0; i < reads.size(); i++) {
-            PartitionBatches batches = fetched.getResults(i);
-            PartitionFetch query = reads.get(i).query();
-            if (!batches.getData().isEmpty()) {
-                served = true;
-            } else if (served
-                    && batches.getError() == PartitionError.PARTITION_ERROR_NONE
-                    && batches.getPreferredBrokerId() == 0
-                    && query.getOffset() < (uncommitted ? batches.getEndOffset() : batches.getStableOffset())) {
-                return query;
-            }
-        }
-        return null;
-    }
-
-    private static void addLeaders(RequestContext context, FetchResponseData response, List<Read> reads) {
-        LeaderHints hints = new LeaderHints(context);
-        for (Read read : reads) {
-            hints.find(
-                            read.result().errorCode(),
-                            read.query().getStreamName(),
-                            read.query().getPartition())
-                    .ifPresent(hint -> read.result()
-                            .currentLeader()
-                            .setLeaderId(hint.leaderId())
-                            .setLeaderEpoch(hint.leaderEpoch()));
-        }
-        hints.brokers()
-                .forEach(broker -> response.nodeEndpoints()
-                        .add(new FetchResponseData.NodeEndpoint()
-                                .setNodeId(broker.id())
-                                .setHost(broker.host())
-                                .setPort(broker.port())
-                                .setRack(broker.rack())));
-    }
-
-    private CompletableFuture<FetchBatchesResponse> catchUp(RequestContext context, FetchBatchesRequest fetch) {
-        int limit = (int) Math.min(BEHIND_BYTES, responses.capacity() / 4);
-        FetchBatchesRequest immediate = limited(fetch, limit).setWaitMillis(0).build();
-        int reserved = immediate.getMaxBytes();
-        if (!responses.tryReserve(reserved, responses.capacity() / 2)) {
-            return await(context, fetch);
-        }
-        return call(context, immediate)
-                .whenComplete((fetched, failure) -> responses.release(reserved))
-                .thenCompose(fetched -> bytes(fetched) >= immediate.getMinBytes()
-                        ? CompletableFuture.completedFuture(fetched)
-                        : await(context, fetch));
-    }
-
-    private CompletableFuture<FetchBatchesResponse> await(RequestContext context, FetchBatchesRequest fetch) {
-        FetchBatchesRequest small = limited(fetch, Math.max(CAUGHT_UP_BYTES, 2 * fetch.getMinBytes()))
-                .build();
-        return responses.reserve(0).thenCompose(granted -> call(context, small));
-    }
-
-    private static CompletableFuture<FetchBatchesResponse> call(RequestContext context, FetchBatchesRequest fetch) {
-        Duration timeout = RequestContext.DEFAULT_TIMEOUT.plusMillis(fetch.getWaitMillis());
-        return context.callOnConnection(PartitionServiceGrpc.getFetchBatchesMethod(), fetch, timeout);
-    }
-
-    /** Applies a limit of the server. One batch may exceed it, as long as the client's own limit allows that. */
-    private static FetchBatchesRequest.Builder limited(FetchBatchesRequest fetch, int limit) {
-        int maxBytes = clamp(fetch.getMaxBytes(), limit);
-        return fetch.toBuilder()
-                .setMaxBytes(maxBytes)
-                .setOverrunBytes(Math.max(0, fetch.getMaxBytes()) - maxBytes)
-                .setMinBytes(Math.min(fetch.getMinBytes(), maxBytes));
-    }
-
-    private static long bytes(FetchBatchesResponse fetched) {
-        return fetched.getResultsList().stream()
-                .mapToLong(batches -> batches.getData().size())
-                .sum();
-    }
-
-    private static void complete(
-            RequestContext context, FetchResponseData response, List<Read> reads, FetchBatchesResponse fetched) {
-        for (int i = 0; i < reads.size(); i++) {
-            PartitionBatches batches = fetched.getResults(i);
-            PartitionData result = reads.get(i).result();
-            if (batches.getError() != PartitionError.PARTITION_ERROR_NONE) {
-                result.setErrorCode(ReadErrors.of(batches.getError()).code());
-            } else if (batches.getHasZstd() && context.version() < ZSTD_VERSION) {
-                result.setErrorCode(Errors.UNSUPPORTED_COMPRESSION_TYPE.code());
-            } else {
-                result.setHighWatermark(batches.getEndOffset())
-                        .setLastStableOffset(batches.getStableOffset())
-                        .setLogStartOffset(batches.getStartOffset())
-                        .setRecords(new FetchedRecords(batches.getData()));
-                if (batches.getPreferredBrokerId() != 0) {
-                    result.setPreferredReadReplica(batches.getPreferredBrokerId());
-                    redirects(context).sent(reads.get(i).query(), now(context));
-                }
-            }
-        }
-        if (fetched.getThrottleMillis() > 0) {
-            response.setThrottleTimeMs(fetched.getThrottleMillis());
-            context.client().pause(Duration.ofMillis(fetched.getThrottleMillis()));
-        }
-    }
-
-    private static Errors admit(RequestContext context, String topic) {
-
-        FetchBatchesRequest probe = FetchBatchesRequest.newBuilder()
-                .addPartitions(PartitionFetch.newBuilder().setStreamName(topic))
-                .build();
-        return context.authorize(PartitionServiceGrpc.getFetchBatchesMethod(), probe)
-                ? Errors.NONE
-                : Errors.TOPIC_AUTHORIZATION_FAILED;
-    }
-
-    private static PartitionFetch.Builder query(TopicRef topic, FetchPartition partition) {
-        PartitionFetch.Builder query = PartitionFetch.newBuilder()
-                .setStreamName(topic.name())
-                .setPartition(partition.partition())
-                .setOffset(partition.fetchOffset())
-                .setMaxBytes(Math.max(0, partition.partitionMaxBytes()));
-        topic.streamUid().ifPresent(query::setStreamUid);
-        if (partition.currentLeaderEpoch() >= 0) {
-            query.setLeaderEpoch(partition.currentLeaderEpoch());
-        }
-        return query;
-    }
-
-    private static Redirects redirects(RequestContext context) {
-        return context.client().attachment(Redirects.class, Redirects::new);
-    }
-
-    private static long now(RequestContext context) {
-        return context.backend().environment().time().monotonicNanos();
-    }
-
-    private static int clamp(int value, int max) {
-        return Math.max(0, Math.min(value, max));
+    private CompletableFuture<FetchResponseData> withoutSession(RequestContext context, FetchRequestData request) {
+        return reader.read(
+                        context,
+                        request,
+                        request.topics(),
+                        new FetchReader.Mode(FetchReader.waitMillis(request), false, false))
+                .thenApply(FetchReader.Result::response);
     }
 }

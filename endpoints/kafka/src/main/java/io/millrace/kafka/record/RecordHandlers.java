@@ -15,12 +15,17 @@ public final class RecordHandlers {
 
     private RecordHandlers() {}
 
-    /** @param responses the memory that Fetch responses share */
-    public static void register(Handlers handlers, ByteBudget responses) {
+    /**
+     * Adds the handlers.
+     *
+     * @param responses the memory that Fetch responses share
+     * @param sessions the memory that fetch sessions share
+     */
+    public static void register(Handlers handlers, ByteBudget responses, ByteBudget sessions) {
         handlers.add(ApiKeys.PRODUCE, 3, 13, ProduceRequestData.class, new ProduceHandler());
         handlers.add(ApiKeys.INIT_PRODUCER_ID, 0, 5, InitProducerIdRequestData.class, new ProducerIdHandler());
         handlers.add(ApiKeys.DESCRIBE_PRODUCERS, 0, 0, DescribeProducersRequestData.class, ActiveProducers::describe);
-        handlers.add(ApiKeys.FETCH, 4, 18, FetchRequestData.class, new FetchHandler(responses));
+        handlers.add(ApiKeys.FETCH, 4, 18, FetchRequestData.class, new FetchHandler(responses, sessions));
         handlers.add(ApiKeys.LIST_OFFSETS, 1, 11, ListOffsetsRequestData.class, OffsetHandlers::listOffsets);
         handlers.add(
                 ApiKeys.OFFSET_FOR_LEADER_EPOCH,

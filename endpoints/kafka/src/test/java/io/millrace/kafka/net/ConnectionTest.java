@@ -6,6 +6,7 @@ import static io.millrace.kafka.net.TestPort.send;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.auth.RateUsage;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
@@ -90,6 +91,27 @@ class ConnectionTest {
         complete(0);
 
         assertThat(port.started).hasSize(Connection.MAX_IN_PROGRESS + 1);
+    }
+
+    @Test
+    void pipelinedWritesWaitForTheWholeDebtOfTheirUser() {
+        port.writeUsage = new RateUsage(1_000, Duration.ZERO);
+        for (int i = 0; i < 10; i++) {
+            send(channel, frame(produce(1, 60_000), 9, i));
+        }
+        assertThat(port.started).hasSize(1);
+
+        port.writeUsage = new RateUsage(1_000, Duration.ofSeconds(60));
+        complete(0);
+        port.pass(Duration.ofSeconds(59), channel);
+        assertThat(port.started).hasSize(1);
+        port.pass(Duration.ofSeconds(1), channel);
+        assertThat(port.started).hasSize(2);
+
+        complete(1);
+        port.writeUsage = RateUsage.UNLIMITED;
+        port.pass(Duration.ofSeconds(1), channel);
+        assertThat(port.started).hasSize(10);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.millrace.kafka.net;
 
 import io.millrace.common.auth.Callers;
+import io.millrace.common.auth.RateUsage;
 import io.millrace.common.auth.ScramMechanism;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -56,6 +57,7 @@ final class TestPort implements Authenticator, AutoCloseable {
     final Shared shared;
 
     boolean anonymous = true;
+    RateUsage writeUsage = RateUsage.UNLIMITED;
     int featureLevel = FeatureLevels.TOPICS;
 
     private final List<EmbeddedChannel> channels = new ArrayList<>();
@@ -87,7 +89,8 @@ final class TestPort implements Authenticator, AutoCloseable {
                 new CollectorRegistry(),
                 1,
                 null);
-        shared = new Shared(settings, backend, this, handlers, new ByteBudget(settings.memoryBytes()));
+        shared = new Shared(
+                settings, backend, this, handlers, new ByteBudget(settings.memoryBytes()), new ByteBudget(0));
     }
 
     private MetadataImage image() {
@@ -208,5 +211,10 @@ final class TestPort implements Authenticator, AutoCloseable {
     @Override
     public Duration failed(Peer peer, String mechanism) {
         return Duration.ZERO;
+    }
+
+    @Override
+    public RateUsage writeUsage(Caller caller) {
+        return writeUsage;
     }
 }
