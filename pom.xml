@@ -49,6 +49,7 @@
     <module>server</module>
     <module>tools/support</module>
     <module>testing/cluster</module>
+    <module>tools/backup</module>
     <module>tools/bench</module>
     <module>tools/examples</module>
     <module>cli</module>
@@ -303,6 +304,11 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-bench</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-backup</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -10,7 +10,7 @@
 
   <artifactId>millrace-simulations</artifactId>
   <name>Millrace :: Simulations</name>
-  <description>Whole clusters in one thread. They need no server, so they run while that and the command line are built.</description>
+  <description>Whole clusters in one thread.</description>
 
   <properties>
     <!-- They run long enough for the second compiler. -->
@@ -36,6 +36,11 @@
     <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-mirror</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-backup</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -56,6 +56,7 @@ class ArchitectureTest {
         "io.millrace.common.error..",
         "io.millrace.common.limits..",
         "io.millrace.common.metadata",
+        "io.millrace.common.removal",
         "io.millrace.query",
         "io.millrace.functions.plan",
         "io.millrace.client.internal.lease..",
@@ -223,8 +224,9 @@ class ArchitectureTest {
             .resideOutsideOfPackages(
                     "io.millrace.node.reader",
                     "io.millrace.node.replica",
-                    "io.millrace.node.audit",
-                    "io.millrace.node.rewrite",
+                    "io.millrace.node.job.audit",
+                    "io.millrace.node.job.rewrite",
+                    "io.millrace.node.job.tier",
                     "io.millrace.node.tier")
             .should()
             .dependOnClassesThat()

@@ -15,8 +15,8 @@ import io.millrace.controller.placement.GroupPlanner;
 import io.millrace.controller.placement.Imbalances;
 import io.millrace.controller.placement.KeyCoverage;
 import io.millrace.controller.placement.LeaderBalancer;
-import io.millrace.controller.placement.MovePlanner;
 import io.millrace.controller.placement.PlacementSettings;
+import io.millrace.controller.placement.RelocationPlanner;
 import io.millrace.controller.placement.Usage;
 import io.millrace.controller.placement.WriteHistory;
 import io.millrace.proto.storage.v1.MetadataEntry;
@@ -83,12 +83,12 @@ final class Balancing {
 
     /** Returns the command that gives up or starts a move, if any. */
     Optional<MetadataEntry> nextMove(MetadataImage image, Liveness heard, long nowNanos) {
-        return image.moves()
+        return image.relocations()
                 .filter(move -> move.phase() == MovePhase.JOINING
                         && nowNanos - heard.lastHeardNanos(move.to()) > MOVE_TIMEOUT.toNanos())
                 .map(move -> MetadataCommands.abandonMove(move.id()))
                 .findFirst()
-                .or(() -> new MovePlanner(
+                .or(() -> new RelocationPlanner(
                                 image, HeardHealth.of(heard, nowNanos), HeardUsage.of(image, heard, nowNanos), settings)
                         .next(deadNodes.dead())
                         .filter(move -> !waitsForPartitions(image, heard, move.from(), nowNanos))

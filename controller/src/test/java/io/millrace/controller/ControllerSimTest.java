@@ -238,7 +238,7 @@ class ControllerSimTest {
         world.env.runFor(STEP);
         world.checkImages();
         world.image()
-                .moves()
+                .relocations()
                 .filter(move -> moves.add(move.id()))
                 .forEach(move -> assertThat(world.hasLeftOver(move.to(), move.group()))
                         .as("%s begins where a former replica is", move)

@@ -264,7 +264,7 @@ final class PlacementWorld {
         if (process instanceof ProcessInfo.Creating) {
             commit(MetadataCommands.streamOpened(process.id()));
             shardsChanged = true;
-        } else if (process instanceof ProcessInfo.Moving move) {
+        } else if (process instanceof ProcessInfo.Relocating move) {
             copy(move);
         } else {
             throw new AssertionError("there is no model of " + process);
@@ -285,7 +285,7 @@ final class PlacementWorld {
         }
     }
 
-    private void copy(ProcessInfo.Moving move) {
+    private void copy(ProcessInfo.Relocating move) {
         GroupModel group = group(move.group());
         ServerModel target = server(move.to());
         if (group.leader == null) {
@@ -320,9 +320,9 @@ final class PlacementWorld {
     }
 
     private void followImage(ServerModel server) {
-        Set<GroupId> wanted = image().moves()
+        Set<GroupId> wanted = image().relocations()
                 .filter(move -> move.to().equals(server.id))
-                .map(ProcessInfo.Moving::group)
+                .map(ProcessInfo.Relocating::group)
                 .collect(Collectors.toCollection(HashSet::new));
         for (GroupInfo group : image().groups().values()) {
             if (group.replicas().contains(server.id)) {
@@ -358,7 +358,8 @@ final class PlacementWorld {
                 throw new AssertionError("two replicas share a zone: " + group);
             }
         }
-        List<NodeId> targets = image().moves().map(ProcessInfo.Moving::to).toList();
+        List<NodeId> targets =
+                image().relocations().map(ProcessInfo.Relocating::to).toList();
         assertThat(targets).as("servers that receive a copy").doesNotHaveDuplicates();
         mostParallelMoves = Math.max(mostParallelMoves, targets.size());
         for (ServerModel server : servers.values()) {

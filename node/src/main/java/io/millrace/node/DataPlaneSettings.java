@@ -1,7 +1,7 @@
 package io.millrace.node;
 
-import io.millrace.node.audit.AuditSettings;
-import io.millrace.node.clean.CleanerSettings;
+import io.millrace.node.job.audit.AuditSettings;
+import io.millrace.node.job.clean.CleanerSettings;
 import io.millrace.node.throttle.DiskWatermarks;
 import io.millrace.node.write.BatcherSettings;
 import java.time.Duration;

@@ -1,8 +1,11 @@
 package io.millrace.cli.backup;
 
-import io.millrace.cli.backup.place.BackupPlace;
-import io.millrace.cli.backup.place.PlaceOptions;
-import io.millrace.cli.backup.place.Scratch;
+import io.millrace.backup.Backup;
+import io.millrace.backup.BackupJob;
+import io.millrace.backup.Narrator;
+import io.millrace.backup.place.BackupPlace;
+import io.millrace.backup.place.PlaceOptions;
+import io.millrace.backup.place.Scratch;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.server.SettingsOptions;
 import io.millrace.cli.terminal.CommandFailure;
@@ -92,7 +95,7 @@ public final class BackupCommand implements Callable<Integer> {
         if (withTier && config.tier().place().isEmpty()) {
             throw CommandFailure.usage("--with-tier needs the setting tier.place; use the settings of a node");
         }
-        Narrator narrator = new Narrator(context, settings.verbosity());
+        Narrator narrator = new TerminalNarrator(context, settings.verbosity());
         ExecutorService callbacks = Executors.newCachedThreadPool(DaemonThreads.numbered("millrace-backup-"));
         try (ServerChannels channels = ServerChannels.ofCommand(config, context.environment(), callbacks);
                 BackupPlace place = places.open(to, scratch(config.data()))) {

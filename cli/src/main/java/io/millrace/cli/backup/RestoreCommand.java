@@ -1,7 +1,10 @@
 package io.millrace.cli.backup;
 
-import io.millrace.cli.backup.place.BackupPlace;
-import io.millrace.cli.backup.place.PlaceOptions;
+import io.millrace.backup.Backup;
+import io.millrace.backup.Narrator;
+import io.millrace.backup.RestoreJob;
+import io.millrace.backup.place.BackupPlace;
+import io.millrace.backup.place.PlaceOptions;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.server.SettingsOptions;
 import io.millrace.cli.terminal.CommandFailure;
@@ -64,7 +67,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Narrator narrator = new Narrator(context, settings.verbosity());
+        Narrator narrator = new TerminalNarrator(context, settings.verbosity());
         ServerConfig config = settings.load();
         try (BackupPlace place = places.open(from)) {
             new RestoreJob(config, Backup.open(place), new TreeMap<>(nodeMap), narrator).run();

@@ -2,6 +2,7 @@ package io.millrace.cli.backup;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
+import io.millrace.backup.TierComparison;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.live.ServerList;
 import io.millrace.cli.option.OutputOption;

@@ -1,8 +1,13 @@
 package io.millrace.cli.backup;
 
-import io.millrace.cli.backup.place.BackupPlace;
-import io.millrace.cli.backup.place.PlaceOptions;
-import io.millrace.cli.backup.place.StoredFile;
+import io.millrace.backup.Backup;
+import io.millrace.backup.BackupManifest;
+import io.millrace.backup.Narrator;
+import io.millrace.backup.TierBackup;
+import io.millrace.backup.TierComparison;
+import io.millrace.backup.place.BackupPlace;
+import io.millrace.backup.place.PlaceOptions;
+import io.millrace.backup.place.StoredFile;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
@@ -79,7 +84,7 @@ public final class VerifyBackupCommand implements Callable<Integer> {
         List<StoredFile> files = backup.files();
         long total = files.stream().mapToLong(StoredFile::bytes).sum();
         long done = 0;
-        Narrator narrator = new Narrator(context, verbose ? Verbosity.VERBOSE : Verbosity.NORMAL);
+        Narrator narrator = new TerminalNarrator(context, verbose ? Verbosity.VERBOSE : Verbosity.NORMAL);
         try (ProgressDisplay progress = narrator.bytes("verifying")) {
             for (StoredFile file : files) {
                 backup.copy(file, OutputStream.nullOutputStream());

@@ -1,4 +1,4 @@
-/** Backup of a whole cluster, and restore into new servers (ADR 0028). */
+/** The commands that take, verify and restore backups, and check the tier. */
 @NullMarked
 package io.millrace.cli.backup;
 

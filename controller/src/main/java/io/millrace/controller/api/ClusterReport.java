@@ -136,7 +136,7 @@ public final class ClusterReport {
                                 problems.add("The compaction of stream " + stream.name() + " is stalled. " + reason)));
         for (ProcessInfo process : image.processes().values()) {
             long age = nowMillis - process.startedMillis();
-            if (process instanceof ProcessInfo.Moving move) {
+            if (process instanceof ProcessInfo.Relocating move) {
                 if (age > SLOW_MOVE_MILLIS) {
                     problems.add("The replica of group " + move.group().value() + " has been moving from " + move.from()
                             + " to " + move.to() + " for " + age / 1000 + " s.");

@@ -25,8 +25,8 @@ import io.millrace.controller.liveness.HeardHealth;
 import io.millrace.controller.liveness.HeardTier;
 import io.millrace.controller.liveness.HeardUsage;
 import io.millrace.controller.liveness.Liveness;
-import io.millrace.controller.placement.MovePlanner;
 import io.millrace.controller.placement.PlacementSettings;
+import io.millrace.controller.placement.RelocationPlanner;
 import io.millrace.controller.placement.StopCheck;
 import io.millrace.controller.placement.Usage;
 import io.millrace.proto.api.v1.AdoptTierRequest;
@@ -214,11 +214,11 @@ public final class OperationsApi extends OperationsServiceGrpc.OperationsService
         HeardHealth health = HeardHealth.of(backend.liveness(), now);
         ListNodesResponse.Builder nodes = ListNodesResponse.newBuilder();
         image.nodes().values().forEach(node -> nodes.addNodes(ClusterReport.node(image, health.heard(), node, now)));
-        image.moves().forEach(move -> nodes.addMoves(shown(move, health)));
+        image.relocations().forEach(move -> nodes.addMoves(shown(move, health)));
         return nodes.build();
     }
 
-    private static ReplicaMove shown(ProcessInfo.Moving move, HeardHealth health) {
+    private static ReplicaMove shown(ProcessInfo.Relocating move, HeardHealth health) {
         return ReplicaMove.newBuilder()
                 .setGroup(move.group().value())
                 .setFromNode(move.from().value())
@@ -238,7 +238,7 @@ public final class OperationsApi extends OperationsServiceGrpc.OperationsService
         if (known != null && known.serves()) {
             HeardHealth health = HeardHealth.of(backend.liveness(), time.monotonicNanos());
             Usage usage = HeardUsage.of(backend.image(), health.heard(), health.nowNanos());
-            List<String> objections = new MovePlanner(backend.image(), health, usage, placement).objections(node);
+            List<String> objections = new RelocationPlanner(backend.image(), health, usage, placement).objections(node);
             if (!objections.isEmpty()) {
                 throw new MillraceException(
                         ErrorCode.RESOURCE_IN_USE, "Node " + node + " cannot be drained. " + first(objections));
@@ -254,7 +254,7 @@ public final class OperationsApi extends OperationsServiceGrpc.OperationsService
         long held = image.groups().values().stream()
                 .filter(group -> group.replicas().contains(id))
                 .count();
-        long arriving = image.moves().filter(move -> move.to().equals(id)).count();
+        long arriving = image.relocations().filter(move -> move.to().equals(id)).count();
         return DrainNodeResponse.newBuilder()
                 .setReplicaCount((int) (held + arriving))
                 .build();

@@ -80,9 +80,9 @@ public final class CommandHandlers {
             case DRAIN_NODE -> NodeHandlers.drain(image, entry.getDrainNode());
             case REMOVE_NODE -> NodeHandlers.remove(image, entry.getRemoveNode());
             case BALANCE -> BalanceHandlers.handle(image, stamp, entry.getBalance());
-            case MOVE_REPLICA -> MoveHandlers.begin(image, stamp, entry.getMoveReplica());
-            case ABANDON_MOVE -> MoveHandlers.abandon(image, entry.getAbandonMove());
-            case MOVE_ENDED -> MoveHandlers.end(image, entry.getMoveEnded());
+            case MOVE_REPLICA -> RelocationHandlers.begin(image, stamp, entry.getMoveReplica());
+            case ABANDON_MOVE -> RelocationHandlers.abandon(image, entry.getAbandonMove());
+            case MOVE_ENDED -> RelocationHandlers.end(image, entry.getMoveEnded());
             case TOPIC -> TopicHandlers.handle(image, stamp, entry.getTopic());
             case FOLLOW_SOURCE -> FollowSourceHandler.handle(image, stamp, entry.getFollowSource());
             case PROMOTE_STREAM -> MirrorSwitches.promote(image, stamp, entry.getPromoteStream());

@@ -90,7 +90,7 @@ public final class DropOrphansHandler {
             }
 
             @Override
-            public List<Long> moving(ProcessInfo.Moving it) {
+            public List<Long> relocating(ProcessInfo.Relocating it) {
                 return List.of();
             }
         });

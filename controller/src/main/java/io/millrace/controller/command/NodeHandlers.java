@@ -38,7 +38,7 @@ final class NodeHandlers {
             return CommandRefusals.inUse(
                     "Node " + id + " holds " + held + " replicas; drain it first: millrace node drain " + id);
         }
-        Optional<ProcessInfo.Moving> move = image.moves()
+        Optional<ProcessInfo.Relocating> move = image.relocations()
                 .filter(moving -> moving.to().equals(id) || moving.from().equals(id))
                 .findFirst();
         return move.isPresent()

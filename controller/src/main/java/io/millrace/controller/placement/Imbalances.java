@@ -82,7 +82,7 @@ public final class Imbalances {
     }
 
     private Stream<String> notEmptied(DeadNodes deadNodes) {
-        MovePlanner planner = new MovePlanner(image, health, usage, settings);
+        RelocationPlanner planner = new RelocationPlanner(image, health, usage, settings);
         return image.nodes().values().stream()
                 .filter(node -> !node.serves() || deadNodes.dead().contains(node.id()))
                 .filter(node -> layout.count(node.id()) > 0)
@@ -108,7 +108,7 @@ public final class Imbalances {
         return serving.stream()
                 .filter(node -> usage.fill(node.id(), 0) > Usage.HIGH_FILL)
                 .filter(node -> layout.count(node.id()) > 0
-                        && image.moves().noneMatch(move -> move.from().equals(node.id())))
+                        && image.relocations().noneMatch(move -> move.from().equals(node.id())))
                 .map(node -> "The disk of node " + node.id() + " is " + Math.round(100 * usage.fill(node.id(), 0))
                         + "% full, and no other node can take one of its replicas now. Add a node in zone "
                         + node.zone()

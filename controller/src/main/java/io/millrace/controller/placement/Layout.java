@@ -39,7 +39,7 @@ final class Layout {
                 .average()
                 .orElse(1);
         image.groups().values().forEach(group -> members.put(group.id(), group.replicas()));
-        image.moves()
+        image.relocations()
                 .filter(move -> move.phase() == ProcessInfo.MovePhase.JOINING)
                 .forEach(move -> members.put(move.group(), image.membersAfter(move)));
         members.forEach((group, nodes) -> nodes.forEach(node -> {

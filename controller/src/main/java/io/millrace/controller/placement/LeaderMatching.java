@@ -48,7 +48,7 @@ final class LeaderMatching {
     }
 
     /** Returns whether as many nodes could lead after a move as before. */
-    boolean survives(ReplicaMove move) {
+    boolean survives(Relocation move) {
         if (!move.group().equals(pairs.get(move.from()))) {
             return true;
         }

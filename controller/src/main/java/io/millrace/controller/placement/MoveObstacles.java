@@ -64,7 +64,7 @@ public final class MoveObstacles {
         return image.group(group).filter(info -> info.shardCount() == 0).isPresent()
                 && !image.balance().involves(group)
                 && image.processes().values().stream()
-                        .allMatch(process -> process instanceof ProcessInfo.Moving move
+                        .allMatch(process -> process instanceof ProcessInfo.Relocating move
                                 && !move.group().equals(group))
                 && !queues(image).containsKey(group)
                 && image.streams().values().stream()

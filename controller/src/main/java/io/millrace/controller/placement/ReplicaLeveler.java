@@ -23,7 +23,7 @@ final class ReplicaLeveler {
     private final MetadataImage image;
     private final ReplicaHealth health;
     private final Layout layout;
-    private final MoveRules rules;
+    private final RelocationRules rules;
     private final int maxReplicas;
     private final Comparator<GroupId> smallestFirst;
     private final LeaderMatching matching;
@@ -40,7 +40,7 @@ final class ReplicaLeveler {
         this.image = image;
         this.health = health;
         this.layout = layout;
-        rules = new MoveRules(image, health, usage, settings.zones());
+        rules = new RelocationRules(image, health, usage, settings.zones());
         maxReplicas = settings.maxReplicasPerNode();
         smallestFirst = Comparator.comparingLong(usage::bytes);
         Map<GroupId, List<NodeId>> largestFirst = new LinkedHashMap<>();
@@ -54,11 +54,11 @@ final class ReplicaLeveler {
                 .toList();
     }
 
-    Optional<ReplicaMove> next() {
+    Optional<Relocation> next() {
         return toNodeWithoutGroupToLead().or(this::toEmptierNode);
     }
 
-    private Optional<ReplicaMove> toNodeWithoutGroupToLead() {
+    private Optional<Relocation> toNodeWithoutGroupToLead() {
         List<GroupId> groups =
                 matching.unpairedGroups().stream().sorted(smallestFirst).toList();
         for (NodeId to : emptiestFirst) {
@@ -66,9 +66,9 @@ final class ReplicaLeveler {
                 continue;
             }
             for (GroupId group : groups) {
-                Optional<ReplicaMove> move = emptiestFirst.stream()
+                Optional<Relocation> move = emptiestFirst.stream()
                         .filter(from -> layout.groupsOf(from).contains(group))
-                        .map(from -> new ReplicaMove(group, from, to))
+                        .map(from -> new Relocation(group, from, to))
                         .filter(this::isAllowed)
                         .reduce((emptier, fuller) -> fuller);
                 if (move.isPresent()) {
@@ -81,9 +81,9 @@ final class ReplicaLeveler {
     }
 
     /** Each node, from the fullest on, offers its best move. One that cannot start yet is not replaced with a worse one. */
-    private Optional<ReplicaMove> toEmptierNode() {
+    private Optional<Relocation> toEmptierNode() {
         for (int i = emptiestFirst.size() - 1; i > 0; i--) {
-            Optional<ReplicaMove> move = bestFrom(emptiestFirst.get(i)).filter(rules::canStart);
+            Optional<Relocation> move = bestFrom(emptiestFirst.get(i)).filter(rules::canStart);
             if (move.isPresent()) {
                 return move;
             }
@@ -91,7 +91,7 @@ final class ReplicaLeveler {
         return Optional.empty();
     }
 
-    private Optional<ReplicaMove> bestFrom(NodeId from) {
+    private Optional<Relocation> bestFrom(NodeId from) {
         if (layout.count(from) < 2) {
             return Optional.empty();
         }
@@ -104,7 +104,7 @@ final class ReplicaLeveler {
             }
             for (GroupId group : groups) {
                 if (layout.count(to) == 0 || layout.shareWith(to, group) < limit) {
-                    ReplicaMove move = new ReplicaMove(group, from, to);
+                    Relocation move = new Relocation(group, from, to);
                     if (isAllowed(move) && matching.survives(move)) {
                         return Optional.of(move);
                     }
@@ -114,7 +114,7 @@ final class ReplicaLeveler {
         return Optional.empty();
     }
 
-    private boolean isAllowed(ReplicaMove move) {
+    private boolean isAllowed(Relocation move) {
         GroupInfo group = image.group(move.group()).orElseThrow();
         return !rules.isMoving(group.id())
                 && !group.replicas().contains(move.to())

@@ -34,7 +34,7 @@ public final class StopCheck {
             }
         }
         objections.addAll(new KeyCoverage(image, health).objectionsToStopping(node));
-        image.moves()
+        image.relocations()
                 .filter(move -> move.from().equals(node)
                         || move.to().equals(node)
                         || image.group(move.group())

@@ -61,7 +61,7 @@ public final class ProcessSteps {
         }
 
         @Override
-        public PhaseWork moving(ProcessInfo.Moving it) {
+        public PhaseWork relocating(ProcessInfo.Relocating it) {
             List<NodeId> members = switch (it.phase()) {
                 case JOINING -> image.membersAfter(it);
                 case ABANDONED ->

@@ -103,7 +103,7 @@ public final class RestoredMetadata {
                         group.replicas().stream()
                                 .map(node -> names.getOrDefault(node, node))
                                 .toList())));
-        image.moves().forEach(move -> changes.add(MetadataRecords.processGone(move.id())));
+        image.relocations().forEach(move -> changes.add(MetadataRecords.processGone(move.id())));
         // Only a copy continues. The restored groups undo or finish all other moves before they start.
         image.balance().moves().values().stream()
                 .filter(move -> move.getPhase() != PartitionMove.Phase.COPYING)

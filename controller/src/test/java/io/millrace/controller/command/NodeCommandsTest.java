@@ -20,8 +20,8 @@ class NodeCommandsTest {
 
     private final World world = World.withGroups();
 
-    private ProcessInfo.Moving move() {
-        return world.image().moves().findFirst().orElseThrow();
+    private ProcessInfo.Relocating move() {
+        return world.image().relocations().findFirst().orElseThrow();
     }
 
     private World withFourth() {
@@ -47,7 +47,7 @@ class NodeCommandsTest {
     @Test
     void aMoveReplacesOneMemberWhenItHasEnded() {
         withFourth().accept(MetadataCommands.moveReplica(GROUP, N1, N4));
-        ProcessInfo.Moving move = move();
+        ProcessInfo.Relocating move = move();
         assertThat(world.image().group(GROUP).orElseThrow().replicas()).containsExactly(N1, N2, N3);
         assertThat(world.image().membersAfter(move)).containsExactly(N4, N2, N3);
         world.accept(MetadataCommands.endMove(move.id(), MovePhase.JOINING));

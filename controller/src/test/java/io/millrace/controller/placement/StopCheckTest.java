@@ -82,7 +82,7 @@ class StopCheckTest {
         image = MetadataDelta.next(
                 image,
                 99,
-                List.of(MetadataRecords.process(new ProcessInfo.Moving(
+                List.of(MetadataRecords.process(new ProcessInfo.Relocating(
                         7, 1, new GroupId(2), new NodeId("n3"), new NodeId("n4"), MovePhase.JOINING))));
         assertThat(objections(10))
                 .containsExactly("A replica of group 2 is moving from n3 to n4; wait until the move has finished.");

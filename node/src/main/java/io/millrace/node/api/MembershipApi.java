@@ -63,7 +63,7 @@ public final class MembershipApi extends MembershipServiceGrpc.MembershipService
                 .map(GroupInfo::replicas)
                 .filter(replicas -> Set.copyOf(replicas).equals(asked))
                 .isPresent();
-        boolean soon = image.moves()
+        boolean soon = image.relocations()
                 .filter(move -> move.group().equals(group) && move.phase() == MovePhase.JOINING)
                 .anyMatch(move -> Set.copyOf(image.membersAfter(move)).equals(asked));
         if (!now && !soon) {

@@ -47,7 +47,7 @@ record AssignmentPlan(
         List<GroupInfo> join = new ArrayList<>();
         List<GroupInfo> update = new ArrayList<>();
         List<GroupId> remove = new ArrayList<>();
-        Set<GroupId> coming = desired.moves()
+        Set<GroupId> coming = desired.relocations()
                 .filter(move -> move.to().equals(self))
                 .map(move -> move.group())
                 .collect(Collectors.toSet());

@@ -60,8 +60,8 @@ final class QueueState {
     private final MessageFlow flow;
     private final Memos memos;
     private final Cursors cursors;
-    private final MovedMessages moved;
-    private final MoveTasks tasks;
+    private final TransferredMessages moved;
+    private final RedriveTasks tasks;
     private final QueueView view;
 
     QueueState(RowBuffer rows, long uid, QueueRow stored) {
@@ -72,8 +72,8 @@ final class QueueState {
         flow = new MessageFlow(rows, keys, messages);
         memos = new Memos(rows, keys);
         cursors = new Cursors(rows, keys);
-        moved = new MovedMessages(rows, keys);
-        tasks = new MoveTasks(counters);
+        moved = new TransferredMessages(rows, keys);
+        tasks = new RedriveTasks(counters);
         view = new QueueView(messages, flow, memos, moved, cursors, counters);
     }
 
@@ -160,9 +160,9 @@ final class QueueState {
     /** Returns the messages whose records in their destinations are cut off. */
     private void undoMoves(Map<Long, Long> shardEnds) {
         Deque<StoredMessage> lost = new ArrayDeque<>();
-        List<MovedMessages.Moved> page = moved.page(0, STEP_BUDGET);
+        List<TransferredMessages.Moved> page = moved.page(0, STEP_BUDGET);
         while (!page.isEmpty()) {
-            for (MovedMessages.Moved each : page) {
+            for (TransferredMessages.Moved each : page) {
                 RecordPlace place = each.row().getMovedTo();
                 if (place.getOffset() >= shardEnds.getOrDefault(place.getShardUid(), 0L)) {
                     moved.delete(each.sequence());

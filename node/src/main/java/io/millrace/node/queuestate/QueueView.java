@@ -32,7 +32,7 @@ public final class QueueView {
     private final MessageTable messages;
     private final MessageFlow flow;
     private final Memos memos;
-    private final MovedMessages moved;
+    private final TransferredMessages moved;
     private final Cursors cursors;
     private final QueueRow.Builder counters;
 
@@ -40,7 +40,7 @@ public final class QueueView {
             MessageTable messages,
             MessageFlow flow,
             Memos memos,
-            MovedMessages moved,
+            TransferredMessages moved,
             Cursors cursors,
             QueueRow.Builder counters) {
         this.messages = messages;
@@ -138,7 +138,7 @@ public final class QueueView {
 
     /** Returns the first message whose record must be kept, which may be one that has moved to another queue. */
     public Optional<StoredMessage> oldestKept() {
-        return Stream.concat(oldest().stream(), moved.oldest().map(MovedMessages.Moved::message).stream())
+        return Stream.concat(oldest().stream(), moved.oldest().map(TransferredMessages.Moved::message).stream())
                 .min(Comparator.comparingLong(StoredMessage::sequence));
     }
 

@@ -47,7 +47,7 @@ public interface GroupReplica {
     ReplicaTransactions transactions();
 
     /** Returns what moves of shards read, or empty for a replica that has no disk. */
-    default Optional<ReplicaMoves> moves() {
+    default Optional<MoveReader> moves() {
         return Optional.empty();
     }
 }

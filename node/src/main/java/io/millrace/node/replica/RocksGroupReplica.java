@@ -392,8 +392,8 @@ public final class RocksGroupReplica
     }
 
     @Override
-    public Optional<ReplicaMoves> moves() {
-        return Optional.of(new ReplicaMoves(reader, this::source, store.queueRows()));
+    public Optional<MoveReader> moves() {
+        return Optional.of(new MoveReader(reader, this::source, store.queueRows()));
     }
 
     @Override

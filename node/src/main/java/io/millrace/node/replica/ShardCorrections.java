@@ -134,7 +134,7 @@ public record ShardCorrections(List<Long> drop, List<Long> reopen, List<Missing>
         }
 
         @Override
-        public Processes moving(ProcessInfo.Moving it) {
+        public Processes relocating(ProcessInfo.Relocating it) {
             return this;
         }
     }

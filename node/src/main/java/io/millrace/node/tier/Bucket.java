@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * The store of this node, with a count of its requests and the knowledge of which kinds are failing. Thread-safe; calls
  * block, and throw UNAVAILABLE if the store does not respond.
  */
-final class Bucket {
+public final class Bucket {
     private static final Logger LOG = LoggerFactory.getLogger(Bucket.class);
     /** Work that still fails is retried sooner than this. */
     private static final Duration FAILURE_LIFETIME = Duration.ofMinutes(2);
@@ -33,7 +33,7 @@ final class Bucket {
     private final Map<Operation, Failure> failures = new ConcurrentHashMap<>();
 
     /** Each kind can fail alone, for example because of a permission. */
-    enum Operation {
+    public enum Operation {
         READ,
         WRITE,
         DELETE;
@@ -45,29 +45,29 @@ final class Bucket {
 
     private record Failure(String message, long nanos) {}
 
-    Bucket(Optional<ObjectStore> store, TimeSource time, TierMetrics metrics) {
+    public Bucket(Optional<ObjectStore> store, TimeSource time, TierMetrics metrics) {
         this.store = store;
         this.time = time;
         this.metrics = metrics;
     }
 
-    boolean isConfigured() {
+    public boolean isConfigured() {
         return store.isPresent();
     }
 
     /** See {@link ObjectReader#index}. */
-    List<Chunk> index(ObjectRow object) {
+    public List<Chunk> index(ObjectRow object) {
         return call(Operation.READ, it -> ObjectReader.index(it, object));
     }
 
     /** See {@link ObjectReader#read}. */
-    void read(ObjectRow object, List<Chunk> chunks, ObjectReader.Receiver receiver) {
+    public void read(ObjectRow object, List<Chunk> chunks, ObjectReader.Receiver receiver) {
         run(Operation.READ, it -> ObjectReader.read(it, object, chunks, receiver));
         metrics.downloaded(chunks.stream().mapToLong(Chunk::bytes).sum());
     }
 
     /** Throws RESOURCE_IN_USE if the draft turns out to be outdated. */
-    void write(ObjectRow object, ObjectDraft draft) {
+    public void write(ObjectRow object, ObjectDraft draft) {
         run(Operation.WRITE, it -> {
             try {
                 it.write(ObjectNames.key(object), draft, ObjectStore.Traits.NONE);
@@ -80,7 +80,7 @@ final class Bucket {
         metrics.uploaded(object.getBytes());
     }
 
-    void delete(ObjectRow object) {
+    public void delete(ObjectRow object) {
         run(Operation.DELETE, it -> {
             it.delete(ObjectNames.key(object));
             if (object.getAbandoned()) {
@@ -90,7 +90,7 @@ final class Bucket {
     }
 
     /** Finds out whether the store responds, when nothing else would. */
-    void probe(String clusterId) {
+    public void probe(String clusterId) {
         run(Operation.READ, it -> it.exists(clusterId + "/probe"));
     }
 
@@ -104,12 +104,12 @@ final class Bucket {
         return new MillraceException(ErrorCode.UNAVAILABLE, sentence(operation, message), cause);
     }
 
-    boolean isFailing(Operation operation) {
+    public boolean isFailing(Operation operation) {
         return problem(operation).isPresent();
     }
 
     /** Returns a sentence for each kind of request whose last one failed. */
-    List<String> problems() {
+    public List<String> problems() {
         return Arrays.stream(Operation.values())
                 .flatMap(operation -> problem(operation).stream())
                 .toList();

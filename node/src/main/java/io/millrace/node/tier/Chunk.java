@@ -15,7 +15,10 @@ import java.util.List;
  * @param position the position of its first byte
  * @param entry what the object's index says about it
  */
-record Chunk(int number, long from, long position, ObjectChunk entry) {
+public record Chunk(int number, long from, long position, ObjectChunk entry) {
+    /** The size at which a chunk is full. */
+    public static final int MAX_BYTES = 1 << 20;
+
     /** The memory of a block's objects. */
     private static final int BLOCK_OVERHEAD = 112;
 
@@ -32,18 +35,18 @@ record Chunk(int number, long from, long position, ObjectChunk entry) {
     }
 
     /** Returns the bytes of a chunk with these blocks. */
-    static byte[] join(List<StoredBlock> blocks) {
+    public static byte[] join(List<StoredBlock> blocks) {
         ByteBuffer bytes = ByteBuffer.allocate(
                 blocks.stream().mapToInt(block -> block.bytes().length).sum());
         blocks.forEach(block -> bytes.put(block.bytes()));
         return bytes.array();
     }
 
-    long to() {
+    public long to() {
         return entry.getToOffset();
     }
 
-    int bytes() {
+    public int bytes() {
         return entry.getBytes();
     }
 

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * The stored objects that this node has found to be missing or corrupt. An object stays listed until it is intact again,
  * is retired, or an operator has skipped what it has lost. Thread-safe.
  */
-final class CorruptObjects {
+public final class CorruptObjects {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptObjects.class);
     private static final int MAX_LISTED = 1000;
     private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(30);
@@ -33,14 +33,14 @@ final class CorruptObjects {
     private final Map<String, Finding> findings = new ConcurrentHashMap<>();
 
     /** @param nanos when the object was last seen to be corrupt */
-    record Finding(GroupId group, ObjectRow object, String message, long nanos) {}
+    public record Finding(GroupId group, ObjectRow object, String message, long nanos) {}
 
-    CorruptObjects(Bucket bucket, TimeSource time) {
+    public CorruptObjects(Bucket bucket, TimeSource time) {
         this.bucket = bucket;
         this.time = time;
     }
 
-    void found(GroupId group, ObjectRow object, String message) {
+    public void found(GroupId group, ObjectRow object, String message) {
         String key = ObjectNames.key(object);
         if ((findings.size() < MAX_LISTED || findings.containsKey(key))
                 && findings.put(key, new Finding(group, object, message, time.monotonicNanos())) == null) {
@@ -48,16 +48,16 @@ final class CorruptObjects {
         }
     }
 
-    void forget(ObjectRow object) {
+    public void forget(ObjectRow object) {
         findings.remove(ObjectNames.key(object));
     }
 
-    List<Finding> all() {
+    public List<Finding> all() {
         return List.copyOf(findings.values());
     }
 
     /** Forgets the objects whose rows have changed or are gone, and returns one whose last check was long ago. */
-    Optional<Finding> prune(ClusterView view) {
+    public Optional<Finding> prune(ClusterView view) {
         findings.values()
                 .removeIf(finding -> view.replica(finding.group())
                         .flatMap(replica -> replica.tier().current(finding.object()))
@@ -69,7 +69,7 @@ final class CorruptObjects {
     }
 
     /** Reads an object, and returns the ranges that it has lost and that are not skipped yet. Blocks. */
-    List<ObjectRange> check(GroupId group, ObjectRow object) {
+    public List<ObjectRange> check(GroupId group, ObjectRow object) {
         List<ObjectRange> lost = new ArrayList<>();
         List<String> messages = new ArrayList<>();
         try {
@@ -103,14 +103,14 @@ final class CorruptObjects {
     }
 
     /** Returns the longest skipped range of an object that contains an offset. */
-    static Optional<ObjectRange> skipped(ObjectRow object, long offset) {
+    public static Optional<ObjectRange> skipped(ObjectRow object, long offset) {
         return object.getSkippedList().stream()
                 .filter(range -> range.getFromOffset() <= offset && offset < range.getToOffset())
                 .max(Comparator.comparingLong(ObjectRange::getToOffset));
     }
 
     /** Returns blocks that tell readers that the records of a range are lost. */
-    static List<StoredBlock> placeholders(long from, long to, long arrivalMillis) {
+    public static List<StoredBlock> placeholders(long from, long to, long arrivalMillis) {
         List<StoredBlock> blocks = new ArrayList<>();
         for (long at = from; at < to; at += Integer.MAX_VALUE) {
             blocks.add(StoredBlock.verified(

@@ -21,10 +21,10 @@ import java.util.function.LongSupplier;
  * Downloads the indexes and chunks of objects for readers, and caches them. One request gets the chunks that begin in the
  * same 4 MiB of an object, or fewer if memory is short. Thread-safe; does not block.
  */
-final class ObjectDownloads {
-    static final int RANGE_BYTES = 4 << 20;
+public final class ObjectDownloads {
+    public static final int RANGE_BYTES = 4 << 20;
     /** After this time, readers get a retryable error at once until the download ends. */
-    static final Duration TIMEOUT = Duration.ofSeconds(5);
+    public static final Duration TIMEOUT = Duration.ofSeconds(5);
     /** The share of the memory that indexes get is one in this many. */
     private static final int INDEX_SHARE = 16;
     /** A parsed index takes about this many times its stored size. */
@@ -44,7 +44,8 @@ final class ObjectDownloads {
     }
 
     /** @param threads runs the downloads, whose number the memory limits */
-    ObjectDownloads(Bucket bucket, CorruptObjects corrupt, LongSupplier memory, Environment env, Executor threads) {
+    public ObjectDownloads(
+            Bucket bucket, CorruptObjects corrupt, LongSupplier memory, Environment env, Executor threads) {
         this.bucket = bucket;
         this.corrupt = corrupt;
         this.threads = threads;
@@ -92,7 +93,7 @@ final class ObjectDownloads {
 
     /** See {@link RemoteBlocks#spareDownloads}. The download of an index is followed by that of a chunk. */
     int spareChunks() {
-        return (int) Math.max(0, chunks.spare() / Uploader.MAX_CHUNK_BYTES - indexes.running());
+        return (int) Math.max(0, chunks.spare() / Chunk.MAX_BYTES - indexes.running());
     }
 
     /** Returns the blocks of a chunk. If they have to be downloaded, so is the rest of their range for a reader that reads ahead. */
@@ -156,7 +157,7 @@ final class ObjectDownloads {
         chunks.consumed(new Key(object, number));
     }
 
-    void expire() {
+    public void expire() {
         indexes.expire();
         chunks.expire();
     }

@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
  * An object that is ready to be written. It holds only its index, and gets each chunk from its source again when the store
  * asks for it. It yields the same bytes every time, or fails. Thread-safe.
  */
-final class ObjectDraft implements Content {
+public final class ObjectDraft implements Content {
     private final ObjectRow row;
     private final List<Part> parts;
     private volatile boolean outdated;
@@ -35,7 +35,7 @@ final class ObjectDraft implements Content {
     }
 
     /** Returns the object's row, without its ID and state. */
-    ObjectRow row() {
+    public ObjectRow row() {
         return row;
     }
 
@@ -50,7 +50,7 @@ final class ObjectDraft implements Content {
     }
 
     /** Returns whether the blocks could not be read again as they were, for example because they have expired. */
-    boolean isOutdated() {
+    public boolean isOutdated() {
         return outdated;
     }
 
@@ -76,7 +76,7 @@ final class ObjectDraft implements Content {
     }
 
     /** Collects the chunks of an object. One thread. */
-    static final class Builder {
+    public static final class Builder {
         private final ObjectRow.Builder row;
         private final ObjectIndex.Builder index;
         private final UnaryOperator<StoredBlock> decrypt;
@@ -84,7 +84,7 @@ final class ObjectDraft implements Content {
         private long bytes;
 
         /** @param decrypt returns the plain form of a block, from which only its timestamps are taken */
-        Builder(String clusterId, ShardView shard, UnaryOperator<StoredBlock> decrypt) {
+        public Builder(String clusterId, ShardView shard, UnaryOperator<StoredBlock> decrypt) {
             this.decrypt = decrypt;
             row = ObjectRow.newBuilder()
                     .setClusterId(clusterId)
@@ -95,7 +95,7 @@ final class ObjectDraft implements Content {
         }
 
         /** Returns the size of the blocks so far. */
-        long bytes() {
+        public long bytes() {
             return bytes;
         }
 
@@ -104,7 +104,7 @@ final class ObjectDraft implements Content {
          *
          * @param again returns the same blocks later
          */
-        void add(List<StoredBlock> blocks, Supplier<List<StoredBlock>> again) {
+        public void add(List<StoredBlock> blocks, Supplier<List<StoredBlock>> again) {
             if (parts.isEmpty()) {
                 long from = blocks.get(0).baseOffset();
                 index.setFromOffset(from);
@@ -148,7 +148,7 @@ final class ObjectDraft implements Content {
                     : batch.maxTimestampMillis();
         }
 
-        ObjectDraft build() {
+        public ObjectDraft build() {
             byte[] encoded = index.build().toByteArray();
             byte[] tail = ByteBuffer.allocate(encoded.length + ObjectReader.FOOTER_BYTES)
                     .put(encoded)

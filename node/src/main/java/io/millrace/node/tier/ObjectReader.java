@@ -32,7 +32,7 @@ public final class ObjectReader {
     private ObjectReader() {}
 
     /** Receives the chunks of a range in order. */
-    interface Receiver {
+    public interface Receiver {
         void intact(Chunk chunk, List<StoredBlock> blocks);
 
         /** The following chunks are still read, unless this method throws. */
@@ -94,7 +94,7 @@ public final class ObjectReader {
         return blocks;
     }
 
-    static ByteString sha256(byte[] bytes) {
+    public static ByteString sha256(byte[] bytes) {
         return ByteString.copyFrom(MessageDigests.sha256().digest(bytes));
     }
 

@@ -4,12 +4,12 @@ import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
 
 /** The counters of tiered storage. Thread-safe. */
-final class TierMetrics {
+public final class TierMetrics {
     private final Counter requests;
     private final Counter uploaded;
     private final Counter downloaded;
 
-    TierMetrics(CollectorRegistry registry) {
+    public TierMetrics(CollectorRegistry registry) {
         requests = Counter.build(
                         "millrace_tier_requests_total", "Reads, writes and deletions of objects in tier.place.")
                 .labelNames("operation", "result")

@@ -22,7 +22,7 @@ import java.util.function.Predicate;
  * that finishes a chunk has the next ranges downloaded ahead. Futures are already complete if the blocks are cached.
  * Thread-safe; reads rows from disk on the calling thread.
  */
-final class TieredBlocks implements RemoteBlocks {
+public final class TieredBlocks implements RemoteBlocks {
     /** The range that a reader is in, and two more. */
     private static final int RANGES_AHEAD = 3;
 
@@ -31,13 +31,13 @@ final class TieredBlocks implements RemoteBlocks {
     private final RemoteBlocks others;
 
     /** @param others has the evicted blocks that no object covers */
-    TieredBlocks(ClusterView view, ObjectDownloads downloads, RemoteBlocks others) {
+    public TieredBlocks(ClusterView view, ObjectDownloads downloads, RemoteBlocks others) {
         this.view = view;
         this.downloads = downloads;
         this.others = others;
     }
 
-    long memory() {
+    public long memory() {
         return downloads.memory();
     }
 
@@ -140,7 +140,7 @@ final class TieredBlocks implements RemoteBlocks {
                         .orElse(object.getToOffset()));
     }
 
-    static boolean isWhollySkipped(ObjectRow object) {
+    public static boolean isWhollySkipped(ObjectRow object) {
         return CorruptObjects.skipped(object, object.getFromOffset())
                 .filter(range -> range.getToOffset() == object.getToOffset())
                 .isPresent();

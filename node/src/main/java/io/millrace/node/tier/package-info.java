@@ -1,4 +1,4 @@
-/** Tiered storage: uploads old blocks to a bucket, evicts them from the replicas, reads them back, and deletes them (ADR 0097). */
+/** The objects of tiered storage: their format, their owner, and how readers get them. */
 @NullMarked
 package io.millrace.node.tier;
 

@@ -133,7 +133,8 @@ class AssignmentPlanTest {
     }
 
     private static MetadataRecord move(GroupId group, String from, String to, MovePhase phase) {
-        return MetadataRecords.process(new ProcessInfo.Moving(9, 1, group, new NodeId(from), new NodeId(to), phase));
+        return MetadataRecords.process(
+                new ProcessInfo.Relocating(9, 1, group, new NodeId(from), new NodeId(to), phase));
     }
 
     private static MetadataRecord group(GroupId id, String... members) {

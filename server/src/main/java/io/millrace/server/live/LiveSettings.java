@@ -2,8 +2,8 @@ package io.millrace.server.live;
 
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.limits.Limits;
-import io.millrace.node.audit.AuditSettings;
-import io.millrace.node.clean.CleanerSettings;
+import io.millrace.node.job.audit.AuditSettings;
+import io.millrace.node.job.clean.CleanerSettings;
 import io.millrace.node.throttle.DiskWatermarks;
 import io.millrace.server.config.Authentication;
 import io.millrace.server.config.CleanerConfig;

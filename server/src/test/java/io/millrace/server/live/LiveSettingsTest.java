@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.auth.StoredSecret;
 import io.millrace.common.env.RandomSource;
-import io.millrace.node.audit.AuditSettings;
+import io.millrace.node.job.audit.AuditSettings;
 import io.millrace.node.throttle.DiskWatermarks;
 import io.millrace.server.config.ConfigException;
 import io.millrace.server.config.ConfigLoader;

@@ -78,7 +78,7 @@ final class Reassignments {
 
     /** Returns the wanted partitions of a topic whose replica group is moving. */
     static List<OngoingPartitionReassignment> moves(MetadataImage image, String name, IntPredicate wanted) {
-        List<ProcessInfo.Moving> moves = image.moves()
+        List<ProcessInfo.Relocating> moves = image.relocations()
                 .filter(move -> move.phase() == ProcessInfo.MovePhase.JOINING)
                 .toList();
         if (moves.isEmpty()) {
@@ -95,7 +95,7 @@ final class Reassignments {
     }
 
     private static OngoingPartitionReassignment describe(
-            MetadataImage image, PartitionInfo partition, ProcessInfo.Moving move) {
+            MetadataImage image, PartitionInfo partition, ProcessInfo.Relocating move) {
         List<NodeId> members =
                 image.group(move.group()).map(GroupInfo::replicas).orElse(List.of());
         return new OngoingPartitionReassignment()

@@ -45,7 +45,7 @@ class ReassignmentsTest {
         MetadataImage moving = MetadataDelta.next(
                 resting,
                 2,
-                List.of(MetadataRecords.process(new ProcessInfo.Moving(
+                List.of(MetadataRecords.process(new ProcessInfo.Relocating(
                         9, 0, new GroupId(2), node(1), node(4), ProcessInfo.MovePhase.JOINING))));
 
         assertThat(Reassignments.moves(resting, "t", number -> true)).isEmpty();

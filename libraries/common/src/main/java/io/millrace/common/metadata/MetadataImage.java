@@ -105,14 +105,14 @@ public record MetadataImage(
     }
 
     /** Returns the replica moves in progress, oldest first. */
-    public Stream<ProcessInfo.Moving> moves() {
+    public Stream<ProcessInfo.Relocating> relocations() {
         return processes.values().stream()
-                .filter(ProcessInfo.Moving.class::isInstance)
-                .map(ProcessInfo.Moving.class::cast);
+                .filter(ProcessInfo.Relocating.class::isInstance)
+                .map(ProcessInfo.Relocating.class::cast);
     }
 
     /** Returns the members of a group after a move, with the new replica in the position of the old one. */
-    public List<NodeId> membersAfter(ProcessInfo.Moving move) {
+    public List<NodeId> membersAfter(ProcessInfo.Relocating move) {
         List<NodeId> members =
                 new ArrayList<>(group(move.group()).map(GroupInfo::replicas).orElse(List.of()));
         members.replaceAll(node -> node.equals(move.from()) ? move.to() : node);

@@ -52,7 +52,7 @@ final class ProcessCodec {
     }
 
     private static ProcessInfo moving(long id, long started, MovingProcess moving) {
-        return new ProcessInfo.Moving(
+        return new ProcessInfo.Relocating(
                 id,
                 started,
                 new GroupId(moving.getGroup()),
@@ -122,7 +122,7 @@ final class ProcessCodec {
         }
 
         @Override
-        public ProcessState.Builder moving(ProcessInfo.Moving it) {
+        public ProcessState.Builder relocating(ProcessInfo.Relocating it) {
             return ProcessState.newBuilder()
                     .setMoving(MovingProcess.newBuilder()
                             .setGroup(it.group().value())

@@ -104,7 +104,7 @@ public sealed interface ProcessInfo {
      * @param to node that is to hold it
      * @param phase what is done now
      */
-    record Moving(long id, long startedMillis, GroupId group, NodeId from, NodeId to, MovePhase phase)
+    record Relocating(long id, long startedMillis, GroupId group, NodeId from, NodeId to, MovePhase phase)
             implements ProcessInfo {
 
         @Override
@@ -114,7 +114,7 @@ public sealed interface ProcessInfo {
 
         @Override
         public <T> T accept(Visitor<T> visitor) {
-            return visitor.moving(this);
+            return visitor.relocating(this);
         }
     }
 
@@ -183,6 +183,6 @@ public sealed interface ProcessInfo {
 
         T dropping(Dropping it);
 
-        T moving(Moving it);
+        T relocating(Relocating it);
     }
 }

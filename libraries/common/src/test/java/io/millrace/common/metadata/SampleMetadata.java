@@ -119,9 +119,9 @@ public final class SampleMetadata {
                         List.of(new ReshardStep(List.of(new ShardId(0), new ShardId(1)), List.of(child))))),
                 MetadataRecords.process(new ProcessInfo.Dropping(18, 1, 1, List.of(new DroppedShard(9, GROUP)))),
                 MetadataRecords.process(
-                        new ProcessInfo.Moving(19, 1, GROUP, NODE, OTHER, ProcessInfo.MovePhase.JOINING)),
-                MetadataRecords.process(
-                        new ProcessInfo.Moving(20, 1, new GroupId(2), OTHER, NODE, ProcessInfo.MovePhase.ABANDONED)));
+                        new ProcessInfo.Relocating(19, 1, GROUP, NODE, OTHER, ProcessInfo.MovePhase.JOINING)),
+                MetadataRecords.process(new ProcessInfo.Relocating(
+                        20, 1, new GroupId(2), OTHER, NODE, ProcessInfo.MovePhase.ABANDONED)));
     }
 
     /** Kinds and fields that came after the first release. */

@@ -65,7 +65,7 @@ public final class LedQueue {
     private final Sends sends;
     private final Receipts receipts;
     private final Bodies bodies;
-    private final Mover mover;
+    private final MessageTransfers mover;
     private final Compactor compactor;
     private final StreamFeed feed;
     private final Receivers receivers;
@@ -92,7 +92,7 @@ public final class LedQueue {
         sends = new Sends(host, steps, hashes);
         receipts = new Receipts(steps, handles);
         bodies = new Bodies(host, problems);
-        mover = new Mover(host, env, steps, bodies, problems, serial, serving::request);
+        mover = new MessageTransfers(host, env, steps, bodies, problems, serial, serving::request);
         compactor = new Compactor(host, env.time(), pool);
         feed = new StreamFeed(host, steps, hashes, env.time(), problems, serial, serving::request);
         Receivers.Parts parts = new Receivers.Parts(host, env, steps, bodies, mover, serial, pool, serving::request);
@@ -264,7 +264,7 @@ public final class LedQueue {
         }
         Requests.checkRange("The number of messages per second", request.getMaxPerSecond(), 0, MAX_MOVES_PER_SECOND);
         if (!request.getDestination().isEmpty()) {
-            Mover.whyUnusable(host, request.getDestination()).ifPresent(reason -> {
+            MessageTransfers.whyUnusable(host, request.getDestination()).ifPresent(reason -> {
                 throw new MillraceException(
                         host.find(request.getDestination()).isEmpty()
                                 ? ErrorCode.RESOURCE_NOT_FOUND

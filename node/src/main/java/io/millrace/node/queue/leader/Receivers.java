@@ -64,7 +64,7 @@ final class Receivers {
             Environment env,
             Steps steps,
             Bodies bodies,
-            Mover mover,
+            MessageTransfers mover,
             Executor serial,
             Executor readers,
             Runnable changed) {}

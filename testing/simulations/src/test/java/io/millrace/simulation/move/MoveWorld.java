@@ -33,7 +33,7 @@ import io.millrace.controller.command.Stamp;
 import io.millrace.controller.process.PhaseWork;
 import io.millrace.controller.process.ProcessSteps;
 import io.millrace.controller.restore.RestoredMetadata;
-import io.millrace.node.move.MoveSteps;
+import io.millrace.node.job.move.MoveSteps;
 import io.millrace.node.reader.FrozenReads;
 import io.millrace.node.reader.FrozenShards;
 import io.millrace.node.reader.Page;

@@ -1,5 +1,0 @@
-/** The cleaner, which removes the superseded records of compacted streams on their leaders. */
-@NullMarked
-package io.millrace.node.clean;
-
-import org.jspecify.annotations.NullMarked;

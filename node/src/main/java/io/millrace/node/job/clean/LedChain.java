@@ -1,0 +1,178 @@
+package io.millrace.node.job.clean;
+
+import io.millrace.common.id.ShardId;
+import io.millrace.common.log.Leadership;
+import io.millrace.common.metadata.PartitionInfo;
+import io.millrace.common.metadata.StreamInfo;
+import io.millrace.node.cluster.ClusterView;
+import io.millrace.node.replica.GroupReplica;
+import io.millrace.node.replica.ReplicaSpace;
+import io.millrace.node.replica.ShardView;
+import io.millrace.node.shard.CleanState;
+import io.millrace.node.shard.OffsetRange;
+import io.millrace.node.shard.ShardOffsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The shards of a partition on its leader, which the cleaner treats as one log. It reads from disk on the calling thread. */
+final class LedChain implements PartitionLog {
+
+    private final StreamInfo stream;
+    private final PartitionInfo partition;
+    private final GroupReplica replica;
+    private final long term;
+    private final List<Link> links = new ArrayList<>();
+
+    /** A shard, and the partition's offset of its offset 0. */
+    record Link(long shardUid, long base) {}
+
+    /** The retained part of a shard that lies in some range of the partition, in the shard's own offsets. */
+    record Part(Link link, OffsetRange range) {}
+
+    private LedChain(StreamInfo stream, PartitionInfo partition, GroupReplica replica, long term) {
+        this.stream = stream;
+        this.partition = partition;
+        this.replica = replica;
+        this.term = term;
+        for (PartitionInfo.Link link : partition.links()) {
+            stream.shard(link.shard())
+                    .filter(shard -> replica.shard(shard.uid()).isPresent())
+                    .ifPresent(shard -> links.add(new Link(shard.uid(), link.baseOffset())));
+        }
+    }
+
+    /** Returns a partition if this node leads it and has any of its shards, unless it is moving. */
+    static Optional<LedChain> find(ClusterView view, StreamInfo stream, PartitionInfo partition) {
+        return view.replica(partition.group()).flatMap(replica -> {
+            Leadership leadership = replica.log().leadership();
+            return leadership.ready()
+                    ? Optional.of(new LedChain(stream, partition, replica, leadership.term()))
+                            .filter(chain -> !chain.links.isEmpty() && !chain.isMoving())
+                    : Optional.empty();
+        });
+    }
+
+    StreamInfo stream() {
+        return stream;
+    }
+
+    int number() {
+        return partition.number();
+    }
+
+    GroupReplica replica() {
+        return replica;
+    }
+
+    Link last() {
+        return links.get(links.size() - 1);
+    }
+
+    boolean isStillLed() {
+        Leadership now = replica.log().leadership();
+        return now.ready() && now.term() == term && !isMoving();
+    }
+
+    private boolean isMoving() {
+        return links.stream()
+                .anyMatch(link -> replica.shard(link.shardUid())
+                        .filter(shard -> shard.move().isMoving())
+                        .isPresent());
+    }
+
+    /** Returns the most advanced state that any of the shards has. */
+    CleanState state() {
+        CleanState state = CleanState.NONE;
+        for (Link link : links) {
+            CleanState stored = space().cleanState(link.shardUid());
+            state = stored.cleanedBelow() >= state.cleanedBelow() ? stored : state;
+        }
+        return state;
+    }
+
+    /**
+     * Returns whether a reshard has brought keys here whose earlier records are retained in another partition. Their tombstones
+     * must stay, or readers that follow the lineage would see those records as current. Kafka's readers follow none.
+     */
+    boolean hasAncestorsElsewhere() {
+        Set<ShardId> own =
+                partition.links().stream().map(PartitionInfo.Link::shard).collect(Collectors.toSet());
+        return !stream.topic().createdAsTopic()
+                && own.stream()
+                        .flatMap(id -> stream.shard(id).stream())
+                        .flatMap(shard -> shard.parents().stream())
+                        .anyMatch(parent ->
+                                !own.contains(parent) && stream.shard(parent).isPresent());
+    }
+
+    /** Returns what the shards retain of the offsets from one up to another, in order. */
+    List<Part> parts(long from, long to) {
+        List<Part> parts = new ArrayList<>();
+        long limit = Math.min(to, end());
+        for (Link link : links) {
+            replica.shard(link.shardUid()).map(ShardView::offsets).ifPresent(offsets -> {
+                long first = offsets.startOfRead(from - link.base());
+                long end = Math.min(offsets.stable(), limit - link.base());
+                if (first < end) {
+                    parts.add(new Part(link, new OffsetRange(first, end)));
+                }
+            });
+        }
+        return parts;
+    }
+
+    @Override
+    public long start() {
+        return parts(0, Long.MAX_VALUE).stream()
+                .findFirst()
+                .map(part -> part.link().base() + part.range().from())
+                .orElseGet(this::end);
+    }
+
+    @Override
+    public long end() {
+        for (Link link : links) {
+            Optional<ShardOffsets> unstable = replica.shard(link.shardUid())
+                    .map(ShardView::offsets)
+                    .filter(offsets -> offsets.stable() < offsets.end());
+            if (unstable.isPresent()) {
+                return link.base() + unstable.get().stable();
+            }
+        }
+        return last().base()
+                + replica.shard(last().shardUid())
+                        .map(shard -> shard.offsets().stable())
+                        .orElse(0L);
+    }
+
+    @Override
+    public long offsetAt(long millis) {
+        long end = end();
+        for (Part part : parts(0, end)) {
+            long offset = space().offsetAt(part.link().shardUid(), millis);
+            if (offset < part.range().to()) {
+                return part.link().base() + offset;
+            }
+        }
+        return end;
+    }
+
+    @Override
+    public long bytes(long from, long to) {
+        return parts(from, to).stream()
+                .mapToLong(part -> space().storedBytes(part.link().shardUid(), part.range()))
+                .sum();
+    }
+
+    private ReplicaSpace space() {
+        return replica.maintenance().space();
+    }
+
+    @Override
+    public String toString() {
+        return "partition " + partition.number() + " of stream " + stream.name();
+    }
+}

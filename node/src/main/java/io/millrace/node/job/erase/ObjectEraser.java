@@ -1,0 +1,72 @@
+package io.millrace.node.job.erase;
+
+import io.millrace.common.metadata.StreamInfo;
+import io.millrace.node.job.rewrite.ShardRewriter;
+import io.millrace.node.job.tier.TierErasure;
+import io.millrace.node.replica.GroupReplica;
+import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.shard.OffsetRange;
+import io.millrace.proto.api.v1.EraseKeysRequest;
+import io.millrace.proto.storage.v1.ObjectRow;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Erases keys from one object of tiered storage. One use, on one thread; it blocks. */
+final class ObjectEraser {
+    private final ShardRewriter rewriter;
+    private final TierErasure tier;
+    private final EraseKeysRequest request;
+    private final ErasedKeys keys;
+    private long erased;
+    private long aggregates;
+    private long searchedBytes;
+
+    /** What was found in the object. */
+    record Result(long erasedRecords, long keptAggregates, long searchedBytes) {}
+
+    ObjectEraser(ShardRewriter rewriter, TierErasure tier, EraseKeysRequest request, ErasedKeys keys) {
+        this.rewriter = rewriter;
+        this.tier = tier;
+        this.request = request;
+        this.keys = keys;
+    }
+
+    /**
+     * Removes the matching records below the end of a range, including expired and hidden ones.
+     *
+     * @param range the offsets whose visible records are counted
+     */
+    Result erase(GroupReplica replica, StreamInfo stream, ShardView shard, ObjectRow object, OffsetRange range) {
+        Function<StoredBlock, Optional<List<StoredBlock>>> editor = block -> {
+            // The filter sees a record again when the result is verified.
+            Set<Long> removed = new HashSet<>();
+            Set<Long> kept = new HashSet<>();
+            Optional<List<StoredBlock>> edited = rewriter.without(stream, shard.uid(), block, (offset, record) -> {
+                ErasedKeys.Match match = offset < range.to() ? keys.match(record) : ErasedKeys.Match.NONE;
+                boolean keeps = match == ErasedKeys.Match.AGGREGATE && !request.getWithAggregates();
+                if (match != ErasedKeys.Match.NONE && offset >= range.from()) {
+                    (keeps ? kept : removed).add(offset);
+                }
+                return match != ErasedKeys.Match.NONE && !keeps;
+            });
+            if (!(removed.isEmpty() && kept.isEmpty()) && !TierErasure.isHidden(replica, shard.uid(), block)) {
+                erased += removed.size();
+                aggregates += kept.size();
+            }
+            searchedBytes += block.rawSize();
+            return edited;
+        };
+        if (request.getDryRun()) {
+            tier.search(replica, object, block -> {
+                var unused = editor.apply(block);
+            });
+        } else {
+            tier.rewrite(replica, shard, object, editor);
+        }
+        return new Result(erased, aggregates, searchedBytes);
+    }
+}

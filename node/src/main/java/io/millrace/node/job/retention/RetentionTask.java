@@ -1,0 +1,232 @@
+package io.millrace.node.job.retention;
+
+import io.millrace.common.clock.ClockRule;
+import io.millrace.common.clock.ClusterTime;
+import io.millrace.common.env.TimeSource;
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.common.metadata.GroupInfo;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.StreamInfo;
+import io.millrace.common.metadata.TopicInfo;
+import io.millrace.node.cluster.MetadataFreshness;
+import io.millrace.node.reader.ShardPositions;
+import io.millrace.node.replica.GroupReplica;
+import io.millrace.node.replica.ShardView;
+import io.millrace.node.serving.ServingContext;
+import io.millrace.proto.storage.v1.CorrectTimes;
+import io.millrace.proto.storage.v1.GroupCommand;
+import io.millrace.proto.storage.v1.ShardTrim;
+import io.millrace.proto.storage.v1.TrimShards;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes records that exceed their stream's retention period or size limit. Each run writes one TrimShards entry for each
+ * group that this node leads, so all replicas trim at the same log position. Only whole blocks are deleted. The task
+ * also reports closed shards that are empty and were closed long enough ago, and shards that the metadata no longer
+ * references. It runs on one thread at a time.
+ *
+ * <p>Records expire by the cluster time, and none expire while that time is unknown or in doubt. If the last records of
+ * a shard have timestamps in the future, the task corrects them first; otherwise neither they nor later records would
+ * ever expire.
+ *
+ * <p>The task trims only after the leading controller has confirmed that this node's metadata is current, because the
+ * retention period may have been extended. Without a leading controller it trims nothing, and the watermarks protect
+ * the disk.
+ */
+public final class RetentionTask {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RetentionTask.class);
+
+    private final ServingContext context;
+    private final MetadataFreshness freshness;
+    private final ShardReporter reporter;
+    private final ShardPositions positions;
+    private final Expiries expiries;
+    private final SizeLimits sizes = new SizeLimits();
+
+    public RetentionTask(
+            ServingContext context, ShardPositions positions, MetadataFreshness freshness, ShardReporter reporter) {
+        this.positions = positions;
+        expiries = new Expiries(positions);
+        this.context = context;
+        this.freshness = freshness;
+        this.reporter = reporter;
+    }
+
+    /**
+     * Processes all groups that this node leads and removes the metrics of deleted resources. Blocks on the disk and on
+     * a controller.
+     */
+    public void run() {
+        ClusterTime now = time().clusterTime();
+        if (now.expiryMillis() == 0) {
+            return; // The controllers report the reason.
+        }
+        if (!freshness.confirm().join()) {
+            LOG.info("Trimming is postponed because no controller has confirmed the retention of the streams");
+            return;
+        }
+        MetadataImage image = context.view().image();
+        List<Long> drained = new ArrayList<>();
+        List<OrphanShards.Orphan> orphans = new ArrayList<>();
+        Map<String, Long> compacted = new HashMap<>();
+        for (GroupInfo group : image.groups().values()) {
+            Optional<GroupReplica> led = context.view()
+                    .replica(group.id())
+                    .filter(replica -> replica.log().leadership().ready());
+            led.ifPresent(replica -> {
+                correctTimes(replica, image, now);
+                run(replica, image, drained);
+                countCompacted(replica, image, compacted);
+                orphans.addAll(OrphanShards.find(image, group.id(), replica.shards()));
+            });
+        }
+        expiries.retain(image);
+        sizes.endRun();
+        context.metrics().retain(image);
+        context.metrics().compactedTopics().update(compacted);
+        ShardReporter.ShardReport report = new ShardReporter.ShardReport(drained, orphans);
+        if (!report.isEmpty()) {
+            reporter.report(report);
+        }
+    }
+
+    private static void countCompacted(GroupReplica replica, MetadataImage image, Map<String, Long> records) {
+        for (ShardView shard : replica.shards()) {
+            image.stream(shard.streamUid())
+                    .filter(stream ->
+                            stream.topic().isOnlyCompacted() && !stream.topic().isCleaned())
+                    .ifPresent(stream ->
+                            records.merge(stream.name(), shard.offsets().retained(), Long::sum));
+        }
+    }
+
+    private static boolean isAhead(ShardView shard, long nowMillis) {
+        return shard.lastArrivalMillis() > nowMillis && !ClockRule.isSmall(shard.lastArrivalMillis() - nowMillis);
+    }
+
+    private void correctTimes(GroupReplica replica, MetadataImage image, ClusterTime now) {
+        if (!now.isCertain() || !image.cluster().allows(FeatureLevels.CLUSTER_TIME)) {
+            return;
+        }
+        List<Long> ahead = replica.shards().stream()
+                .filter(shard -> isAhead(shard, now.millis()))
+                .map(ShardView::uid)
+                .toList();
+        if (!ahead.isEmpty()) {
+            LOG.warn(
+                    "{}: the last records of {} shards have timestamps in the future; they are treated as having arrived by now",
+                    replica.group(),
+                    ahead.size());
+            propose(
+                    replica,
+                    GroupCommand.newBuilder()
+                            .setCorrectTimes(CorrectTimes.newBuilder()
+                                    .setNowMillis(now.millis())
+                                    .addAllShardUids(ahead)),
+                    image.cluster().featureLevel());
+        }
+    }
+
+    private void run(GroupReplica replica, MetadataImage image, List<Long> drained) {
+        TrimShards.Builder trims = TrimShards.newBuilder();
+        replica.shards().stream()
+                .map(ShardView::streamUid)
+                .distinct()
+                .flatMap(uid -> image.stream(uid).stream())
+                .forEach(stream -> sizes.excess(replica, stream)
+                        .forEach((uid, first) ->
+                                trims.addTrimsBuilder().setShardUid(uid).setFirstOffset(first)));
+        for (ShardView shard : replica.shards()) {
+            Optional<StreamInfo> stream = image.stream(shard.streamUid());
+            if (stream.isPresent() && !shard.move().isFrozen()) {
+                trimIfReadable(replica, shard, stream.get()).ifPresent(trims::addTrims);
+                if (isDrained(shard, stream.get())) {
+                    drained.add(shard.uid());
+                }
+            }
+        }
+        if (trims.getTrimsCount() > 0) {
+            propose(
+                    replica,
+                    GroupCommand.newBuilder().setTrimShards(trims),
+                    image.cluster().featureLevel());
+        }
+    }
+
+    /** A corrupt block stops the trimming of its own shard only, until a read triggers its repair. */
+    private Optional<ShardTrim> trimIfReadable(GroupReplica replica, ShardView shard, StreamInfo stream) {
+        try {
+            return trim(replica, shard, stream);
+        } catch (CompletionException unreadable) {
+            LOG.warn(
+                    "{}: trimming of shard {} is postponed: {}",
+                    replica.group(),
+                    shard.number(),
+                    GrpcErrors.unwrap(unreadable).getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private Optional<ShardTrim> trim(GroupReplica replica, ShardView shard, StreamInfo stream) {
+        long retention = stream.retention().toMillis();
+        long now = time().clusterTime().expiryMillis();
+        if (shard.offsets().retained() == 0
+                || stream.retention().equals(TopicInfo.FOREVER)
+                || !expiries.mayHave(shard, retention, now)) {
+            return Optional.empty();
+        }
+        long kept =
+                positions.expiredBelow(replica, shard.uid(), now - retention).join();
+        if (kept <= shard.offsets().first()) {
+            expiries.remember(replica, shard);
+            return Optional.empty();
+        }
+        return Optional.of(ShardTrim.newBuilder()
+                .setShardUid(shard.uid())
+                .setFirstOffset(kept)
+                .build());
+    }
+
+    /**
+     * A closed shard is kept until its retention period ends even if it never held a record, because readers that
+     * follow the lineage need it for as long as its parents have records.
+     */
+    private boolean isDrained(ShardView shard, StreamInfo stream) {
+        return shard.sealed()
+                && shard.offsets().retained() == 0
+                && context.catalog()
+                        .shard(stream, shard.uid())
+                        .filter(info -> !info.isOpen())
+                        .filter(info -> info.closedMillis() + stream.retention().toMillis()
+                                < time().clusterTime().expiryMillis())
+                        .isPresent();
+    }
+
+    private static void propose(GroupReplica replica, GroupCommand.Builder command, int featureLevel) {
+        ByteBuffer bytes =
+                ByteBuffer.wrap(command.setFeatureLevel(featureLevel).build().toByteArray());
+        var unused = replica.log().propose(bytes).whenComplete((done, failure) -> {
+            if (failure != null) {
+                LOG.info(
+                        "{}: {} was rejected and will be retried in the next run: {}",
+                        replica.group(),
+                        command.getCommandCase(),
+                        failure.toString());
+            }
+        });
+    }
+
+    private TimeSource time() {
+        return context.env().time();
+    }
+}

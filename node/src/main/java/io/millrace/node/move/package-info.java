@@ -1,5 +1,0 @@
-/** The steps with which the leaders of replica groups move shards (ADR 0101). */
-@NullMarked
-package io.millrace.node.move;
-
-import org.jspecify.annotations.NullMarked;

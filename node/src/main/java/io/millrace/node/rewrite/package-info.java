@@ -1,5 +1,0 @@
-/** Removes selected records from the blocks of a shard, for the cleaner and for erasure. */
-@NullMarked
-package io.millrace.node.rewrite;
-
-import org.jspecify.annotations.NullMarked;

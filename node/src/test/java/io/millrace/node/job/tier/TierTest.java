@@ -1,0 +1,361 @@
+package io.millrace.node.job.tier;
+
+import static io.millrace.node.job.tier.TieredWorld.UID;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.id.GroupId;
+import io.millrace.common.metadata.BalanceInfo;
+import io.millrace.common.metadata.RestoreInfo;
+import io.millrace.node.fake.Samples;
+import io.millrace.node.job.tier.FaultyStore.Fault;
+import io.millrace.node.job.tier.TieredWorld.Seen;
+import io.millrace.node.reader.Page;
+import io.millrace.node.reader.ShardPositions;
+import io.millrace.node.replica.Commands;
+import io.millrace.node.replica.ReplicaRig;
+import io.millrace.node.shard.TimeIndex;
+import io.millrace.node.tier.ObjectDownloads;
+import io.millrace.node.tier.ObjectNames;
+import io.millrace.node.tier.TierSettings;
+import io.millrace.proto.internal.v1.LostRange;
+import io.millrace.proto.internal.v1.SkipLostRecordsRequest;
+import io.millrace.proto.storage.v1.BalanceRecord;
+import io.millrace.proto.storage.v1.GroupCommand;
+import io.millrace.proto.storage.v1.MoveShards;
+import io.millrace.proto.storage.v1.ObjectRow;
+import io.millrace.proto.storage.v1.PartitionMove;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tiered storage on real replicas, one case at a time. */
+class TierTest {
+    @TempDir
+    Path directory;
+
+    private TieredWorld world;
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    /** Writes 40 blocks with ten records of about 100 bytes, one each second. */
+    private void start(int replicas) {
+        world = new TieredWorld(directory, replicas, 10_000);
+        write(40, 10, 100);
+    }
+
+    private void write(int blocks, int records, int bytes) {
+        for (int block = 0; block < blocks; block++) {
+            String[] texts = new String[records];
+            Arrays.setAll(texts, i -> "<key " + i + ">=" + "v".repeat(bytes));
+            world.append(world.now(), texts);
+            world.env.advance(Duration.ofSeconds(1));
+        }
+    }
+
+    private void assertAllReadable() {
+        assertThat(world.leader().read(0)).containsExactlyElementsOf(world.expected.values());
+    }
+
+    private void assertFails(CompletableFuture<?> read, ErrorCode code) {
+        assertThat(read).isCompletedExceptionally();
+        assertThatThrownBy(read::join)
+                .cause()
+                .isInstanceOfSatisfying(
+                        MillraceException.class, e -> assertThat(e.code()).isEqualTo(code));
+    }
+
+    @Test
+    void aSingleServerReadsItsUploadsBackItself() {
+        start(1);
+        world.store.faults = () -> Fault.CORRUPT;
+        world.tierAll();
+        assertThat(world.offsets().local()).isZero();
+        assertThat(world.leader().tier.problems()).singleElement().asString().contains("upload of", "corrupt");
+
+        world.store.faults = () -> Fault.NONE;
+        world.tierAll();
+        assertThat(world.offsets().local()).isEqualTo(400);
+        assertAllReadable();
+    }
+
+    /** Caches, deletions and names rely on the ID, also after a shard has moved with its objects. */
+    @Test
+    void twoGroupsNeverGiveAShardTheSameObjectId() {
+        List<Long> ids = new ArrayList<>();
+        start(1);
+        world.tierAll();
+        world.rows().forEach(row -> ids.add(row.getId()));
+        world.close();
+
+        world = new TieredWorld(directory.resolve("other"), 1, 10_000, new GroupId(4));
+        write(40, 10, 100);
+        world.tierAll();
+
+        assertThat(world.rows()).extracting(ObjectRow::getId).hasSameSizeAs(ids).doesNotContainAnyElementsOf(ids);
+        assertAllReadable();
+    }
+
+    @Test
+    void aWrongBlockOnTheLeaderDoesNotBecomeTheOnlyCopy() {
+        world = new TieredWorld(directory, 3, 10_000);
+        world.leader().applies =
+                command -> Commands.append(world.now(), Commands.block(UID, Commands.records("wrong")));
+        world.append(1, "key=right");
+        world.leader().applies = UnaryOperator.identity();
+        world.tierAll();
+        assertThat(world.offsets().local()).isZero();
+        assertThat(world.leader().tier.problems()).singleElement().asString().contains("differs from the leader's");
+        assertThat(world.leader().metric("millrace_tier_upload_delay_seconds")).isPositive();
+
+        world.lead(1);
+        world.tierAll();
+        assertThat(world.offsets().local()).isEqualTo(1);
+        assertAllReadable();
+    }
+
+    @Test
+    void anOutageFailsOnlyOldReadsAndEvictsNothing() {
+        start(1);
+        world.tierAll();
+        write(40, 10, 100);
+        world.run(Duration.ZERO);
+        world.store.faults = () -> Fault.FAIL;
+        world.tierAll();
+
+        assertThat(world.offsets().local()).isEqualTo(400);
+        assertFails(world.leader().page(0, 1000), ErrorCode.UNAVAILABLE);
+        assertThat(world.leader().read(400)).hasSize(400);
+        assertThat(world.leader().metric("millrace_tier_available")).isZero();
+        assertThat(world.rows()).noneMatch(ObjectRow::getAbandoned);
+        world.expire(Duration.ofMinutes(20));
+        assertThat(world.offsets().first()).isEqualTo(400);
+
+        world.store.faults = () -> Fault.NONE;
+        world.tierAll();
+        assertThat(world.leader().tier.problems()).isEmpty();
+        assertAllReadable();
+    }
+
+    @Test
+    void aDownloadOutlivesTheReadThatTimedOut() {
+        start(1);
+        world.tierAll();
+        world.leader().page(0, 1).join();
+        Deque<Runnable> stalled = new ArrayDeque<>();
+        world.downloads = stalled::add;
+        CompletableFuture<Page> read = world.leader().page(300, 1000);
+        stalled.remove().run();
+        world.env.advance(ObjectDownloads.TIMEOUT);
+        assertFails(read, ErrorCode.UNAVAILABLE);
+        assertFails(world.leader().page(300, 1000), ErrorCode.UNAVAILABLE);
+
+        stalled.remove().run();
+        assertThat(world.leader().page(300, 1000)).isCompleted();
+    }
+
+    @Test
+    void lostObjectsStopReadersUntilAnOperatorSkipsThem() {
+        start(1);
+        world.tierAll();
+        List<ObjectRow> rows = world.rows();
+        world.store.objects.get(ObjectNames.key(rows.get(0)))[40] ^= 1;
+        byte[] removed = world.store.objects.remove(ObjectNames.key(rows.get(1)));
+        world.store.objects.remove(ObjectNames.key(rows.get(2)));
+        assertFails(world.leader().page(0, 1000), ErrorCode.CORRUPT);
+        assertFails(world.leader().page(rows.get(1).getFromOffset(), 1000), ErrorCode.CORRUPT);
+        assertFails(world.leader().page(rows.get(2).getFromOffset(), 1000), ErrorCode.CORRUPT);
+        assertThat(world.leader().metric("millrace_tier_corrupt_objects")).isEqualTo(3);
+        assertThat(world.leader().tier.problems())
+                .anyMatch(text -> text.contains(ObjectNames.key(rows.get(1)) + " in tier.place is missing"));
+
+        world.store.objects.put(ObjectNames.key(rows.get(1)), removed);
+        List<LostRange> lost = world.leader()
+                .tier
+                .skipLost(
+                        world.leader().replica,
+                        SkipLostRecordsRequest.newBuilder()
+                                .setStreamName(Samples.STREAM)
+                                .build())
+                .join();
+        assertThat(lost)
+                .extracting(LostRange::getRecords)
+                .containsExactly(20L, rows.get(2).getToOffset() - rows.get(2).getFromOffset());
+        world.expected.headMap(20L).clear();
+        world.expected
+                .subMap(rows.get(2).getFromOffset(), rows.get(2).getToOffset())
+                .clear();
+        world.run(Duration.ofSeconds(5));
+        assertAllReadable();
+        assertThat(world.leader().page(0, 1000).join().gaps())
+                .as("lost records are not passed off as a gap")
+                .isEmpty();
+        assertThat(world.leader().tier.problems()).isEmpty();
+
+        world.erase("<key 1>", false);
+        assertThat(world.bucketContains("<key 1>")).isFalse();
+        assertAllReadable();
+    }
+
+    @Test
+    void anObjectThatDisappearsBeforeItsEvictionIsUploadedAgain() {
+        start(1);
+        world.run(Duration.ZERO);
+        assertThat(world.store.objects.pollFirstEntry()).isNotNull();
+        world.tierAll();
+        assertThat(world.offsets().local()).isEqualTo(400);
+        assertAllReadable();
+    }
+
+    @Test
+    void aFillingDiskEvictsEarly() {
+        start(1);
+        world.run(Duration.ofSeconds(30));
+        world.run(Duration.ofSeconds(5));
+        assertThat(world.offsets().local()).isZero();
+
+        world.diskFill = 0.81;
+        world.run(Duration.ofSeconds(5));
+        world.run(Duration.ofSeconds(5));
+        assertThat(world.offsets().local()).isEqualTo(400);
+    }
+
+    @Test
+    void aRestoredClusterOnlyReadsTheOldObjectsUntilItAdoptsThem() {
+        start(1);
+        world.tierAll();
+        write(40, 10, 100);
+        world.run(Duration.ZERO);
+        Map<String, byte[]> before = new TreeMap<>(world.store.objects);
+        world.change(cluster -> cluster.restoredAs("second", RestoreInfo.NONE));
+        world.tierAll();
+        assertThat(world.leader()
+                        .replica
+                        .tier()
+                        .objectAt(UID, 400)
+                        .orElseThrow()
+                        .getClusterId())
+                .isEqualTo("second");
+        assertAllReadable();
+        assertThatThrownBy(() -> world.erase("<key 1>", false)).hasMessageContaining("millrace tier adopt");
+
+        world.expire(Duration.ZERO);
+        world.run(Duration.ZERO);
+        world.run(TieredWorld.DELETE_AFTER);
+        assertThat(world.store.objects.keySet()).isEqualTo(before.keySet());
+        before.forEach((key, bytes) -> assertThat(world.store.objects.get(key)).isSameAs(bytes));
+
+        world.change(cluster -> cluster.restoredAs("second", RestoreInfo.NONE.withTierAdopted()));
+        world.run(Duration.ofMinutes(1));
+        assertThat(world.store.objects).isEmpty();
+    }
+
+    @Test
+    void anErasureCountsVisibleRecordsAndRemovesHiddenAndExpiredOnesToo() {
+        start(3);
+        world.hide(world.append(1, "<key 1>=aborted"));
+        world.tierAll();
+        world.commit(Commands.trim(UID, 150));
+        world.expected.headMap(150L).clear();
+
+        assertThat(world.erase("<key 1>", true)).isEqualTo(25);
+        assertThat(world.bucketContains("<key 1>")).isTrue();
+        assertThat(world.erase("<key 1>", false)).isEqualTo(25);
+        assertThat(world.bucketContains("<key 1>")).isFalse();
+        assertAllReadable();
+    }
+
+    @Test
+    void aCatchUpReadCostsAboutOneRequestFor4MibWithinItsMemory() {
+        world = new TieredWorld(directory, 1, 16 << 20);
+        world.settings = new TierSettings(16 << 20, 0, 16 << 20);
+        write(320, 100, 1000);
+        world.tierAll();
+        world.store.reads.set(0);
+
+        for (long offset = 0; offset < 32_000; ) {
+            offset = world.leader().page(offset, 1 << 20).join().next();
+            assertThat(world.leader().metric("millrace_tier_cache_bytes")).isLessThanOrEqualTo(16 << 20);
+        }
+        assertThat(world.store.reads.get())
+                .as("eight ranges, two indexes, and slack")
+                .isBetween(8, 12);
+
+        // The time index has lost its spans, and the objects stand in for them.
+        for (long offset : List.of(0L, 9_900L, 20_000L, 31_900L)) {
+            Seen wanted = world.expected.get(offset);
+            List<TimeIndex.Span> found = new ArrayList<>();
+            ShardPositions positions = world.leader().reader.positions();
+            positions.visitTimeSpans(
+                    world.leader().replica,
+                    UID,
+                    0,
+                    span -> span.maxTimestampMillis() < wanted.timestampMillis() || !found.add(span));
+            assertThat(positions
+                            .skipOlder(world.leader().replica, UID, found.get(0).from(), wanted.timestampMillis())
+                            .join())
+                    .isBetween(offset - 1100, offset);
+        }
+    }
+
+    @Test
+    void anIdleShardIsMeasuredOnce() {
+        world = new TieredWorld(directory, 1, 1 << 20);
+        write(40, 10, 100);
+        world.run(Duration.ofSeconds(3));
+        assertThat(world.maintenanceCalls).isPositive();
+        world.maintenanceCalls = 0;
+
+        world.run(Duration.ofSeconds(3));
+
+        assertThat(world.maintenanceCalls).isZero();
+        write(10, 100, 1020);
+        world.run(Duration.ofSeconds(3));
+        assertThat(world.rows()).as("the old and new blocks fill an object").hasSize(1);
+    }
+
+    @Test
+    void aLeavingShardIsTieredWhenTheDisksFillUp() {
+        start(3);
+        int source = ReplicaRig.GROUP.value();
+        world.learn(BalanceInfo.recordOf(BalanceRecord.newBuilder()
+                .setMove(PartitionMove.newBuilder()
+                        .setId(7)
+                        .setStreamUid(Samples.STREAM_UID)
+                        .setFromGroup(source)
+                        .setToGroup(source + 1)
+                        .setPhase(PartitionMove.Phase.COPYING))));
+        world.commit(GroupCommand.newBuilder()
+                .setMoveShards(MoveShards.newBuilder()
+                        .setMoveId(7)
+                        .setSourceGroup(source)
+                        .setStep(MoveShards.Step.FREEZE)
+                        .setKeepTiering(true)
+                        .addShardUids(UID))
+                .build());
+        world.tierAll();
+        assertThat(world.rows()).isEmpty();
+
+        world.diskFill = 0.84;
+        world.tierAll();
+
+        assertThat(world.offsets().local()).isEqualTo(400);
+        assertAllReadable();
+    }
+}

@@ -1,0 +1,280 @@
+package io.millrace.backup;
+
+import io.millrace.backup.place.BackupDraft;
+import io.millrace.backup.place.BackupPlace;
+import io.millrace.backup.place.KeptFiles;
+import io.millrace.backup.place.StoredFile;
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.terminal.Human;
+import io.millrace.cli.terminal.ProgressDisplay;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.file.FileTree;
+import io.millrace.common.grpc.Channels;
+import io.millrace.common.id.GroupId;
+import io.millrace.common.metadata.GroupInfo;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.NodeInfo;
+import io.millrace.common.metadata.TierInfo;
+import io.millrace.controller.restore.RestoredMetadata;
+import io.millrace.node.replica.NodeStorage;
+import io.millrace.node.replica.OfflineReplica;
+import io.millrace.node.replica.ShardDigest;
+import io.millrace.node.replica.ShardDigestResult;
+import io.millrace.node.store.StoreConfig;
+import io.millrace.objectstore.Place;
+import io.millrace.proto.storage.v1.ObjectRow;
+import io.millrace.proto.storage.v1.ObjectState;
+import io.millrace.raft.checkpoint.CheckpointCopy;
+import io.millrace.raft.checkpoint.CheckpointCopy.Copied;
+import io.millrace.raft.checkpoint.CheckpointCopy.CopiedFile;
+import io.millrace.raft.checkpoint.CheckpointCopy.Earlier;
+import io.millrace.server.Version;
+import io.millrace.server.config.ControllerAddress;
+import io.millrace.server.config.ServerConfig;
+import io.prometheus.client.CollectorRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+/**
+ * Backs up a running cluster (ADR 0028): first the metadata, then each data group, then the metadata again. Each group therefore
+ * contains at least the records that were acknowledged before the first copy of the metadata, and no consumer group's position lies
+ * beyond the last record.
+ */
+public final class BackupJob {
+
+    static final String CUT = "metadata-cut";
+    static final String LATER = "metadata-later";
+
+    private static final DateTimeFormatter NAME =
+            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+
+    private final ServerConfig config;
+    private final LeaderFinder leaders;
+    private final GroupRepair repair;
+    private final Narrator narrator;
+    private final BackupPlace place;
+    private final Instant began;
+    private final Optional<Place> tierToCopy;
+    private final List<ObjectRow> objects = new ArrayList<>();
+
+    public BackupJob(
+            ServerConfig config, Channels channels, BackupPlace place, Optional<Place> tierToCopy, Narrator narrator) {
+        this.config = config;
+        this.tierToCopy = tierToCopy;
+        this.place = place;
+        this.narrator = narrator;
+        leaders = new LeaderFinder(channels, narrator);
+        repair = new GroupRepair(channels, narrator);
+        began = Instant.ofEpochMilli(narrator.environment().time().wallMillis());
+    }
+
+    /** Creates the backup. If that fails, the partial backup is deleted. */
+    public Backup run() throws IOException {
+        Optional<Backup> before = Backup.newestAtHand(place, narrator::say);
+        String folder = NAME.format(began);
+        try (BackupDraft draft = place.begin(folder, before.map(Backup::kept).orElse(KeptFiles.NONE));
+                BackupLease lease = new BackupLease(leaders, controllers(), narrator)) {
+            BackupManifest manifest = copy(draft, before);
+            lease.confirm();
+            Backup.finish(draft, manifest);
+        }
+        return Backup.open(place, folder);
+    }
+
+    private BackupManifest copy(BackupDraft draft, Optional<Backup> before) throws IOException {
+        List<StoredFile> files = new ArrayList<>();
+        Metadata cut = metadata(draft, CUT, files);
+        MetadataImage image = RestoredMetadata.read(cut.bytes(), cut.bytes()).cut();
+        before.ifPresent(backup -> checkCluster(backup, image));
+        narrator.say("metadata: version " + image.version() + ", "
+                + Human.count(image.streams().size(), "stream") + ", "
+                + Human.count(image.openShardCount(), "open shard"));
+        List<BackupManifest.Group> groups = new ArrayList<>();
+        try (NodeStorage storage = storage()) {
+            for (GroupInfo group : image.groups().values()) {
+                groups.add(group(draft, image, group, storage));
+            }
+        }
+        Metadata later = metadata(draft, LATER, files);
+        if (!RestoredMetadata.read(cut.bytes(), later.bytes()).keptMovedRecords()) {
+            throw CommandFailure.refused(
+                    "a partition finished its move to another group while the controllers did not know of this backup, so records could be missing; run the backup again");
+        }
+        TierInfo tier = RestoredMetadata.read(later.bytes(), later.bytes())
+                .cut()
+                .cluster()
+                .tier();
+        return new BackupManifest(
+                BackupManifest.FORMAT,
+                Version.current(),
+                began.toString(),
+                image.cluster().clusterId(),
+                config.cluster().name(),
+                image.cluster().featureLevel(),
+                image.version(),
+                new BackupManifest.Positions(cut.index(), later.index()),
+                files,
+                ShardDigest.FORMAT,
+                groups,
+                tier.exists() ? new TierBackup(narrator).add(draft, tier, began, objects, tierToCopy) : null);
+    }
+
+    /** A restore uses the newest backup of a place, so all backups there must belong to one cluster. */
+    private static void checkCluster(Backup before, MetadataImage image) {
+        String there = before.manifest().clusterId();
+        String here = image.cluster().clusterId();
+        if (!there.equals(here)) {
+            throw CommandFailure.refused(before.place().locate("") + " contains backups of another cluster, "
+                    + before.manifest().clusterName() + " with the ID " + there + "; this cluster's ID is " + here
+                    + " (a restored cluster gets a new ID). Use another directory or prefix");
+        }
+    }
+
+    private NodeStorage storage() {
+        return new NodeStorage(StoreConfig.DEFAULT, narrator.environment(), new CollectorRegistry());
+    }
+
+    /**
+     * A copy of the metadata.
+     *
+     * @param index the last log entry that it includes
+     * @param bytes the snapshot
+     */
+    private record Metadata(long index, byte[] bytes) {}
+
+    private List<String> controllers() {
+        return config.cluster().controllers().stream()
+                .map(ControllerAddress::grpcEndpoint)
+                .toList();
+    }
+
+    private Metadata metadata(BackupDraft draft, String name, List<StoredFile> files) throws IOException {
+        Path dir = draft.gather(name);
+        Copied copied = leaders.copy(GroupId.METADATA, controllers(), dir, Earlier.NONE, bytes -> {});
+        byte[] snapshot = Files.readAllBytes(dir.resolve(copied.files().get(0).name()));
+        List<StoredFile> stored = stored(name, copied);
+        draft.keep(name, stored, bytes -> {});
+        files.addAll(stored);
+        return new Metadata(copied.position().index(), snapshot);
+    }
+
+    private BackupManifest.Group group(BackupDraft draft, MetadataImage image, GroupInfo group, NodeStorage storage)
+            throws IOException {
+        String name = "group-" + group.id().value();
+        Copied copied = gather(draft, image, group, name);
+        List<BackupManifest.Shard> shards;
+        try {
+            shards = digests(group.id(), draft.gather(name), storage);
+        } catch (MillraceException e) {
+            if (e.code() != ErrorCode.CORRUPT) {
+                throw e;
+            }
+            repair.run(
+                    group.id(),
+                    group.replicas().stream()
+                            .flatMap(node -> image.node(node).stream())
+                            .map(NodeInfo::endpoint)
+                            .toList());
+            copied = gather(draft, image, group, name);
+            shards = digests(group.id(), draft.gather(name), storage);
+        }
+        BackupManifest.Group entry = new BackupManifest.Group(
+                group.id().value(),
+                copied.position().index(),
+                group.replicas().stream().map(node -> node.value()).toList(),
+                stored(name, copied),
+                shards);
+        AtomicLong kept = new AtomicLong();
+        long sent;
+        try (ProgressDisplay progress = narrator.bytes(name + " to the destination")) {
+            sent = draft.keep(name, entry.files(), more -> progress.update(kept.addAndGet(more), entry.bytes(), ""));
+        }
+        narrator.say("group " + group.id().value() + ": " + Human.count(shards.size(), "shard") + ", "
+                + Human.bytes(entry.bytes()) + " of which " + Human.bytes(copied.sentBytes())
+                + " were copied and the rest was reused, at log index "
+                + copied.position().index()
+                + (sent > 0 ? "; " + Human.bytes(sent) + " uploaded" : ""));
+        return entry;
+    }
+
+    private Copied gather(BackupDraft draft, MetadataImage image, GroupInfo group, String name) throws IOException {
+        List<String> endpoints = Stream.concat(
+                        group.replicas().stream().flatMap(node -> image.node(node).stream()),
+                        image.nodes().values().stream())
+                .map(NodeInfo::endpoint)
+                .distinct()
+                .toList();
+        try (ProgressDisplay display = narrator.bytes(name)) {
+            return leaders.copy(
+                    group.id(), endpoints, draft.gather(name), draft.earlier(name), new Gathering(draft, display));
+        }
+    }
+
+    /** Tracks the progress of copying one group to this machine. */
+    private static final class Gathering implements CheckpointCopy.Progress {
+
+        private final BackupDraft draft;
+        private final ProgressDisplay display;
+        private long bytes;
+
+        Gathering(BackupDraft draft, ProgressDisplay display) {
+            this.draft = draft;
+            this.display = display;
+        }
+
+        @Override
+        public void begins(long all) throws IOException {
+            draft.checkRoom(all);
+        }
+
+        @Override
+        public void copied(long more) {
+            bytes += more;
+            display.update(bytes, 0, Human.bytes(bytes));
+        }
+    }
+
+    private static List<StoredFile> stored(String prefix, Copied copied) {
+        return copied.files().stream()
+                .map((CopiedFile file) -> new StoredFile(prefix + "/" + file.name(), file.bytes(), file.sha256()))
+                .toList();
+    }
+
+    /** Hashes the shards and collects the rows of stored objects. It uses a second set of the files, because opening a store modifies some of them. */
+    private List<BackupManifest.Shard> digests(GroupId group, Path copied, NodeStorage storage) throws IOException {
+        Path scratch = copied.resolveSibling("hashing");
+        try {
+            OfflineReplica replica = new OfflineReplica(group, scratch, storage);
+            replica.adopt(copied);
+            List<BackupManifest.Shard> shards =
+                    replica.digests().stream().map(BackupJob::shard).toList();
+            replica.visitObjects(row -> {
+                if (row.getState() == ObjectState.OBJECT_STATE_STORED) {
+                    objects.add(row);
+                }
+            });
+            return shards;
+        } finally {
+            FileTree.delete(scratch);
+        }
+    }
+
+    static BackupManifest.Shard shard(ShardDigestResult digest) {
+        return new BackupManifest.Shard(
+                digest.view().uid(),
+                digest.view().offsets().first(),
+                digest.view().offsets().end(),
+                HexFormat.of().formatHex(digest.sha256()));
+    }
+}

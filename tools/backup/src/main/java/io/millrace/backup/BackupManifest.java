@@ -1,0 +1,109 @@
+package io.millrace.backup;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.millrace.backup.place.StoredFile;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is in a backup; written last, so a backup without it is none. As JSON in the file {@value #FILE}, whose own hash is in
+ * {@value #HASH_FILE} in the form of {@code sha256sum}.
+ *
+ * @param format version of the layout; grows when an older program could no longer restore it
+ * @param program version of the program that made it
+ * @param created when it began, ISO 8601 in UTC: everything acknowledged before is in it
+ * @param clusterId id of the cluster
+ * @param clusterName name of the cluster as configured
+ * @param featureLevel level of the cluster's decision rules
+ * @param metadataVersion version of the metadata
+ * @param metadata log entries with which the two copies of the metadata end
+ * @param files files of the metadata
+ * @param digestFormat what is hashed of a shard; hashes are compared only when it is the same
+ * @param groups replica groups
+ * @param tier the tiered records that the groups refer to; null if the cluster has never had a tier
+ */
+@JsonIgnoreProperties(ignoreUnknown = true) // a later version may say more
+public record BackupManifest(
+        int format,
+        String program,
+        String created,
+        String clusterId,
+        String clusterName,
+        int featureLevel,
+        long metadataVersion,
+        Positions metadata,
+        List<StoredFile> files,
+        int digestFormat,
+        List<Group> groups,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Tier tier) {
+
+    static final int FORMAT = 1;
+    static final String FILE = "manifest.json";
+    static final String HASH_FILE = "manifest.json.sha256";
+
+    public BackupManifest {
+        files = List.copyOf(files);
+        groups = List.copyOf(groups);
+    }
+
+    /**
+     * Where the metadata were taken.
+     *
+     * @param cut log index before any data was copied
+     * @param later log index after all data was copied
+     */
+    public record Positions(long cut, long later) {}
+
+    /**
+     * A replica group, as its leader had it at one log entry.
+     *
+     * @param group number
+     * @param index index of the log entry
+     * @param replicas nodes that held it
+     * @param files its files
+     * @param shards its shards
+     */
+    public record Group(int group, long index, List<String> replicas, List<StoredFile> files, List<Shard> shards) {
+        public Group {
+            replicas = List.copyOf(replicas);
+            files = List.copyOf(files);
+            shards = List.copyOf(shards);
+        }
+
+        long bytes() {
+            return files.stream().mapToLong(StoredFile::bytes).sum();
+        }
+    }
+
+    /**
+     * A shard.
+     *
+     * @param uid unique number
+     * @param firstOffset first kept record
+     * @param nextOffset behind the last record
+     * @param sha256 hash of its state and of all its records, in hex
+     */
+    public record Shard(long uid, long firstOffset, long nextOffset, String sha256) {}
+
+    /**
+     * The objects that hold the older records.
+     *
+     * @param place the setting {@code tier.place}
+     * @param marker the key of the object that identifies the place
+     * @param keptUntil the time until which the cluster keeps the objects unless keys are erased, ISO 8601 in UTC
+     * @param rows the file that lists the objects
+     * @param copied whether the backup has copies of the objects
+     * @param copies those copies
+     */
+    public record Tier(
+            String place, String marker, String keptUntil, StoredFile rows, boolean copied, List<StoredFile> copies) {
+        public Tier {
+            copies = List.copyOf(copies);
+        }
+    }
+
+    public long bytes() {
+        return groups.stream().mapToLong(Group::bytes).sum();
+    }
+}

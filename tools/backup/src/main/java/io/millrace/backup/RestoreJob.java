@@ -1,0 +1,363 @@
+package io.millrace.backup;
+
+import io.millrace.backup.place.StoredFile;
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.terminal.Human;
+import io.millrace.cli.terminal.ProgressDisplay;
+import io.millrace.common.auth.SealingKeys;
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.file.DurableFiles;
+import io.millrace.common.file.FileTree;
+import io.millrace.common.hash.MessageDigests;
+import io.millrace.common.id.GroupId;
+import io.millrace.common.id.NodeId;
+import io.millrace.common.metadata.AccessKeyInfo;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.Partitions;
+import io.millrace.common.metadata.RestoreInfo;
+import io.millrace.common.metadata.ShardInfo;
+import io.millrace.common.metadata.StreamInfo;
+import io.millrace.common.queue.Queues;
+import io.millrace.controller.MetadataStateMachine;
+import io.millrace.controller.restore.RestoredMetadata;
+import io.millrace.node.queue.leader.QueueDefinition;
+import io.millrace.node.replica.DecidedTransactions;
+import io.millrace.node.replica.NodeStorage;
+import io.millrace.node.replica.OfflineReplica;
+import io.millrace.node.replica.PendingGaps;
+import io.millrace.node.replica.ShardCorrections;
+import io.millrace.node.replica.ShardDigest;
+import io.millrace.node.replica.ShardView;
+import io.millrace.node.store.StoreConfig;
+import io.millrace.proto.storage.v1.TransactionOutcome;
+import io.millrace.proto.storage.v1.TransactionPhase;
+import io.millrace.raft.RestoredGroups;
+import io.millrace.server.config.Role;
+import io.millrace.server.config.ServerConfig;
+import io.millrace.server.data.DataDirectory;
+import io.prometheus.client.CollectorRegistry;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Fills the empty data directory of one server from a backup, before the server first starts (ADR 0028). It restores the replicas that
+ * the server will hold and, on a controller, the metadata. It verifies each file while copying it, and the hash of each shard
+ * afterwards.
+ */
+public final class RestoreJob {
+
+    private static final String METADATA = "metadata";
+    private static final String GROUPS = "groups";
+    private static final String RAFT = "raft";
+    private static final int CLUSTER_ID_BYTES = 8;
+
+    private final ServerConfig config;
+    private final Backup backup;
+    private final Narrator narrator;
+    private final RestoredMetadata metadata;
+    private final NodeNames names;
+    private final NodeId self;
+
+    public RestoreJob(ServerConfig config, Backup backup, TreeMap<String, String> nodeMap, Narrator narrator)
+            throws IOException {
+        this.config = config;
+        this.backup = backup;
+        this.narrator = narrator;
+        self = config.node().id();
+        metadata = metadata();
+        names = NodeNames.of(nodeMap, holders());
+    }
+
+    private RestoredMetadata metadata() throws IOException {
+        byte[] cut = backup.bytes(metadataFile(BackupJob.CUT));
+        byte[] later = backup.bytes(metadataFile(BackupJob.LATER));
+        try {
+            return RestoredMetadata.read(cut, later);
+        } catch (IllegalArgumentException e) {
+            throw CommandFailure.refused(backup.location() + ": " + e.getMessage());
+        }
+    }
+
+    private StoredFile metadataFile(String directory) {
+        return backup.manifest().files().stream()
+                .filter(file -> file.name().startsWith(directory + "/"))
+                .findFirst()
+                .orElseThrow(() -> CommandFailure.refused(
+                        "the backup is corrupt: no file of " + directory + " in " + backup.manifestLocation()));
+    }
+
+    private Set<NodeId> holders() {
+        return metadata.groups().values().stream()
+                .flatMap(group -> group.replicas().stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Runs the restore. If that fails, the directory is emptied again. */
+    public void run() throws IOException {
+        RestoredMetadata.Restored restored = metadata.as(
+                provisionalId(),
+                names.renamed(),
+                Instant.parse(backup.manifest().created()).toEpochMilli(),
+                shardEnds(metadata.cut()));
+        List<BackupManifest.Group> mine = mine(restored);
+        check(mine);
+        BackupManifest.Tier tier = backup.manifest().tier();
+        if (tier != null && config.has(Role.NODE)) {
+            new TierBackup(narrator).restore(backup, tier, config);
+        }
+        Path dir = config.data().dir();
+        try (DataDirectory directory = DataDirectory.open(dir, self)) {
+            directory.restoreBegins();
+            boolean complete = false;
+            try (NodeStorage storage =
+                    new NodeStorage(StoreConfig.DEFAULT, narrator.environment(), new CollectorRegistry())) {
+                RestoredGroups begin = new RestoredGroups(dir.resolve(RAFT));
+                for (BackupManifest.Group group : mine) {
+                    restore(group, restored, storage);
+                    begin.add(new GroupId(group.group()), group.index());
+                }
+                if (config.has(Role.CONTROLLER)) {
+                    Files.createDirectories(dir.resolve(METADATA));
+                    DurableFiles.write(dir.resolve(METADATA).resolve(MetadataStateMachine.FILE), restored.file());
+                    begin.add(GroupId.METADATA, backup.manifest().metadata().cut());
+                }
+                DurableFiles.syncNames(dir);
+                directory.joined(provisionalId(), self);
+                complete = true;
+            } finally {
+                if (!complete) {
+                    FileTree.delete(dir.resolve(GROUPS));
+                    FileTree.delete(dir.resolve(METADATA));
+                    FileTree.delete(dir.resolve(RAFT));
+                }
+                directory.restoreEnds();
+            }
+        }
+        narrator.result("restored " + Human.count(mine.size(), "replica")
+                + (config.has(Role.CONTROLLER) ? " and the metadata" : "") + " to " + dir + " for node " + self
+                + "; start it when all servers are restored");
+        if (backup.manifest().featureLevel() < FeatureLevels.KNOWN) {
+            narrator.result("The backup has feature level " + backup.manifest().featureLevel()
+                    + ", and the restored cluster has level " + FeatureLevels.KNOWN
+                    + ". To run an earlier version, restore the backup with that version instead.");
+        }
+        tellOfClosedKeys(restored.image());
+    }
+
+    /** Everything else works without these keys, so they are no reason to reject the restore. */
+    private void tellOfClosedKeys(MetadataImage image) {
+        SealingKeys sealing = config.sealing();
+        List<String> closed = image.accessKeys().values().stream()
+                .filter(key -> sealing.open(key.id(), key.secret()).isEmpty())
+                .map(AccessKeyInfo::id)
+                .toList();
+        if (!closed.isEmpty()) {
+            narrator.result(
+                    "this server cannot decrypt " + Human.count(closed.size(), "access key") + " of the backup: "
+                            + String.join(", ", closed)
+                            + ". Calls signed with them will be rejected. Add the original cluster's"
+                            + " security.sealing-keys or cluster.secret to security.sealing-keys on all servers, or"
+                            + " create new access keys");
+        }
+    }
+
+    /** Returns an ID that is the same on all servers that restore this backup with these names. */
+    private String provisionalId() {
+        MessageDigest sha = MessageDigests.sha256();
+        sha.update(backup.manifestHash().getBytes(StandardCharsets.UTF_8));
+        sha.update(new TreeMap<>(names.renamed()).toString().getBytes(StandardCharsets.UTF_8));
+        return RestoreInfo.PROVISIONAL_PREFIX + HexFormat.of().formatHex(sha.digest(), 0, CLUSTER_ID_BYTES);
+    }
+
+    private List<BackupManifest.Group> mine(RestoredMetadata.Restored restored) {
+        return backup.manifest().groups().stream()
+                .filter(group -> restored.image()
+                        .group(new GroupId(group.group()))
+                        .filter(info -> info.replicas().contains(self))
+                        .isPresent())
+                .toList();
+    }
+
+    private void check(List<BackupManifest.Group> mine) throws IOException {
+        if (backup.manifest().featureLevel() > FeatureLevels.KNOWN) {
+            throw CommandFailure.refused("the backup is of a cluster at feature level "
+                    + backup.manifest().featureLevel() + ", but this version supports at most level "
+                    + FeatureLevels.KNOWN
+                    + "; restore it with a newer version");
+        }
+        Set<NodeId> places = holders().stream().map(names::after).collect(Collectors.toCollection(TreeSet::new));
+        if (!places.contains(self) && config.has(Role.NODE)) {
+            throw CommandFailure.refused("the backup has no replicas for node " + self + ", only for " + places
+                    + "; specify which node it replaces with --node-map OLD=" + self
+                    + " on all servers, or start it empty once the others are running");
+        }
+        if (!mine.isEmpty() && !config.has(Role.NODE)) {
+            throw CommandFailure.refused("node " + self + " must hold " + Human.count(mine.size(), "replica")
+                    + ", but its roles are " + config.roles() + "; add the node role");
+        }
+        checkEmpty();
+        checkSpace(mine.stream().mapToLong(BackupManifest.Group::bytes).sum());
+    }
+
+    private void checkEmpty() throws IOException {
+        Path dir = config.data().dir();
+        if (!Files.isDirectory(dir)) {
+            return;
+        }
+        try (Stream<Path> entries = Files.list(dir)) {
+            List<String> found = entries.map(entry -> String.valueOf(entry.getFileName()))
+                    .filter(name -> !name.equals("lost+found") && !name.equals("millrace.lock"))
+                    .sorted()
+                    .toList();
+            if (!found.isEmpty()) {
+                throw CommandFailure.refused(
+                        "data.dir " + dir + " is not empty: " + found + "; restore into an empty directory");
+            }
+        }
+    }
+
+    private void checkSpace(long bytes) throws IOException {
+        long free = freeBytes(config.data().dir().toAbsolutePath());
+        if (free < bytes) {
+            throw CommandFailure.refused("data.dir " + config.data().dir() + " has " + Human.bytes(free) + " free, but "
+                    + Human.bytes(bytes) + " are needed");
+        }
+    }
+
+    /** Returns the free space of the directory, or of the place where it will be created. */
+    private static long freeBytes(Path directory) throws IOException {
+        for (Path at = directory; at != null; at = at.getParent()) {
+            if (Files.exists(at)) {
+                return Files.getFileStore(at).getUsableSpace();
+            }
+        }
+        return 0;
+    }
+
+    private void restore(BackupManifest.Group group, RestoredMetadata.Restored restored, NodeStorage storage)
+            throws IOException {
+        GroupId id = new GroupId(group.group());
+        Path dir = config.data().dir().resolve(GROUPS).resolve("group-" + id.value());
+        OfflineReplica replica = new OfflineReplica(id, dir, storage);
+        copy(group, replica.files());
+        compare(group, replica);
+        replica.settleMoves(restored.image());
+        ShardCorrections corrections = ShardCorrections.between(restored.image(), id, replica.shards());
+        replica.correct(corrections);
+        replica.settleTransactions(decidedTransactions());
+        replica.cutQueues(shardEnds(restored.image()));
+        gaps(restored.image(), id, replica.shards()).writeTo(dir);
+        narrator.say("group " + id.value() + ": " + Human.count(group.shards().size(), "shard") + ", "
+                + Human.bytes(group.bytes()) + ", hashes verified" + words(corrections));
+    }
+
+    private DecidedTransactions decidedTransactions() {
+        Set<Long> undecided = new HashSet<>();
+        Set<Long> committing = new HashSet<>();
+        metadata.transactions().unfinished().forEach((number, state) -> {
+            boolean commits = state.getPhase() == TransactionPhase.TRANSACTION_ENDING
+                    && state.getOutcome() == TransactionOutcome.TRANSACTION_COMMITTED;
+            (commits ? committing : undecided).add(number);
+        });
+        return new DecidedTransactions(metadata.transactions().nextNumber(), undecided, committing);
+    }
+
+    /** Every open shard gets a gap, and so does the last shard of an idle Kafka partition, which a new shard may continue. */
+    private static PendingGaps gaps(MetadataImage image, GroupId group, List<ShardView> shards) {
+        Set<Long> idle = new HashSet<>();
+        for (StreamInfo stream : image.streams().values()) {
+            Partitions.all(stream).stream()
+                    .filter(partition ->
+                            partition.isIdle() && !partition.links().isEmpty())
+                    .map(partition -> partition.links().get(partition.links().size() - 1))
+                    .flatMap(last -> stream.shard(last.shard()).stream())
+                    .forEach(shard -> idle.add(shard.uid()));
+        }
+        List<Long> queues = new ArrayList<>();
+        Queues.all(image.definitions())
+                .forEach(definition -> image.stream(definition.getStreamName())
+                        .filter(stream -> !stream.shards().isEmpty())
+                        .map(stream -> new QueueDefinition(
+                                definition.getName(),
+                                QueueDefinition.uidOf(definition.getId()),
+                                Queues.spec(definition),
+                                definition.getOwnsStream(),
+                                stream))
+                        .filter(queue -> queue.group().equals(group))
+                        .ifPresent(queue -> queues.add(queue.uid())));
+        return new PendingGaps(
+                shards.stream()
+                        .filter(shard -> !shard.move().isLeaving())
+                        .filter(shard -> !shard.sealed() || idle.contains(shard.uid()))
+                        .collect(Collectors.toMap(
+                                ShardView::uid, view -> view.offsets().end())),
+                queues);
+    }
+
+    /** Returns where the shards of the restored cluster end. Shards that were made during the backup are left out. */
+    private Map<Long, Long> shardEnds(MetadataImage image) {
+        Map<Long, GroupId> owners = image.streams().values().stream()
+                .flatMap(stream -> stream.allShards().stream())
+                .collect(Collectors.toMap(ShardInfo::uid, ShardInfo::group));
+        return backup.manifest().groups().stream()
+                .flatMap(group -> group.shards().stream()
+                        .filter(shard -> new GroupId(group.group()).equals(owners.get(shard.uid()))))
+                .collect(Collectors.toMap(BackupManifest.Shard::uid, BackupManifest.Shard::nextOffset));
+    }
+
+    private static String words(ShardCorrections corrections) {
+        return corrections.isEmpty()
+                ? ""
+                : "; because of changes during the backup, "
+                        + Human.count(corrections.drop().size(), "new shard")
+                        + " omitted, " + corrections.reopen().size() + " reopened, "
+                        + corrections.missing().size() + " created empty";
+    }
+
+    private void copy(BackupManifest.Group group, Path to) throws IOException {
+        String prefix = "group-" + group.group() + "/";
+        AtomicLong done = new AtomicLong();
+        try (ProgressDisplay progress = narrator.bytes("group " + group.group())) {
+            for (StoredFile file : group.files()) {
+                Path target = to.resolve(file.name().substring(prefix.length())).normalize();
+                if (!file.name().startsWith(prefix) || !target.startsWith(to)) {
+                    throw CommandFailure.refused("the backup is corrupt: '" + file.name() + "' in "
+                            + backup.manifestLocation() + " is not a valid file name");
+                }
+                Files.createDirectories(target.resolveSibling("."));
+                DurableFiles.write(target, out -> backup.copy(file, out));
+                progress.update(done.addAndGet(file.bytes()), group.bytes(), "");
+            }
+        }
+    }
+
+    /** Verifies that the restored records equal those that were backed up. */
+    private void compare(BackupManifest.Group group, OfflineReplica replica) {
+        List<BackupManifest.Shard> found =
+                replica.digests().stream().map(BackupJob::shard).toList();
+        boolean comparable = backup.manifest().digestFormat() == ShardDigest.FORMAT;
+        if (comparable && !found.equals(group.shards())) {
+            String different = group.shards().stream()
+                    .filter(shard -> !found.contains(shard))
+                    .map(shard -> String.valueOf(shard.uid()))
+                    .collect(Collectors.joining(", "));
+            throw CommandFailure.refused("group " + group.group() + ": shards " + different
+                    + " do not have the hashes that they had when the backup was made");
+        }
+    }
+}

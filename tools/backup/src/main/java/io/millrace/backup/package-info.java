@@ -1,0 +1,5 @@
+/** Takes, verifies and restores backups. */
+@NullMarked
+package io.millrace.backup;
+
+import org.jspecify.annotations.NullMarked;

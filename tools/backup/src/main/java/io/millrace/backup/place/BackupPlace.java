@@ -1,0 +1,140 @@
+package io.millrace.backup.place;
+
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.objectstore.Content;
+import io.millrace.objectstore.ObjectStore;
+import io.millrace.objectstore.ObjectStoreException;
+import io.millrace.objectstore.Problem;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * A location that holds backups, each in its own folder, or one such folder. Names are relative to it and separated by '/'. Failures that a
+ * user can fix, such as a missing bucket or denied access, are thrown as a {@link CommandFailure} that says how. Not thread-safe.
+ */
+public abstract class BackupPlace implements AutoCloseable {
+
+    private final ObjectStore store;
+    private final String prefix;
+
+    /** @param prefix the prefix of all keys: empty, or ending in a slash */
+    protected BackupPlace(ObjectStore store, String prefix) {
+        this.store = store;
+        this.prefix = prefix;
+    }
+
+    /** Returns the path or URL of a file or folder, or of the place itself if the name is empty. */
+    public abstract String locate(String name);
+
+    /**
+     * Starts a backup.
+     *
+     * @param folder its name
+     * @param before the files of the previous backup, which may be reused
+     * @throws CommandFailure if the folder exists
+     */
+    public abstract BackupDraft begin(String folder, KeptFiles before) throws IOException;
+
+    /** Returns the sorted names of the folders directly in this place. Not all of them need to be backups. */
+    public List<String> folders() throws IOException {
+        return translate(() -> store.folders(prefix));
+    }
+
+    /** Opens a file, or returns empty if it does not exist. The caller closes the stream. */
+    public Optional<InputStream> read(String file) throws IOException {
+        return translate(() -> store.read(prefix + file)).map(TranslatingStream::new);
+    }
+
+    /**
+     * Returns whether a file must be restored from an archive before it can be read. This reads one byte, because the storage class does not
+     * show whether an object has been restored.
+     */
+    public boolean isArchived(String file) throws IOException {
+        try {
+            store.read(prefix + file, 0, 1)
+                    .orElseGet(InputStream::nullInputStream)
+                    .close();
+            return false;
+        } catch (ObjectStoreException e) {
+            if (e.problem() == Problem.ARCHIVED) {
+                return true;
+            }
+            throw failure(e);
+        }
+    }
+
+    /** Lists all files whose names have a prefix, with their sizes. */
+    Map<String, Long> files(String beginning) {
+        return translate(() -> store.entries(prefix + beginning, "", ObjectStore.UNLIMITED)).stream()
+                .collect(Collectors.toMap(entry -> entry.key().substring(prefix.length()), ObjectStore.Entry::size));
+    }
+
+    void write(String file, Content contents) {
+        run(() -> store.write(prefix + file, contents, ObjectStore.Traits.NONE));
+    }
+
+    /** Copies a file within the store, and returns false if the source is missing or archived. */
+    boolean copy(String source, String file) {
+        return translate(() -> store.copy(prefix + source, prefix + file));
+    }
+
+    void delete(String file) {
+        run(() -> store.delete(prefix + file));
+    }
+
+    /** Closes the connections. */
+    @Override
+    public abstract void close();
+
+    /** Makes a call to a store and translates its failure. */
+    static <T> T translate(Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (ObjectStoreException e) {
+            throw failure(e);
+        }
+    }
+
+    private static void run(Runnable call) {
+        translate(() -> {
+            call.run();
+            return true;
+        });
+    }
+
+    private static CommandFailure failure(ObjectStoreException e) {
+        return CommandFailure.refused(String.valueOf(e.getMessage()), e);
+    }
+
+    /** Translates the failure to resume a download. */
+    private static final class TranslatingStream extends FilterInputStream {
+
+        TranslatingStream(InputStream in) {
+            super(in);
+        }
+
+        @Override
+        public int read() throws IOException {
+            try {
+                return in.read();
+            } catch (ObjectStoreException e) {
+                throw failure(e);
+            }
+        }
+
+        @Override
+        public int read(byte[] buffer, int offset, int length) throws IOException {
+            try {
+                return in.read(buffer, offset, length);
+            } catch (ObjectStoreException e) {
+                throw failure(e);
+            }
+        }
+    }
+}

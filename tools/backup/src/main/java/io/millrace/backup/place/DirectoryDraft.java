@@ -1,0 +1,97 @@
+package io.millrace.backup.place;
+
+import io.millrace.common.file.DurableFiles;
+import io.millrace.common.file.FileTree;
+import io.millrace.objectstore.Content;
+import io.millrace.raft.checkpoint.CheckpointCopy.Earlier;
+import io.millrace.raft.checkpoint.CheckpointCopy.KnownFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+
+/** A {@link BackupDraft} in a directory. Files are gathered in place, and those of the previous backup are hard-linked. */
+final class DirectoryDraft implements BackupDraft {
+
+    private final BackupPlace place;
+    private final Path partial;
+    private final Path finished;
+    private final Map<String, KnownFile> known = new HashMap<>();
+    private boolean complete;
+
+    private DirectoryDraft(BackupPlace place, Path partial, Path finished) {
+        this.place = place;
+        this.partial = partial;
+        this.finished = finished;
+    }
+
+    /** Makes the directory, which is for its owner only: it will hold the cluster's secrets. */
+    static DirectoryDraft create(BackupPlace place, Path partial, Path finished, Path former, KeptFiles before)
+            throws IOException {
+        try {
+            Files.createDirectory(
+                    partial, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        } catch (UnsupportedOperationException otherFileSystem) {
+            Files.createDirectory(partial);
+        }
+        DirectoryDraft draft = new DirectoryDraft(place, partial, finished);
+        before.files()
+                .forEach(file -> draft.known.put(
+                        key(file.name(), file.bytes()), new KnownFile(former.resolve(file.name()), file.sha256())));
+        return draft;
+    }
+
+    private static String key(String name, long bytes) {
+        return name + " " + bytes;
+    }
+
+    /** Most of the files may be linked from the backup before, so how much room they take is not known. */
+    @Override
+    public void checkRoom(long bytes) {
+        // Nothing can be said.
+    }
+
+    @Override
+    public Path gather(String part) {
+        return partial.resolve(part);
+    }
+
+    @Override
+    public Earlier earlier(String part) {
+        return (name, size) -> Optional.ofNullable(known.get(key(part + "/" + name, size)));
+    }
+
+    /** Who gathers syncs the files and their names; only the part's own name is left. */
+    @Override
+    public long keep(String part, List<StoredFile> files, LongConsumer onBytes) throws IOException {
+        DurableFiles.sync(partial);
+        files.forEach(file -> onBytes.accept(file.bytes()));
+        return 0;
+    }
+
+    @Override
+    public void write(String file, byte[] bytes) {
+        place.write(partial.getFileName() + "/" + file, Content.of(bytes));
+    }
+
+    @Override
+    public void finish(String file, byte[] bytes) throws IOException {
+        write(file, bytes);
+        Files.move(partial, finished, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.sync(finished.resolveSibling("."));
+        complete = true;
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (!complete) {
+            FileTree.delete(partial);
+        }
+    }
+}

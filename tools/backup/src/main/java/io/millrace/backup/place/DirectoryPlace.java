@@ -1,0 +1,51 @@
+package io.millrace.backup.place;
+
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.objectstore.DirectoryObjectStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** A {@link BackupPlace} in a directory. The folder of an unfinished backup has the suffix {@value #PARTIAL}. */
+final class DirectoryPlace extends BackupPlace {
+
+    private static final String PARTIAL = ".partial";
+
+    private final Path root;
+
+    DirectoryPlace(Path root) {
+        // Each draft has a directory of its own, so writers need no distinct ids.
+        super(new DirectoryObjectStore(root.toAbsolutePath().normalize(), "", () -> 0, problem -> ""), "");
+        this.root = root.toAbsolutePath().normalize();
+    }
+
+    @Override
+    public String locate(String name) {
+        return root.resolve(name).toString();
+    }
+
+    @Override
+    public List<String> folders() throws IOException {
+        if (!Files.isDirectory(root)) {
+            return List.of();
+        }
+        return super.folders().stream().filter(name -> !name.endsWith(PARTIAL)).toList();
+    }
+
+    @Override
+    public BackupDraft begin(String folder, KeptFiles before) throws IOException {
+        Path finished = root.resolve(folder);
+        if (Files.exists(finished)) {
+            throw CommandFailure.refused(finished + " already exists; try again in a second");
+        }
+        Files.createDirectories(root);
+        return DirectoryDraft.create(
+                this, root.resolve(folder + PARTIAL), finished, root.resolve(before.folder()), before);
+    }
+
+    @Override
+    public void close() {
+        // Nothing is open.
+    }
+}
