@@ -232,6 +232,9 @@ tests:
         alertname: MillraceCompactionStalled
         exp_alerts: []
       - eval_time: 60m
+        alertname: MillraceRetentionStalled
+        exp_alerts: []
+      - eval_time: 60m
         alertname: MillraceCompactedTopicGrows
         exp_alerts: []
       - eval_time: 20m
@@ -579,6 +582,21 @@ tests:
             exp_annotations:
               summary: "the cleaner keeps failing on 2 partitions of prices"
               runbook: docs/alerts.md#millracecompactionstalled
+  - name: MillraceRetentionStalled
+    interval: 1m
+    input_series:
+      - series: 'millrace_job_stalls{kind="retention",instance="a"}'
+        values: '1x30'
+      - series: 'millrace_job_stalls{kind="cleaner",instance="b"}'
+        values: '1x30'
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: MillraceRetentionStalled
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: a}
+            exp_annotations:
+              summary: "a keeps failing to delete expired records"
+              runbook: docs/alerts.md#millraceretentionstalled
   - name: MillraceServerRestarts
     interval: 15s
     input_series:

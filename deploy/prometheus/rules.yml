@@ -123,6 +123,13 @@ groups:
         annotations:
           summary: "the cleaner keeps failing on {{ $value }} partitions of {{ $labels.stream }}"
           runbook: docs/alerts.md#millracecompactionstalled
+      - alert: MillraceRetentionStalled
+        expr: sum by (instance) (millrace_job_stalls{kind=~"retention|holds"}) > 0
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} keeps failing to delete expired records"
+          runbook: docs/alerts.md#millraceretentionstalled
       - alert: MillraceServerRestarts
         expr: changes(process_start_time_seconds{job="millrace"}[30m]) > 2
         labels: {severity: page}

@@ -176,6 +176,8 @@ restore:
   envSecret: ""
   # New node IDs by old ID, for a backup that was made elsewhere, for example {n1: millrace-0, n2: millrace-1, n3: millrace-2}.
   nodeMap: {}
+  # Restores although objects of the backup are missing from the tier. Their records are lost unless the objects are put back.
+  acceptMissingRecords: false
 
 # Sends the logs of all containers to a stream. It runs in the namespace NAMESPACE-agent, which the chart creates.
 agent:

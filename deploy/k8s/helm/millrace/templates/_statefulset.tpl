@@ -104,6 +104,9 @@ spec:
             - restore
           args:
             - {{ printf "--from=%s" (include "millrace.place" .Values.restore.from) | quote }}
+            {{- if .Values.restore.acceptMissingRecords }}
+            - --accept-missing-records
+            {{- end }}
             {{- range $old, $new := .Values.restore.nodeMap }}
             - {{ printf "--node-map=%s=%s" $old $new | quote }}
             {{- end }}

@@ -54,7 +54,7 @@
 {{- $section := splitList "." $key | first }}
 {{- $options := get $v $section }}
 {{- if not $place }}
-{{- if or $options.existingClaim $options.envSecret $options.nodeMap }}
+{{- if or $options.existingClaim $options.envSecret $options.nodeMap $options.acceptMissingRecords }}
 {{- fail (printf "the values in '%s' have no effect without %s" $section $key) }}
 {{- end }}
 {{- else if eq (hasPrefix "s3://" $place) (not (empty $options.existingClaim)) }}

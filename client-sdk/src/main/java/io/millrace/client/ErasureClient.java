@@ -32,8 +32,9 @@ public interface ErasureClient {
 
     /**
      * Erases the records that keys had when the call began, and returns when their bytes have left the disks of all replicas.
-     * It waits for as long as a replica is unavailable. If it fails or is interrupted, call it again. It does not reach
-     * backups, or the copies that readers and deliveries have made.
+     * It waits for replicas that are unavailable, for backups and for open transactions. If it fails or is interrupted, call it again.
+     * It fails with RESOURCE_IN_USE, and names the places, if the keys may remain in the tier or in a stream that a rejoin has saved.
+     * It does not reach the files of backups, or the copies that readers and deliveries have made.
      *
      * @param stream the name of the stream
      * @param keys 1 to 10,000 Kafka keys, or partition keys in UTF-8

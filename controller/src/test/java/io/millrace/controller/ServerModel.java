@@ -69,6 +69,7 @@ final class ServerModel {
                 MissingKeys.NONE,
                 8,
                 Map.of(),
+                List.of(),
                 Optional.empty());
     }
 

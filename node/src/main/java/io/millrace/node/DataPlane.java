@@ -25,12 +25,17 @@ import io.millrace.node.cluster.TransactionCoordinator;
 import io.millrace.node.encryption.DataKeys;
 import io.millrace.node.encryption.EncryptionMetrics;
 import io.millrace.node.iterator.IteratorTokens;
+import io.millrace.node.job.JobKind;
+import io.millrace.node.job.JobRunner;
 import io.millrace.node.job.audit.AuditApi;
 import io.millrace.node.job.audit.Auditor;
 import io.millrace.node.job.audit.Scrubber;
 import io.millrace.node.job.clean.Cleaner;
 import io.millrace.node.job.erase.ErasureApi;
+import io.millrace.node.job.erase.ErasureSteps;
+import io.millrace.node.job.erase.GroupPurger;
 import io.millrace.node.job.erase.PurgeApi;
+import io.millrace.node.job.hold.HoldExpiry;
 import io.millrace.node.job.move.MoveApi;
 import io.millrace.node.job.move.MoveSteps;
 import io.millrace.node.job.retention.OldTransactions;
@@ -87,17 +92,17 @@ public final class DataPlane implements AutoCloseable {
     private final QueueApi queueApi;
     private final PartitionApi partitions;
     private final SubscriptionEngine subscriptions;
-    private final Timer retentionTimer;
+    private final JobRunner jobs;
     private final Timer transactionTimer;
     private final Tier tier;
-    private final Timer tierTimer;
+
     private final DataKeys keys;
     private final Timer keyTimer;
     private final Coalesced keyRefreshes;
     private final Auditor auditor;
     private final Scrubber scrubber;
     private final Cleaner cleaner;
-    private final PacedLoop cleaning;
+
     private final PurgeApi purges;
     private final MoveApi moves;
     private final ErasureApi erasures;
@@ -157,6 +162,8 @@ public final class DataPlane implements AutoCloseable {
                 settings.linger(),
                 threads.responses(),
                 threads.retries());
+        jobs = new JobRunner(env).register(registry);
+        TierThreads tierThreads = TierThreads.start();
         tier = new Tier(
                 place,
                 new Tier.Node(
@@ -169,7 +176,8 @@ public final class DataPlane implements AutoCloseable {
                                 .map(endpoint -> peers.verifyObject(endpoint, request))
                                 .orElseGet(() -> CompletableFuture.failedFuture(
                                         new MillraceException(ErrorCode.UNAVAILABLE, "It has no known address.")))),
-                TierThreads.start(),
+                tierThreads,
+                jobs,
                 registry);
         ShardReader reader = new ShardReader(context, keys, tier.blocks(), threads.repairs());
         ShardEnd ends = new ShardEnd(context.catalog(), env.time());
@@ -208,9 +216,8 @@ public final class DataPlane implements AutoCloseable {
         auditor = new Auditor(env, view, peers, settings.audits(), threads.audit(), threads.auditRequests(), registry);
         scrubber = new Scrubber(env.timers(), view, peers, threads.audit());
         ShardRewriter rewriter = new ShardRewriter(keys);
-        cleaner = new Cleaner(env, view, freshness, rewriter, settings.cleaner(), auditor::isComparing, registry);
-        cleaning = new PacedLoop(env.timers(), threads.cleaner(), cleaner::step);
-        cleaning.start(settings.cleaner().get().interval());
+        cleaner = new Cleaner(env, view, freshness, rewriter, settings.cleaner(), auditor::isComparing, jobs, registry);
+        jobs.repeat(JobKind.CLEANER, threads.cleaner(), settings.cleaner().get().interval(), cleaner::step);
         purges = new PurgeApi(view, keys, env.time());
         moves = new MoveApi(
                 view,
@@ -219,12 +226,22 @@ public final class DataPlane implements AutoCloseable {
                 env.time(),
                 threads.frozenReads());
         erasures = new ErasureApi(
-                context, freshness, rewriter, purges, tier.erasure(), settings.cleaner(), threads.erasures(), registry);
+                context,
+                new ErasureSteps(
+                        context,
+                        freshness,
+                        rewriter,
+                        new GroupPurger(view, peers, purges),
+                        tier,
+                        settings.cleaner(),
+                        registry),
+                threads.erasures());
 
-        RetentionTask retention = new RetentionTask(context, reader.positions(), freshness, reporter);
-        Coalesced retentionRuns = new Coalesced(threads.retention(), retention::run);
-        retentionTimer = env.timers().every(settings.retentionInterval(), retentionRuns::request);
-        tierTimer = env.timers().every(settings.retentionInterval(), tier::requestRun);
+        RetentionTask retention = new RetentionTask(context, reader.positions(), freshness, reporter, jobs);
+        HoldExpiry holds = new HoldExpiry(view, freshness, env.time(), settings.watermarks(), jobs, registry);
+        jobs.every(JobKind.RETENTION, threads.retention(), settings.retentionInterval(), retention::run);
+        jobs.every(JobKind.HOLDS, threads.retention(), settings.retentionInterval(), holds::run);
+        jobs.every(JobKind.TIER, tierThreads.task(), settings.retentionInterval(), tier::run);
         Coalesced reports =
                 new Coalesced(threads.notifications(), new OldTransactions(view, env.time(), coordinator)::report);
         transactionTimer = env.timers().every(OldTransactions.INTERVAL, reports::request);
@@ -299,6 +316,11 @@ public final class DataPlane implements AutoCloseable {
         return cleaner.stalls();
     }
 
+    /** Returns a few sentences about other background jobs that make no progress, or none. */
+    public List<String> jobStalls() {
+        return jobs.stalls();
+    }
+
     /** Returns TierService, which only servers of the cluster may call. */
     public BindableService tierService() {
         return tier.service(threads.measurements());
@@ -350,12 +372,12 @@ public final class DataPlane implements AutoCloseable {
     @Override
     public void close() {
         Listening.stop(watching);
-        retentionTimer.cancel();
+        jobs.close();
         transactionTimer.cancel();
-        tierTimer.cancel();
+
         tier.close();
         keyTimer.cancel();
-        cleaning.close();
+
         auditor.close();
         scrubber.close();
         subscriptions.close();

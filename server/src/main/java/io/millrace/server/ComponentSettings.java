@@ -19,7 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** What each component is told of the server's settings. */
+/** Translates the settings of a server into those of its components. */
 final class ComponentSettings {
 
     /** Entries that may wait for their answer; more than the batchers ever have under way, so that they decide. */

@@ -81,7 +81,7 @@ final class NodeRole implements AutoCloseable {
         controllers.onLeader(follower::prefer);
         disk = new DiskSampler(directory.path());
         context.metrics().register(new DiskMetrics(disk));
-        tier = new NodeTier(live, cluster, environment);
+        tier = new NodeTier(live, cluster, directory.path(), environment);
         dataPlane = new DataPlane(
                 new ComponentSettings(config).dataPlane(live),
                 live::limits,
@@ -112,6 +112,7 @@ final class NodeRole implements AutoCloseable {
                 dataPlane::load,
                 dataPlane::missingKeys,
                 dataPlane::cleanerStalls,
+                dataPlane::jobStalls,
                 () -> tier.report(dataPlane.tierProblems()),
                 environment);
         readiness = new NodeReadiness(

@@ -7,8 +7,11 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.TierPolicy;
 import io.millrace.node.cluster.NodeCluster;
 import io.millrace.node.replica.GroupReplica;
+import io.millrace.node.tier.TierOwners;
 import io.millrace.node.tier.TierPlace;
 import io.millrace.node.tier.TierSettings;
+import io.millrace.node.tier.TierStanding;
+import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.proto.internal.v1.DescribeTierResponse;
 import io.millrace.proto.internal.v1.NodeTierReport;
 import io.millrace.proto.internal.v1.ShardTier;
@@ -19,6 +22,8 @@ import io.millrace.server.live.LiveSettings;
 import io.millrace.server.tier.GuardedStore;
 import io.millrace.server.tier.PlaceProbe;
 import io.millrace.server.tier.TierConnection;
+import io.millrace.server.tier.TierOwnership;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +43,7 @@ import org.slf4j.LoggerFactory;
 final class NodeTier implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeTier.class);
     private static final Duration TICK = Duration.ofSeconds(1);
-    private static final int TICKS_PER_PROBE = 10;
+    private static final long TICKS_PER_PROBE = TierOwnership.INTERVAL.dividedBy(TICK);
     private static final int TICKS_PER_MEASUREMENT = 3;
     private static final Duration MAX_MEASURING = Duration.ofSeconds(2);
 
@@ -46,20 +52,29 @@ final class NodeTier implements AutoCloseable {
     private final Environment environment;
     private final Optional<TierConnection> connection;
     private final Optional<PlaceProbe> probe;
+    private final Optional<TierOwnership> ownership;
     private final ExecutorService threads = NamedThreads.pool("millrace-tier-probe", 2, 2);
     private final AtomicBoolean probing = new AtomicBoolean();
     private final AtomicBoolean measuring = new AtomicBoolean();
     private final AtomicLong ticks = new AtomicLong();
     private volatile Timers.Timer timer = () -> {};
     private volatile PlaceProbe.Finding finding = PlaceProbe.Finding.NONE;
+    private volatile TierOwners.@Nullable Tenure probed;
     private volatile List<TieredStreamReport> streams = List.of();
 
-    NodeTier(LiveSettings live, NodeCluster cluster, Environment environment) {
+    NodeTier(LiveSettings live, NodeCluster cluster, Path dataDirectory, Environment environment) {
         this.live = live;
         this.cluster = cluster;
         this.environment = environment;
         connection = live.tier().place().map(place -> new TierConnection(place, environment.random("tier-files")));
         probe = connection.map(it -> new PlaceProbe(it.store(), environment.random("tier-marker")));
+        ownership = connection.map(it -> new TierOwnership(
+                it.store(),
+                () -> cluster.image().cluster(),
+                cluster.self(),
+                dataDirectory,
+                environment.time(),
+                environment.random("tier-tokens")));
     }
 
     /** Starts the probes and measurements. */
@@ -70,8 +85,13 @@ final class NodeTier implements AutoCloseable {
     TierPlace place() {
         return new TierPlace(
                 connection.map(
-                        it -> new GuardedStore(it.store(), () -> cluster.image().cluster())),
-                this::settings);
+                        it -> new GuardedStore(it.store(), () -> cluster.image().cluster(), ownership.orElseThrow())),
+                this::settings,
+                this::standing);
+    }
+
+    private TierStanding standing() {
+        return ownership.map(TierOwnership::standing).orElse(TierStanding.UNCONFIRMED);
     }
 
     private TierSettings settings() {
@@ -94,6 +114,8 @@ final class NodeTier implements AutoCloseable {
                 .addAllProblems(found.problem().isEmpty() ? problems : List.of(found.problem()))
                 .addAllStreams(streams);
         found.otherClusters().ifPresent(others -> report.getOthersBuilder().addAllClusterIds(others));
+        TierStanding standing = standing();
+        standing.problem().ifPresent(problem -> report.getOthersBuilder().addClusterIds(standing.rival()));
         return report.build();
     }
 
@@ -103,14 +125,28 @@ final class NodeTier implements AutoCloseable {
             return;
         }
         long tick = ticks.getAndIncrement();
-        if (probe.isPresent() && (tick % TICKS_PER_PROBE == 0 || (!info.tier().exists() && tick < TICKS_PER_PROBE))) {
-            runAlone(
-                    probing,
-                    () -> found(
-                            probe.orElseThrow().probe(info, environment.time().wallMillis())));
+        // An adoption protects the objects only once the tier knows of it.
+        boolean urgent = info.tier().exists() ? !TierOwners.Tenure.of(info).equals(probed) : tick < TICKS_PER_PROBE;
+        if (probe.isPresent() && (tick % TICKS_PER_PROBE == 0 || urgent)) {
+            runAlone(probing, () -> found(probe(info)));
         }
         if (info.tier().exists() && tick % TICKS_PER_MEASUREMENT == 0) {
             runAlone(measuring, () -> measure(describe));
+        }
+    }
+
+    private PlaceProbe.Finding probe(ClusterInfo info) {
+        PlaceProbe.Finding found =
+                probe.orElseThrow().probe(info, environment.time().wallMillis());
+        if (!info.tier().exists()) {
+            return found;
+        }
+        probed = TierOwners.Tenure.of(info);
+        try {
+            var unused = ownership.orElseThrow().refresh();
+            return found;
+        } catch (ObjectStoreException e) {
+            return PlaceProbe.Finding.of(e);
         }
     }
 

@@ -79,6 +79,9 @@ class AlertCausesIT {
     /** {@code CleanerTest} makes passes fail, and reads the metric. */
     private static final String COMPACTION_STALLED = "MillraceCompactionStalled";
 
+    /** {@code BackupsAndRemovalsTest} makes retention fail, and reads the metric. */
+    private static final String RETENTION_STALLED = "MillraceRetentionStalled";
+
     /** The containers have no tier, so only the test of the rules covers these. */
     private static final Set<String> TIER = Set.of(
             "MillraceTierUnavailable",
@@ -115,6 +118,7 @@ class AlertCausesIT {
         caused.add(RECORDS_LOST);
         caused.add(COMPACTED_TOPIC);
         caused.add(COMPACTION_STALLED);
+        caused.add(RETENTION_STALLED);
         caused.addAll(TIER);
         caused.addAll(CERTIFICATES);
         caused.addAll(GROUPS);

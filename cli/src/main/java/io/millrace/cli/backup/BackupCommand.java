@@ -2,6 +2,7 @@ package io.millrace.cli.backup;
 
 import io.millrace.backup.Backup;
 import io.millrace.backup.BackupJob;
+import io.millrace.backup.GrpcBackupSource;
 import io.millrace.backup.Narrator;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.PlaceOptions;
@@ -100,7 +101,11 @@ public final class BackupCommand implements Callable<Integer> {
         try (ServerChannels channels = ServerChannels.ofCommand(config, context.environment(), callbacks);
                 BackupPlace place = places.open(to, scratch(config.data()))) {
             Backup made = new BackupJob(
-                            config, channels, place, config.tier().place().filter(tier -> withTier), narrator)
+                            config.cluster().name(),
+                            new GrpcBackupSource(config, channels, narrator),
+                            place,
+                            config.tier().place().filter(tier -> withTier),
+                            narrator)
                     .run();
             narrator.result("backed up " + Human.bytes(made.manifest().bytes()) + " in "
                     + Human.count(made.manifest().groups().size(), "group") + " to " + made.location());

@@ -60,6 +60,12 @@ public final class RestoreCommand implements Callable<Integer> {
                     "Server NEW replaces node OLD; other nodes keep their names. Use the same mapping on all servers.")
     private Map<String, String> nodeMap = new TreeMap<>();
 
+    @Option(
+            names = "--accept-missing-records",
+            description =
+                    "Restore although objects of the backup are missing from the tier. Their records are lost unless the objects are put back.")
+    private boolean acceptMissingRecords;
+
     /** The command, with what it needs from the outside. */
     public RestoreCommand(CommandContext context) {
         this.context = context;
@@ -70,7 +76,7 @@ public final class RestoreCommand implements Callable<Integer> {
         Narrator narrator = new TerminalNarrator(context, settings.verbosity());
         ServerConfig config = settings.load();
         try (BackupPlace place = places.open(from)) {
-            new RestoreJob(config, Backup.open(place), new TreeMap<>(nodeMap), narrator).run();
+            new RestoreJob(config, Backup.open(place), new TreeMap<>(nodeMap), narrator).run(acceptMissingRecords);
         } catch (ObjectStoreException e) {
             throw CommandFailure.refused(String.valueOf(e.getMessage()));
         }

@@ -13,6 +13,7 @@ import io.millrace.cli.terminal.Human;
 import io.millrace.cli.terminal.Json;
 import io.millrace.common.env.DaemonThreads;
 import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.node.tier.TierOwners;
 import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.objectstore.Place;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
@@ -87,8 +88,15 @@ public final class TierCheckCommand implements Callable<Integer> {
             ClusterStatusResponse status = servers.atOne(server -> AdminServiceGrpc.newBlockingStub(server)
                     .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .clusterStatus(ClusterStatusRequest.getDefaultInstance()));
-            TierComparison found =
-                    TierComparison.of(tier.store(), status.getClusterId(), () -> rows(status, channels), read);
+            String id = status.getClusterId();
+            TierOwners owners = TierOwners.usedBy(tier.store(), id);
+            TierComparison found = TierComparison.of(
+                    tier.store(),
+                    owners,
+                    id,
+                    () -> rows(status, channels),
+                    row -> owners.acceptsSubstitute(id, row),
+                    read);
             int printed = output.print(json(found), () -> lines(found));
             return found.faults().isEmpty() ? printed : ExitCode.REFUSED;
         } catch (ObjectStoreException e) {

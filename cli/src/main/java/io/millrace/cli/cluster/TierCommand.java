@@ -34,11 +34,11 @@ public final class TierCommand {
 
     @Command(
             name = "adopt",
-            description = "Let a restored cluster delete the objects of the cluster that was backed up.",
+            description = "Make this cluster the only one that may delete objects in its tier.",
             footer = {
                 "",
-                "Until then, the restored cluster only reads those objects, even after their records expire. Never adopt them in a "
-                        + "rehearsal: the original cluster would lose records. This cannot be undone.",
+                "Until then, a restored cluster only reads the objects of its backup, even after their records expire. Never adopt them in a "
+                        + "rehearsal: the original cluster would lose records. Any other cluster that uses the tier stops uploading and deleting.",
                 "",
                 "Examples:",
                 "  millrace tier adopt"
@@ -49,13 +49,12 @@ public final class TierCommand {
             @Option(
                             names = "--force",
                             description =
-                                    "Adopt the objects even if another cluster has used the tier in the last five minutes.")
+                                    "Adopt the objects even if another cluster has used the tier in the last five minutes, or claims it.")
                     boolean force)
             throws IOException {
         return connection.run(cluster -> {
             cluster.operations().adoptTier(force);
-            return output.print(
-                    Map.of("adopted", true), () -> List.of("This cluster now owns the objects of its backup."));
+            return output.print(Map.of("adopted", true), () -> List.of("This cluster now owns the tier."));
         });
     }
 

@@ -46,7 +46,7 @@ import picocli.CommandLine.Option;
 final class StreamEraseCommand implements Callable<Integer> {
 
     static final String UNREACHED =
-            "An erasure does not reach backups, snapshots of the disks, other streams, dead letters, or what consumers and deliveries have copied.";
+            "An erasure does not reach the files of backups, snapshots of the disks, other streams, dead letters, or what consumers and deliveries have copied.";
 
     @Mixin
     private final ConnectionOptions connection;

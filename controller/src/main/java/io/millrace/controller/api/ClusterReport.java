@@ -118,6 +118,11 @@ public final class ClusterReport {
                         liveness.hasStopped(node)
                                 ? "Node " + node + " was shut down cleanly " + seconds + " s ago."
                                 : "Node " + node + " has not sent a heartbeat for " + seconds + " s.");
+            } else {
+                liveness.report(node)
+                        .map(NodeReport::jobStalls)
+                        .orElse(List.of())
+                        .forEach(stall -> problems.add("Node " + node + " reports: " + stall));
             }
         }
         HeardClocks.of(liveness, nowNanos)

@@ -219,6 +219,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                         request.getMissingKeys().getReason()),
                 request.getCores(),
                 request.getCleanerStallsMap(),
+                request.getJobStallsList(),
                 request.hasTier() ? Optional.of(TierViews.read(request.getTier())) : Optional.empty());
     }
 

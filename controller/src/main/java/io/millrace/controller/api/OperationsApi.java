@@ -198,14 +198,21 @@ public final class OperationsApi extends OperationsServiceGrpc.OperationsService
     private MetadataEntry adopt(AdoptTierRequest request) {
         MetadataImage image = backend.image();
         image.cluster().require(FeatureLevels.TIERS, "tiers");
-        if (image.cluster().awaitsTierAdoption() && !request.getForce()) {
-            new HeardTier(image, backend.liveness(), time.monotonicNanos())
-                    .objectionToAdoption()
-                    .ifPresent(objection -> {
-                        throw new MillraceException(ErrorCode.RESOURCE_IN_USE, objection);
-                    });
+        HeardTier heard = new HeardTier(image, backend.liveness(), time.monotonicNanos());
+        boolean changesOwner = image.cluster().awaitsTierAdoption()
+                || heard.hasRival()
+                || (request.getForce() && image.cluster().tier().exists());
+        if (changesOwner && !request.getForce()) {
+            heard.objectionToAdoption().ifPresent(objection -> {
+                throw new MillraceException(ErrorCode.RESOURCE_IN_USE, objection);
+            });
         }
-        return TierCommands.adopt();
+        if (heard.hasRival() && !image.cluster().awaitsTierAdoption()) {
+            image.cluster().require(FeatureLevels.TIER_OWNERS, "changes of the tier's owner");
+        }
+        return changesOwner && image.cluster().allows(FeatureLevels.TIER_OWNERS)
+                ? TierCommands.takeOver()
+                : TierCommands.adopt();
     }
 
     private ListNodesResponse list() {

@@ -6,7 +6,9 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.job.JobFailures;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.removal.Removal;
 import io.millrace.controller.command.BalanceCommands;
 import io.millrace.proto.internal.v1.MoveStepRequest;
 import io.millrace.proto.internal.v1.MoveStepResponse;
@@ -30,16 +32,15 @@ import org.slf4j.LoggerFactory;
  */
 public final class MoveRunner {
     private static final Logger LOG = LoggerFactory.getLogger(MoveRunner.class);
-    private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(50, 2000);
+    private static final JobFailures.Policy RETRIES =
+            new JobFailures.Policy(ExponentialBackoff.ofMillis(50, 2000), 1, Duration.ofSeconds(30));
     private static final Duration POLL = Duration.ofMillis(100);
 
     /** Writers wait during a handover, so one that takes longer is canceled. */
     private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(10);
 
-    /** A move whose steps have failed for this long is reported as stalled. */
-    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
-
     private final MovePorts ports;
+    private final JobFailures<Job> failures;
     private final Map<Long, Job> jobs = new ConcurrentHashMap<>();
 
     /** The job that copies to each group. The others wait for it. */
@@ -50,12 +51,14 @@ public final class MoveRunner {
 
     public MoveRunner(MovePorts ports) {
         this.ports = ports;
+        failures = new JobFailures<>(RETRIES, ports.env().time());
     }
 
     /** Starts the phases that are new in the metadata. The serial executor calls it. */
     public void tick() {
         jobs.values().removeIf(job -> !job.isCurrent());
         copying.values().removeIf(job -> !job.isCurrent());
+        failures.retain(jobs.values());
         MetadataImage image = ports.image().get();
         for (PartitionMove move : image.balance().moves().values()) {
             if (!jobs.containsKey(move.getId())) {
@@ -69,7 +72,9 @@ public final class MoveRunner {
     /** Thread-safe. */
     public Progress progress(long moveId) {
         Job job = jobs.get(moveId);
-        return job == null ? new Progress(0, "", false) : new Progress(job.remaining, job.problem, job.stalled);
+        return job == null
+                ? new Progress(0, "", false)
+                : new Progress(job.remaining, job.problem, failures.stalls().containsKey(job));
     }
 
     /** Returns the subject of a sentence about a move. */
@@ -95,11 +100,9 @@ public final class MoveRunner {
         private CopyPace pace = CopyPace.FIRST;
         private @Nullable MoveStepResponse target;
         private @Nullable String cancellation;
-        private int failures;
-        private long succeededNanos = now();
+
         private volatile long remaining;
         private volatile String problem = "";
-        private volatile boolean stalled;
 
         Job(PartitionMove move, MetadataImage image) {
             this.move = move;
@@ -156,12 +159,11 @@ public final class MoveRunner {
         }
 
         private Duration succeeded(Duration pause) {
-            failures = 0;
-            succeededNanos = now();
-            stalled = false;
+            failures.succeeded(this);
             problem = target != null && target.getHeld()
                     ? "It waits for transactions that were open when it began."
-                    : target != null && target.getComplete() && isBackupRunning()
+                    : (move.getPhase() == PartitionMove.Phase.RELEASING || (target != null && target.getComplete()))
+                                    && isReleaseHeld()
                             ? "It waits for a backup to end."
                             : "";
             return pause;
@@ -171,18 +173,17 @@ public final class MoveRunner {
             copying.remove(move.getToGroup(), this);
             pace = CopyPace.FIRST;
             problem = String.valueOf(failure.getMessage());
-            if (!stalled && now() - succeededNanos > STALL_TIMEOUT.toNanos()) {
-                stalled = true;
-                LOG.warn("{} is stalled, and is retried until it succeeds: {}", name, problem);
-            }
-            return BACKOFF.delay(++failures);
+            return failures.failed(this, name, GrpcErrors.fromStatus(failure));
         }
 
         private CompletableFuture<Duration> step() {
             return switch (move.getPhase()) {
                 case HANDING_OVER -> handOver();
                 case COPYING -> copy();
-                case RELEASING -> end(call(move.getFromGroup(), command(Step.RELEASE), 0));
+                case RELEASING ->
+                    isReleaseHeld()
+                            ? CompletableFuture.completedFuture(POLL)
+                            : end(call(move.getFromGroup(), command(Step.RELEASE), 0));
                 case CANCELING ->
                     end(CompletableFuture.allOf(
                             call(move.getFromGroup(), command(Step.UNDO), 0),
@@ -215,12 +216,12 @@ public final class MoveRunner {
             if (target.getComplete()) {
                 copying.remove(move.getToGroup(), this);
                 // A node that still sends readers to the source should find the shards there.
-                return isBackupRunning() || !ports.nodesHave().test(version)
+                return isReleaseHeld() || !ports.nodesHave().test(version)
                         ? CompletableFuture.completedFuture(POLL)
                         : commit(BalanceCommands.copied(move.getId()));
             }
             // A job that fails must keep trying, or its problem would disappear from the reports.
-            if (failures == 0 && copying.computeIfAbsent(move.getToGroup(), group -> this) != this) {
+            if (!failures.isFailing(this) && copying.computeIfAbsent(move.getToGroup(), group -> this) != this) {
                 return CompletableFuture.completedFuture(POLL);
             }
             long began = now();
@@ -230,12 +231,12 @@ public final class MoveRunner {
             });
         }
 
-        private boolean isBackupRunning() {
+        private boolean isReleaseHeld() {
             return ports.image()
                     .get()
                     .cluster()
                     .backups()
-                    .isRunning(ports.env().time().wallMillis());
+                    .stop(Removal.RELEASE, ports.env().time().wallMillis());
         }
 
         private CompletableFuture<MoveStepResponse> ask(Step step, int maxBytes) {

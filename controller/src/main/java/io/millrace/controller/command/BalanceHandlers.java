@@ -11,6 +11,7 @@ import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.metadata.TopicRecords;
+import io.millrace.common.removal.Removal;
 import io.millrace.controller.placement.MoveObstacles;
 import io.millrace.controller.placement.ShardBalancer;
 import io.millrace.proto.storage.v1.BalanceCommand;
@@ -67,7 +68,7 @@ final class BalanceHandlers {
                 in(
                         command.getCopied(),
                         Set.of(Phase.COPYING),
-                        move -> image.cluster().backups().isRunning(nowMillis)
+                        move -> image.cluster().backups().stop(Removal.RELEASE, nowMillis)
                                 ? HELD
                                 : Outcome.done(phase(move, Phase.RELEASING), state(released())));
             case END ->
@@ -199,7 +200,7 @@ final class BalanceHandlers {
     }
 
     private Outcome delete(GroupId group) {
-        if (image.cluster().backups().isRunning(nowMillis)) {
+        if (image.cluster().backups().stop(Removal.RELEASE, nowMillis)) {
             return HELD;
         }
         if (!balance.isRetiring(group) || !MoveObstacles.isUnused(image, group)) {

@@ -30,7 +30,7 @@ public final class CommandHandlers {
             case CREATE_CLUSTER -> CreateClusterHandler.handle(image, entry.getCreateCluster());
             case FINISH_RESTORE -> FinishRestoreHandler.handle(image, entry.getFinishRestore());
             case SET_TIER -> TierCommands.handleSet(image, entry.getSetTier());
-            case ADOPT_TIER -> TierCommands.handleAdopt(image);
+            case ADOPT_TIER -> TierCommands.handleAdopt(image, stamp, entry.getFeatureLevel());
             case ANNOUNCE_BACKUP -> BackupCommands.handle(image, stamp, entry.getAnnounceBackup());
             case RAISE_LEVEL -> RaiseLevelHandler.handle(image, entry.getRaiseLevel());
             case KEEP_TIME -> KeepTimeHandler.handle(image, entry.getKeepTime());

@@ -34,6 +34,11 @@ public final class TierCommands {
                 .build();
     }
 
+    /** Returns the command that makes a cluster the only owner of its tier, even after another one has adopted it (ADR 0115). */
+    public static MetadataEntry takeOver() {
+        return adopt().toBuilder().setFeatureLevel(FeatureLevels.TIER_OWNERS).build();
+    }
+
     /** The marker never changes, because the objects are in the place that has it. */
     static Outcome handleSet(MetadataImage image, TierState state) {
         TierInfo before = image.cluster().tier();
@@ -43,8 +48,12 @@ public final class TierCommands {
                 : Outcome.done(MetadataRecords.cluster(image.cluster().withTier(after)));
     }
 
-    static Outcome handleAdopt(MetadataImage image) {
+    static Outcome handleAdopt(MetadataImage image, Stamp stamp, int featureLevel) {
         ClusterInfo cluster = image.cluster();
+        if (featureLevel >= FeatureLevels.TIER_OWNERS) {
+            return Outcome.done(MetadataRecords.cluster(
+                    cluster.restoredAs(cluster.clusterId(), cluster.restore().withTierAdoptedAt(stamp.nowMillis()))));
+        }
         if (cluster.restore().provisionalId().isEmpty()) {
             return CommandRefusals.invalid(
                     "This cluster was not restored from a backup, so it already owns all of its objects.");

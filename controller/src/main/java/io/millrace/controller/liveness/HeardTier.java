@@ -124,6 +124,13 @@ public final class HeardTier {
         return sizes;
     }
 
+    /** Returns whether a node has seen another cluster that uses or claims the tier. */
+    public boolean hasRival() {
+        return reports.values().stream()
+                .flatMap(report -> report.otherClusters().stream())
+                .anyMatch(others -> !others.isEmpty());
+    }
+
     /** Returns why this cluster should not adopt the objects of earlier clusters yet. */
     public Optional<String> objectionToAdoption() {
         List<List<String>> looked = reports.values().stream()
@@ -136,10 +143,9 @@ public final class HeardTier {
         return looked.stream()
                 .flatMap(List::stream)
                 .findFirst()
-                .map(
-                        other -> "Cluster " + other
-                                + " has used the tier in the last five minutes, and would lose the objects"
-                                + " that this cluster deletes. Stop that cluster for good and try again later, or add --force.");
+                .map(other -> "Cluster " + other
+                        + " has used the tier in the last five minutes or claims it, and would lose the objects"
+                        + " that this cluster deletes. If that cluster is stopped for good, add --force.");
     }
 
     private Stream<TierInfo> seen() {

@@ -25,6 +25,7 @@ import java.util.Optional;
  * @param missingKeys the data keys that it needs and does not have
  * @param cores the number of processors that it may use; 0 when its version does not say
  * @param cleanerStalls why its cleaner keeps failing, by the UID of the stream
+ * @param jobStalls a sentence for each other background job that makes no progress
  * @param tier what it knows of the tier; empty when it has not looked yet, or its version has no tier
  */
 public record NodeReport(
@@ -42,12 +43,14 @@ public record NodeReport(
         MissingKeys missingKeys,
         int cores,
         Map<Long, String> cleanerStalls,
+        List<String> jobStalls,
         Optional<TierReport> tier) {
 
     public NodeReport {
         replicas = List.copyOf(replicas);
         roles = List.copyOf(roles);
         cleanerStalls = Map.copyOf(cleanerStalls);
+        jobStalls = List.copyOf(jobStalls);
     }
 
     /** Of a server that does not say what its roles are. */
@@ -77,6 +80,7 @@ public record NodeReport(
                 MissingKeys.NONE,
                 0,
                 Map.of(),
+                List.of(),
                 Optional.empty());
     }
 
@@ -97,6 +101,7 @@ public record NodeReport(
                 MissingKeys.NONE,
                 cores,
                 Map.of(),
+                List.of(),
                 Optional.empty());
     }
 

@@ -31,6 +31,7 @@ public final class Reports {
                 new MissingKeys(streams, false, "Vault is sealed."),
                 0,
                 Map.of(),
+                List.of(),
                 Optional.empty());
     }
 
@@ -51,6 +52,7 @@ public final class Reports {
                 MissingKeys.NONE,
                 0,
                 Map.of(),
+                List.of(),
                 Optional.of(tier));
     }
 

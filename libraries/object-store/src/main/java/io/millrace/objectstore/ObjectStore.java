@@ -90,6 +90,21 @@ public interface ObjectStore {
     /** Deletes an object if it exists. If this fails, the object may still exist. */
     void delete(String key);
 
+    /**
+     * Deletes some of the noncurrent versions that a bucket with versioning keeps of deleted and replaced objects.
+     *
+     * @param position the result of the previous call, or empty at first
+     * @return where the next call continues, or nothing if none is left below the prefix
+     */
+    default Optional<String> deleteOldVersions(String prefix, String position) {
+        return Optional.empty();
+    }
+
+    /** Returns whether an existing object was written while the bucket had versioning. This needs only the permission to read. */
+    default boolean isVersioned(String key) {
+        return false;
+    }
+
     /** Removes what interrupted writes of an object left behind. Leftovers only cost space, so a failure is logged and not thrown. */
     void discardInterrupted(String key);
 

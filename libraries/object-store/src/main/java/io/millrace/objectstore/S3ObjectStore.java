@@ -4,6 +4,7 @@ import io.millrace.objectstore.ObjectStore.Traits;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -165,8 +166,51 @@ final class S3ObjectStore implements ObjectStore {
 
     @Override
     public void delete(String key) {
-        failures.translate(
-                () -> client.deleteObject(delete -> delete.bucket(bucket).key(key)));
+        delete(key, null);
+    }
+
+    /** Amazon S3 confirms the deletion of a missing object, but Google Cloud Storage responds with 404. */
+    private void delete(String key, @Nullable String version) {
+        failures.translate(() -> {
+            try {
+                client.deleteObject(delete -> delete.bucket(bucket).key(key).versionId(version));
+            } catch (S3Exception e) {
+                if (e.statusCode() != NOT_FOUND || S3Failures.code(e).equals("NoSuchBucket")) {
+                    throw e;
+                }
+            }
+            return true;
+        });
+    }
+
+    /** A position is a version and a key. It advances only after a page without old versions, so it never names a deleted one. */
+    @Override
+    public Optional<String> deleteOldVersions(String prefix, String position) {
+        int space = position.indexOf(' ');
+        var page = failures.translate(() -> client.listObjectVersions(list -> list.bucket(bucket)
+                .prefix(prefix)
+                .maxKeys(MAX_PAGE_KEYS)
+                .versionIdMarker(space <= 0 ? null : position.substring(0, space))
+                .keyMarker(space < 0 ? null : position.substring(space + 1))));
+        var old = page.versions().stream()
+                .filter(version -> Boolean.FALSE.equals(version.isLatest()) && version.versionId() != null)
+                .toList();
+        old.forEach(version -> delete(version.key(), version.versionId()));
+        if (!Boolean.TRUE.equals(page.isTruncated())) {
+            return Optional.empty();
+        }
+        return old.isEmpty()
+                ? Optional.ofNullable(page.nextKeyMarker())
+                        .map(key -> Objects.requireNonNullElse(page.nextVersionIdMarker(), "") + " " + key)
+                : Optional.of(position);
+    }
+
+    @Override
+    public boolean isVersioned(String key) {
+        String version = failures.translate(
+                        () -> client.headObject(head -> head.bucket(bucket).key(key)))
+                .versionId();
+        return version != null && !version.isEmpty() && !version.equals("null");
     }
 
     @Override

@@ -125,7 +125,9 @@ public final class ImportApi extends ImportServiceGrpc.ImportServiceImplBase {
                         ErrorCode.UNAVAILABLE, shard.id() + " is being opened or deleted; try again."));
         return ImportState.newBuilder()
                 .setShardNumber(view.number())
-                .setFirstOffset(view.offsets().first())
+
+                // A mirror must not repeat a trim that only waits for a backup.
+                .setFirstOffset(Math.max(view.offsets().first(), view.deferredTrim()))
                 .setStableOffset(view.offsets().stable())
                 .setEndOffset(view.offsets().end())
                 .setClosed(view.sealed())

@@ -67,6 +67,7 @@ public final class Heartbeats implements AutoCloseable {
     private final Supplier<LoadSnapshot> load;
     private final Supplier<MissingKeys> keys;
     private final Supplier<Map<Long, String>> cleanerStalls;
+    private final Supplier<List<String>> jobStalls;
     private final Supplier<NodeTierReport> tier;
     private final AtomicBoolean underWay = new AtomicBoolean();
     private final Set<GroupId> transferring = ConcurrentHashMap.newKeySet();
@@ -87,6 +88,7 @@ public final class Heartbeats implements AutoCloseable {
             Supplier<LoadSnapshot> load,
             Supplier<MissingKeys> keys,
             Supplier<Map<Long, String>> cleanerStalls,
+            Supplier<List<String>> jobStalls,
             Supplier<NodeTierReport> tier,
             ClusterEnvironment env) {
         this.self = self;
@@ -98,6 +100,7 @@ public final class Heartbeats implements AutoCloseable {
         this.load = load;
         this.keys = keys;
         this.cleanerStalls = cleanerStalls;
+        this.jobStalls = jobStalls;
         this.tier = tier;
         this.env = env;
         clock = env.time();
@@ -234,6 +237,7 @@ public final class Heartbeats implements AutoCloseable {
                 .setClock(ClockMessages.write(clock.reading()))
                 .addAllRoles(self.roles())
                 .putAllCleanerStalls(cleanerStalls.get())
+                .addAllJobStalls(jobStalls.get())
                 .setTier(tier.get())
                 .setCores(self.cores())
                 .putAllKafkaAddresses(self.kafkaAddresses());

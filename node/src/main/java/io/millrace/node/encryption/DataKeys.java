@@ -112,17 +112,26 @@ public final class DataKeys {
         return new BlockCipher(id, key(id), shardUid, random::nextBytes);
     }
 
+    /** Returns a cipher with the key of a block, or null if that is not encrypted. It fails like {@link #decrypt}. */
+    public @Nullable BlockCipher cipherOf(long shardUid, StoredBlock block) {
+        if (!block.header().isEncrypted()) {
+            return null;
+        }
+        KeyId id = BlockCipher.keyOf(block.bytes());
+        return new BlockCipher(id, key(id), shardUid, random::nextBytes);
+    }
+
     /**
      * Returns a block without its encryption, if it has any.
      *
      * @throws MillraceException if this node lacks the key, or CORRUPT if the block was tampered with
      */
     public StoredBlock decrypt(long shardUid, StoredBlock block) {
-        if (!block.header().isEncrypted()) {
+        BlockCipher cipher = cipherOf(shardUid, block);
+        if (cipher == null) {
             return block;
         }
-        KeyId id = BlockCipher.keyOf(block.bytes());
-        byte[] bytes = new BlockCipher(id, key(id), shardUid, random::nextBytes).decrypt(block.bytes());
+        byte[] bytes = cipher.decrypt(block.bytes());
         return new StoredBlock(block.baseOffset(), BlockHeader.read(ByteBuffer.wrap(bytes)), bytes, true);
     }
 

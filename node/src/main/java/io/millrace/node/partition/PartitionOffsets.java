@@ -4,6 +4,7 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.GroupResult;
+import io.millrace.node.replica.ShardView;
 import io.millrace.proto.api.v1.PartitionError;
 import io.millrace.proto.api.v1.PartitionOffset;
 import io.millrace.proto.api.v1.PartitionOffsetQuery;
@@ -102,11 +103,14 @@ final class PartitionOffsets {
         }
         TrimShards.Builder trims = TrimShards.newBuilder();
         for (PartitionInfo.Link link : partition.info().links()) {
-            if (link.baseOffset() < before) {
+            if (link.baseOffset() + deferredTrim(partition, link) < before) {
                 trims.addTrimsBuilder()
                         .setShardUid(partition.shard(link).uid())
                         .setFirstOffset(before - link.baseOffset());
             }
+        }
+        if (trims.getTrimsCount() == 0) {
+            return CompletableFuture.completedFuture(trimmed(partition, before));
         }
         GroupCommand command = GroupCommand.newBuilder()
                 .setTrimShards(trims)
@@ -120,8 +124,27 @@ final class PartitionOffsets {
                     if (committed.result() instanceof GroupResult.Refused refused) {
                         throw PartitionException.of(refused.code(), refused.message());
                     }
-                    return at(partition, partition.startOffset(), -1);
+                    return trimmed(partition, before);
                 });
+    }
+
+    private static long deferredTrim(LedPartition partition, PartitionInfo.Link link) {
+        return partition
+                .replica()
+                .shard(partition.shard(link).uid())
+                .map(ShardView::deferredTrim)
+                .orElse(0L);
+    }
+
+    /** As in Kafka, a timeout says that the deletion is stored but has not taken effect. Clients ask again until it has. */
+    private static PartitionOffset trimmed(LedPartition partition, long before) {
+        if (partition.info().links().stream().anyMatch(link -> deferredTrim(partition, link) > 0)
+                && partition.startOffset() < before) {
+            throw new PartitionException(
+                    PartitionError.PARTITION_ERROR_REQUEST_TIMED_OUT,
+                    "the records of " + partition + " are deleted when the running backup has ended");
+        }
+        return at(partition, partition.startOffset(), -1);
     }
 
     private static CompletableFuture<List<PartitionOffset>> each(

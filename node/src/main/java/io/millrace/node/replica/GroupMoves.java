@@ -9,9 +9,12 @@ import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.record.BlockHeader;
+import io.millrace.common.removal.Hold;
+import io.millrace.common.removal.Removal;
 import io.millrace.node.queuestate.Rows;
 import io.millrace.node.shard.MoveState;
 import io.millrace.node.shard.MoveState.Role;
+import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.ProducerRetention;
 import io.millrace.node.shard.Shard;
 import io.millrace.node.store.MoveRows;
@@ -34,9 +37,16 @@ final class GroupMoves {
     private final Map<Long, Shard> shards;
     private final GroupTransactions transactions;
     private final TierState tier;
+    private final GroupRemovals removals;
     private final MoveRows rows;
 
-    GroupMoves(Map<Long, Shard> shards, GroupTransactions transactions, TierState tier, Rows rows) {
+    GroupMoves(
+            Map<Long, Shard> shards,
+            GroupTransactions transactions,
+            TierState tier,
+            GroupRemovals removals,
+            Rows rows) {
+        this.removals = removals;
         this.shards = shards;
         this.transactions = transactions;
         this.tier = tier;
@@ -56,6 +66,7 @@ final class GroupMoves {
             case ACTIVATE -> {
                 inRole(command, Role.ADOPTED)
                         .forEach(shard -> set(shard, shard.move().arriving(0, 0), changes));
+                removals.resumeTrims(command.getShardUidsList(), changes);
                 yield DONE;
             }
             case BACKFILL -> backfill(command.getMoveId(), command.getBackfill(), changes);
@@ -68,13 +79,11 @@ final class GroupMoves {
                                 changes));
                 yield DONE;
             }
-            case RELEASE -> {
-                discard(inRole(command, Role.LEAVING), command.getNowMillis(), changes);
-                yield end(command.getMoveId(), command.getShardUidsList(), changes);
-            }
+            case RELEASE -> release(command, changes);
             case UNDO -> {
                 inRole(command, Role.LEAVING).forEach(shard -> set(shard, MoveState.NONE, changes));
                 discard(inRole(command, Role.ADOPTED), command.getNowMillis(), changes);
+                removals.resumeTrims(command.getShardUidsList(), changes);
                 yield end(command.getMoveId(), command.getShardUidsList(), changes);
             }
             case STEP_UNSPECIFIED, UNRECOGNIZED ->
@@ -210,6 +219,24 @@ final class GroupMoves {
         tier.adopt(part.getObjectsList());
         set(shard, MoveState.NONE, changes);
         return end(id, List.of(uid), changes);
+    }
+
+    private GroupResult release(MoveShards command, Changes changes) {
+        List<Shard> copies = inRole(command, Role.LEAVING);
+        for (Shard shard : copies) {
+            Optional<Hold> hold = removals.obstacle(
+                    Removal.RELEASE,
+                    shard,
+                    new OffsetRange(shard.offsets().first(), shard.offsets().end()));
+            if (hold.isPresent()) {
+                return new GroupResult.Refused(
+                        ErrorCode.RESOURCE_IN_USE,
+                        "The former group keeps the records, because "
+                                + hold.get().reason() + ".");
+            }
+        }
+        discard(copies, command.getNowMillis(), changes);
+        return end(command.getMoveId(), command.getShardUidsList(), changes);
     }
 
     private List<Shard> inRole(MoveShards command, Role role) {

@@ -43,6 +43,11 @@ public interface GroupReplica {
         return TierRows.NONE;
     }
 
+    /** Returns the holds that stop removals in this group now. */
+    default ReplicaHolds holds() {
+        return ReplicaHolds.NONE;
+    }
+
     /** Returns the open transactions of this group. */
     ReplicaTransactions transactions();
 

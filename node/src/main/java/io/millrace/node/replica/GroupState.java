@@ -6,6 +6,7 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.ProducerId;
 import io.millrace.common.record.BlockCodec;
 import io.millrace.common.record.BlockHeader;
+import io.millrace.common.removal.RemovalRules;
 import io.millrace.node.queuestate.NoRows;
 import io.millrace.node.queuestate.QueueStates;
 import io.millrace.node.queuestate.Rows;
@@ -14,7 +15,6 @@ import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.shard.BlockOffer;
 import io.millrace.node.shard.KafkaSequences;
 import io.millrace.node.shard.MoveState;
-import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.ProducerRetention;
 import io.millrace.node.shard.Shard;
 import io.millrace.node.shard.ShardSpec;
@@ -25,16 +25,12 @@ import io.millrace.proto.storage.v1.Append;
 import io.millrace.proto.storage.v1.BlockAppend;
 import io.millrace.proto.storage.v1.CorrectTimes;
 import io.millrace.proto.storage.v1.GroupCommand;
-import io.millrace.proto.storage.v1.HideBlocks;
 import io.millrace.proto.storage.v1.MarkCleaned;
 import io.millrace.proto.storage.v1.QueueStep;
-import io.millrace.proto.storage.v1.ReplaceBlocks;
 import io.millrace.proto.storage.v1.Reshard;
-import io.millrace.proto.storage.v1.ShardEviction;
 import io.millrace.proto.storage.v1.ShardOpening;
 import io.millrace.proto.storage.v1.ShardTrim;
 import io.millrace.proto.storage.v1.SkippedRange;
-import io.millrace.proto.storage.v1.TierCommand;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -59,16 +55,22 @@ final class GroupState {
     private final QueueStates queues;
     private final TierState tier;
     private final GroupMoves moves;
+    private final GroupRemovals removals;
 
     /** Creates the state of a group that has no queues yet. */
     GroupState() {
-        this(NoRows.INSTANCE);
+        this(NoRows.INSTANCE, RemovalRules.STANDARD);
     }
 
-    GroupState(Rows queueRows) {
+    GroupState(Rows queueRows, RemovalRules rules) {
         queues = new QueueStates(queueRows);
         tier = new TierState(queueRows);
-        moves = new GroupMoves(shards, transactions, tier, queueRows);
+        removals = new GroupRemovals(rules, shards, tier, queueRows);
+        moves = new GroupMoves(shards, transactions, tier, removals, queueRows);
+    }
+
+    GroupRemovals removals() {
+        return removals;
     }
 
     GroupMoves moves() {
@@ -137,11 +139,11 @@ final class GroupState {
             case DROP_SHARDS -> drop(command.getDropShards().getShardUidsList(), changes);
             case CORRECT_TIMES -> correctTimes(command.getCorrectTimes(), changes);
             case SKIP_RECORDS -> skip(command.getSkipRecords().getRangesList(), changes);
-            case REPLACE_BLOCKS -> replace(command.getReplaceBlocks(), changes);
-            case HIDE_BLOCKS -> hide(command.getHideBlocks(), changes);
-            case EVICT_SHARDS -> evict(command.getEvictShards().getEvictionsList(), changes);
+            case REPLACE_BLOCKS -> removals.replace(command.getReplaceBlocks(), changes);
+            case BACKUP_HOLD -> removals.hold(command.getBackupHold(), logIndex, changes);
+            case EVICT_SHARDS -> removals.evict(command.getEvictShards().getEvictionsList(), changes);
             case MARK_CLEANED -> markCleaned(command.getMarkCleaned(), changes);
-            case TIER -> tier(command.getTier(), logIndex, changes);
+            case TIER -> removals.changeObjects(command.getTier(), logIndex, changes);
             case END_TRANSACTIONS -> {
                 transactions.end(command.getEndTransactions(), logIndex, changes);
                 yield DONE;
@@ -227,7 +229,7 @@ final class GroupState {
             return MOVING;
         }
         Shard shard = shards.get(uid);
-        return shard == null ? unknown(uid) : ImportEntry.apply(append, shard, changes);
+        return shard == null ? unknown(uid) : ImportEntry.apply(append, shard, removals, changes);
     }
 
     private GroupResult reshard(Reshard command, Changes changes) {
@@ -284,14 +286,14 @@ final class GroupState {
     private GroupResult trim(List<ShardTrim> trims, Changes changes) {
         GroupResult result = DONE;
         for (ShardTrim trim : trims) {
-            if (moves.isElsewhere(trim.getShardUid())) {
-                result = MOVING;
-                continue;
-            }
             Shard shard = shards.get(trim.getShardUid());
-            long before = shard == null ? 0 : shard.progress().firstOffset();
-            if (shard != null && shard.trim(trim.getFirstOffset())) {
-                changes.trimmed(shard, before);
+            if (shard == null
+                    ? moves.isElsewhere(trim.getShardUid())
+                    : !removals.trim(
+                            shard,
+                            Math.min(trim.getFirstOffset(), shard.offsets().end()),
+                            changes)) {
+                result = MOVING;
             }
         }
         return result;
@@ -323,31 +325,6 @@ final class GroupState {
         return DONE;
     }
 
-    /** Where the old blocks begin and end is not checked, because a decision must not depend on one replica's disk. */
-    private GroupResult replace(ReplaceBlocks command, Changes changes) {
-        Shard shard = shards.get(command.getShardUid());
-        if (shard == null) {
-            return unknown(command.getShardUid());
-        }
-        Replacement replacement;
-        try {
-            replacement = Replacement.of(command);
-        } catch (MillraceException invalid) {
-            return new GroupResult.Refused(ErrorCode.VALIDATION, String.valueOf(invalid.getMessage()));
-        }
-        Optional<String> rejected = replacement.range().from() < tier.tieredBelow(command.getShardUid())
-                ? Optional.of("they have been uploaded to tier.place")
-                : shard.replace(replacement.generation(), replacement.range());
-        if (rejected.isPresent()) {
-            return new GroupResult.Refused(
-                    ErrorCode.RESOURCE_IN_USE,
-                    "The blocks of shard " + command.getShardUid() + " were not replaced, because " + rejected.get()
-                            + ".");
-        }
-        changes.replaced(shard, replacement);
-        return DONE;
-    }
-
     private GroupResult markCleaned(MarkCleaned command, Changes changes) {
         Shard shard = shards.get(command.getShardUid());
         if (shard == null) {
@@ -358,60 +335,7 @@ final class GroupState {
         return DONE;
     }
 
-    private GroupResult hide(HideBlocks command, Changes changes) {
-        Shard shard = shards.get(command.getShardUid());
-        if (shard == null) {
-            return unknown(command.getShardUid());
-        }
-        OffsetRange range = new OffsetRange(command.getFromOffset(), command.getToOffset());
-        if (!shard.hide(range)) {
-            return new GroupResult.Refused(
-                    ErrorCode.VALIDATION,
-                    "The offsets from " + range.from() + " to " + range.to() + " of shard " + command.getShardUid()
-                            + " are not retained, or do not follow its hidden ranges.");
-        }
-        changes.hidden(shard, range);
-        return DONE;
-    }
-
-    private GroupResult evict(List<ShardEviction> evictions, Changes changes) {
-        for (ShardEviction eviction : evictions) {
-            Shard shard = shards.get(eviction.getShardUid());
-            if (shard == null
-                    || (eviction.getTiered() && eviction.getLocalOffset() > tier.tieredBelow(eviction.getShardUid()))) {
-                continue;
-            }
-            long before = shard.offsets().local();
-            if (shard.evict(eviction.getLocalOffset())) {
-                changes.evicted(shard);
-                changes.forgetTransactions(shard, new OffsetRange(0, eviction.getSettledBelow()));
-                if (eviction.getTiered()) {
-                    changes.tiered(shard, before);
-                }
-            }
-        }
-        return DONE;
-    }
-
-    private GroupResult tier(TierCommand command, long logIndex, Changes changes) {
-        TierState.Shards access = new TierState.Shards() {
-            @Override
-            public Optional<Shard> find(long shardUid) {
-                return shard(shardUid);
-            }
-
-            @Override
-            public void rewritten(Shard shard) {
-                changes.evicted(shard);
-            }
-        };
-        return tier.apply(command, logIndex, access)
-                .<GroupResult>map(reason -> new GroupResult.Refused(
-                        ErrorCode.RESOURCE_IN_USE, "The change of an object was rejected, because " + reason + "."))
-                .orElse(DONE);
-    }
-
-    private static GroupResult unknown(long shardUid) {
+    static GroupResult unknown(long shardUid) {
         return new GroupResult.Refused(ErrorCode.RESOURCE_NOT_FOUND, "Shard " + shardUid + " is not in this group.");
     }
 

@@ -3,6 +3,7 @@ package io.millrace.node.replica;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.record.BlockHeader;
+import io.millrace.node.shard.MoveState;
 import io.millrace.node.shard.Shard;
 import io.millrace.proto.storage.v1.Append;
 import io.millrace.proto.storage.v1.BlockAppend;
@@ -15,7 +16,7 @@ final class ImportEntry {
     private ImportEntry() {}
 
     /** The result is OUT_OF_ORDER_SEQUENCE if the shard does not end where the import begins. */
-    static GroupResult apply(Append entry, Shard shard, Changes changes) {
+    static GroupResult apply(Append entry, Shard shard, GroupRemovals removals, Changes changes) {
         Import imported = entry.getImported();
         String name = "Shard " + shard.spec().number();
         if (!shard.mirror().importsOnly()) {
@@ -40,6 +41,10 @@ final class ImportEntry {
             return new GroupResult.Refused(
                     ErrorCode.VALIDATION, "The blocks of the import overlap, or lie outside its offsets.");
         }
+        if (imported.getFirstOffset() > shard.offsets().first()
+                && !removals.trim(shard, imported.getFirstOffset(), changes)) {
+            return new GroupResult.Refused(MoveState.REJECTION.code(), MoveState.REJECTION.message());
+        }
         store(entry, headers, shard, changes);
         return new GroupResult.Done();
     }
@@ -60,15 +65,7 @@ final class ImportEntry {
 
     private static void store(Append entry, List<BlockHeader> headers, Shard shard, Changes changes) {
         Import imported = entry.getImported();
-        long formerFirst = shard.progress().firstOffset();
-        if (imported.getFirstOffset() > end(shard)) {
-            shard.startAt(imported.getFirstOffset());
-        } else {
-            shard.trim(imported.getFirstOffset());
-        }
-        if (shard.progress().firstOffset() > formerFirst) {
-            changes.trimmed(shard, formerFirst);
-        }
+
         for (int i = 0; i < headers.size(); i++) {
             ImportedPlace place = imported.getPlaces(i);
             BlockAppend block = entry.getBlocks(i);

@@ -3,6 +3,7 @@ package io.millrace.node.replica;
 import io.millrace.common.env.Environment;
 import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.removal.RemovalRules;
 import io.millrace.node.store.RocksShared;
 import io.millrace.node.store.StoreConfig;
 import io.prometheus.client.CollectorRegistry;
@@ -13,6 +14,7 @@ public final class NodeStorage implements AutoCloseable {
 
     private final RocksShared rocks;
     private final SpaceBudget space;
+    private final RemovalRules rules;
     private final BlockCache cache;
     private final ReplicaMetrics metrics;
 
@@ -22,7 +24,18 @@ public final class NodeStorage implements AutoCloseable {
     }
 
     public NodeStorage(StoreConfig config, SpaceBudget space, Environment environment, CollectorRegistry registry) {
+        this(config, space, RemovalRules.STANDARD, environment, registry);
+    }
+
+    /** Creates a storage whose replicas decide by other rules. All replicas of a group must have the same. */
+    public NodeStorage(
+            StoreConfig config,
+            SpaceBudget space,
+            RemovalRules rules,
+            Environment environment,
+            CollectorRegistry registry) {
         this.space = space;
+        this.rules = rules;
         rocks = new RocksShared(config, environment);
         cache = new BlockCache(config.tailCacheBytes());
         metrics = new ReplicaMetrics(cache).register(registry);
@@ -43,6 +56,10 @@ public final class NodeStorage implements AutoCloseable {
 
     SpaceBudget space() {
         return space;
+    }
+
+    RemovalRules rules() {
+        return rules;
     }
 
     BlockCache cache() {

@@ -63,7 +63,7 @@ public final class OfflineReplica {
         return opened(replica -> replica.shards().stream()
                 .map(ShardView::uid)
                 .sorted(Comparator.naturalOrder())
-                .map(replica::digest)
+                .map(replica.maintenance()::digest)
                 .toList());
     }
 
@@ -204,14 +204,15 @@ public final class OfflineReplica {
         }
     }
 
-    /** Undoes the moves that the restored metadata does not have. It must precede {@link #correct}. Durable when it returns. */
-    public void settleMoves(MetadataImage restored) {
+    /** Undoes the moves that the restored metadata does not have, and the holds of backups. It must precede {@link #correct}. Durable when it returns. */
+    public void settleHolds(MetadataImage restored) {
         try (GroupStore store = new GroupStore(directory, storage.rocks())) {
             store.open();
-            GroupState state = new GroupState(store.queueRows());
+            GroupState state = new GroupState(store.queueRows(), storage.rules());
             state.load(store);
             Changes changes = new Changes();
             state.moves().restore(restored, group, changes);
+            state.removals().restore(changes);
             try (StoreBatch batch = store.batch(1024)) {
                 changes.writeTo(batch, null);
                 state.tier().drainTo(batch.queueRows());

@@ -9,7 +9,6 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
-import io.millrace.common.id.ProducerId;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.CommandLog;
 import io.millrace.common.log.FileReuse;
@@ -17,16 +16,8 @@ import io.millrace.common.log.LogFile;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.LogReader;
 import io.millrace.common.log.ReplicatedStateMachine;
-import io.millrace.node.queuestate.QueueStates;
-import io.millrace.node.queuestate.QueueView;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.shard.BlockOffer;
-import io.millrace.node.shard.OffsetRange;
-import io.millrace.node.shard.OpenTransaction;
-import io.millrace.node.shard.ProducerMemory;
-import io.millrace.node.shard.Shard;
-import io.millrace.node.shard.ShardOffsets;
-import io.millrace.node.shard.TransactionId;
 import io.millrace.node.store.AppendLayout;
 import io.millrace.node.store.GroupStore;
 import io.millrace.node.store.SpaceReclaimer;
@@ -34,20 +25,14 @@ import io.millrace.node.store.StorageFailedException;
 import io.millrace.node.store.StoreBatch;
 import io.millrace.node.tierstate.TierRows;
 import io.millrace.proto.storage.v1.GroupCommand;
-import io.millrace.proto.storage.v1.SkippedRange;
-import io.millrace.raft.checkpoint.DirectoryCheckpoint;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Function;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -62,8 +47,7 @@ import org.slf4j.LoggerFactory;
  * take that lock. Readers use immutable views and the store's read lock. If any method throws a {@link StorageFailedException}, the
  * process must halt.
  */
-public final class RocksGroupReplica
-        implements GroupReplica, ReplicaQueues, ReplicaMaintenance, ReplicatedStateMachine<GroupResult> {
+public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMachine<GroupResult> {
 
     private static final Logger LOG = LoggerFactory.getLogger(RocksGroupReplica.class);
 
@@ -74,27 +58,22 @@ public final class RocksGroupReplica
 
     private final GroupId group;
     private final NodeStorage storage;
-    private final DamageListener damage;
+
     private final GroupStore store;
     private final SpaceReclaimer reclaimer;
-    private final BlockReader reader;
-    private final RocksRecords records;
-    private final RocksSpace space;
-    private final BlockRepair repair;
-    private final ReplicaRanges ranges;
+    private final ReadableReplica readable;
+    private final PublishedShards published;
     private final ReplicaIntegrity integrity;
-    private final ReplicaTransactions transactions = new Transactions();
-    private final PublishedShards published = new PublishedShards();
+    private final RocksMaintenance maintenance;
+    private final StateQueries queries;
+    private final StoreCheckpoints checkpoints;
     private final ReentrantLock applying = new ReentrantLock();
 
     /** Guarded by {@link #applying}, except for what its parts say themselves. */
     private volatile GroupState state = new GroupState();
 
-    /** Guarded by {@link #applying}. */
-    private boolean closed;
-
     private volatile LogPosition applied = LogPosition.NONE;
-    private volatile BlockCache.Region cache;
+
     private volatile @Nullable CommandLog<GroupResult> log;
     /** Null while blocks cannot be read back from the log and must be stored whole. */
     private volatile @Nullable LogReader entries;
@@ -102,16 +81,14 @@ public final class RocksGroupReplica
     RocksGroupReplica(GroupId group, Path directory, NodeStorage storage, DamageListener damage) {
         this.group = group;
         this.storage = storage;
-        this.damage = damage;
         store = new GroupStore(directory, storage.rocks());
-        reclaimer = new SpaceReclaimer(store, storage.space(), this::firstInLog, () -> applied.index(), applying);
-        reader = new BlockReader(store);
-        records = new RocksRecords(store, published, reader, this::source, applying);
-        space = new RocksSpace(store, published, reader, records, reclaimer);
-        repair = new BlockRepair(store);
-        cache = storage.cache().region();
-        ranges = new ReplicaRanges(group, store, published, () -> cache, applying, damage, storage.metrics());
-        integrity = new ReplicaIntegrity(store, published, reader, () -> cache);
+        readable = new ReadableReplica(group, store, storage.cache(), damage, applying);
+        published = readable.shards();
+        integrity = readable.integrity();
+        reclaimer = new SpaceReclaimer(store, storage.space(), readable::firstInLog, () -> applied.index(), applying);
+        maintenance = new RocksMaintenance(store, readable, reclaimer, () -> state, applying, storage.metrics());
+        queries = new StateQueries(group, () -> state, published, applying);
+        checkpoints = new StoreCheckpoints(group, store);
     }
 
     /** Gives the replica its log, once the log exists. */
@@ -193,7 +170,8 @@ public final class RocksGroupReplica
                     .forEach(replaced -> published.get(replaced.shardUid()).beforeReplacing(replaced.generation() + 1));
             store.write(batch);
             applied = position;
-            publish(changes);
+            readable.publish(changes);
+            reclaim(changes);
             return result;
         } finally {
             applying.unlock();
@@ -266,8 +244,7 @@ public final class RocksGroupReplica
 
     @Override
     public Checkpoint checkpoint() {
-        Path directory = store.checkpoint();
-        return new DirectoryCheckpoint(directory, positionOf(directory), () -> discard(directory));
+        return checkpoints.create();
     }
 
     @Override
@@ -278,14 +255,7 @@ public final class RocksGroupReplica
     /** This may also be called with a peer's checkpoint while the log is being applied, to replace a store whose keys are corrupt. */
     @Override
     public LogPosition install(Checkpoint checkpoint) {
-        Path staging = stage(checkpoint);
-        LogPosition position = positionOf(staging);
-        if (!position.equals(checkpoint.position())) {
-            throw new MillraceException(
-                    ErrorCode.CORRUPT,
-                    group + ": the checkpoint declares position " + checkpoint.position()
-                            + ", but its actual position is " + position);
-        }
+        LogPosition position = checkpoints.prepare(checkpoint);
         applying.lock();
         try {
             if (position.index() < applied.index()) {
@@ -299,7 +269,7 @@ public final class RocksGroupReplica
             // finished in between.
             integrity.requestVerification();
             store.replace();
-            cache = storage.cache().region();
+            readable.clearCache();
             load();
             integrity.requestVerification(trusted);
             return applied;
@@ -314,7 +284,7 @@ public final class RocksGroupReplica
         storage.metrics().remove(group);
         applying.lock();
         try {
-            closed = true;
+            queries.close();
             store.close();
         } finally {
             applying.unlock();
@@ -355,133 +325,37 @@ public final class RocksGroupReplica
 
     @Override
     public ReplicaRecords records() {
-        return records;
+        return readable.records();
     }
 
     @Override
     public ReplicaMaintenance maintenance() {
-        return this;
+        return maintenance;
     }
 
     @Override
-    public long storedBytes(long shardUid) {
-        ShardOffsets offsets = published.get(shardUid).view().offsets();
-        return space.storedBytes(shardUid, new OffsetRange(offsets.local(), offsets.end()));
-    }
-
-    @Override
-    public ReplicaSpace space() {
-        return space;
-    }
-
-    @Override
-    public long diskBytes() {
-        return store.logFileBytes()
-                + store.property("rocksdb.total-sst-files-size")
-                + store.property("rocksdb.total-blob-file-size");
+    public ReplicaHolds holds() {
+        return state.removals().holds();
     }
 
     @Override
     public ReplicaTransactions transactions() {
-        return transactions;
+        return queries;
     }
 
     @Override
     public ReplicaQueues queues() {
-        return this;
+        return queries;
     }
 
     @Override
     public Optional<MoveReader> moves() {
-        return Optional.of(new MoveReader(reader, this::source, store.queueRows()));
+        return Optional.of(new MoveReader(readable.reader(), readable::source, store.queueRows()));
     }
 
     @Override
     public TierRows tier() {
         return new TierRows(store.queueRows());
-    }
-
-    @Override
-    public <T> T ask(long queueUid, Function<QueueView, T> question) {
-        return withQueues(queues -> question.apply(queues.view(queueUid)));
-    }
-
-    @Override
-    public Set<Long> uids() {
-        return withQueues(QueueStates::uids);
-    }
-
-    private <T> T withQueues(Function<QueueStates, T> question) {
-        applying.lock();
-        try {
-            if (closed) {
-                throw new MillraceException(ErrorCode.UNAVAILABLE, group + " is closed on this server");
-            }
-            return question.apply(state.queues());
-        } finally {
-            applying.unlock();
-        }
-    }
-
-    @Override
-    public boolean repair(long shardUid, long generation, long baseOffset, byte[] block) {
-        applying.lock();
-        try {
-            if (published.get(shardUid).view().generation() != generation) {
-                return false;
-            }
-            boolean repaired = damage.watch(group, () -> repair.repair(published.get(shardUid), baseOffset, block));
-            if (repaired) {
-                storage.metrics().blockRepaired();
-            }
-            LOG.warn(
-                    "{}: block {} of shard {} was corrupt; a peer's copy {}",
-                    group,
-                    baseOffset,
-                    shardUid,
-                    repaired ? "replaced it" : "could not replace it");
-            return repaired;
-        } finally {
-            applying.unlock();
-        }
-    }
-
-    @Override
-    public Optional<StoredBlock> storedBlock(long shardUid, long offset) {
-        return records.peek(shardUid, offset).first().filter(block -> block.baseOffset() <= offset);
-    }
-
-    @Override
-    public StoredRanges ranges() {
-        return ranges;
-    }
-
-    @Override
-    public Optional<ReplicaIntegrity> integrity() {
-        return Optional.of(integrity);
-    }
-
-    @Override
-    public ShardDigestResult digest(long shardUid) {
-        return records.inOneGeneration(shardUid, this::digest);
-    }
-
-    private ShardDigestResult digest(BlockReader.Source source) {
-        long shardUid = source.uid();
-        ShardDigest digest = new ShardDigest(reader, source);
-        applying.lock();
-        try {
-            digest.begin(
-                    state.shard(shardUid).orElseThrow(() -> PublishedShards.absent(shardUid)),
-                    records.hidden(shardUid, new OffsetRange(0, Long.MAX_VALUE), Integer.MAX_VALUE));
-            // Queues belong to the group, so their rows count as part of its first shard.
-            if (state.shards().stream().noneMatch(shard -> shard.spec().uid() < shardUid)) {
-                digest.add(state.queues());
-            }
-        } finally {
-            applying.unlock();
-        }
-        return digest.finish();
     }
 
     // ---- internals ----
@@ -515,50 +389,16 @@ public final class RocksGroupReplica
         return input;
     }
 
-    private void publish(Changes changes) {
-        changes.blocks().stream()
-                .filter(block -> published.get(block.shardUid()).isKept(block.baseOffset()))
-                .forEach(this::keep);
-        for (SkippedRange range : changes.skipped()) {
-            cache.remove(range.getShardUid(), range.getGeneration(), range.getFromOffset());
-            integrity.corrupt().skipped(range.getShardUid(), range.getFromOffset(), range.getToOffset());
-        }
-        published.publish(changes);
-        for (Replacement replaced : changes.replaced()) {
-            integrity
-                    .corrupt()
-                    .skipped(
-                            replaced.shardUid(),
-                            replaced.range().from(),
-                            replaced.range().to());
-            reclaimer.replaced(replaced.shardUid());
-        }
+    private void reclaim(Changes changes) {
+        changes.replaced().forEach(replaced -> reclaimer.replaced(replaced.shardUid()));
         for (long uid : changes.trimmed()) {
             shard(uid).ifPresent(view -> reclaimer.trimmed(uid, view.garbageBelow()));
         }
         changes.dropped().forEach(reclaimer::dropped);
     }
 
-    /** Caches a block for readers at the end of the shard, which would otherwise read it from the store. */
-    private void keep(NewBlock block) {
-        try {
-            byte[] bytes = block.bytes();
-            cache.put(
-                    block.shardUid(),
-                    published.get(block.shardUid()).view().generation(),
-                    StoredBlock.verified(block.baseOffset(), bytes));
-        } catch (MillraceException damagedOnTheWay) {
-            // Decisions depend only on the header, so the replicas stay identical. Readers get CORRUPT from disk.
-            LOG.error(
-                    "{}: block {} of shard {} was corrupt when it was received",
-                    group,
-                    block.baseOffset(),
-                    block.shardUid());
-        }
-    }
-
     private void load() {
-        GroupState loaded = new GroupState(store.queueRows());
+        GroupState loaded = new GroupState(store.queueRows(), storage.rules());
         loaded.load(store);
         state = loaded;
         applied = store.appliedRow().map(RowCodec::applied).orElse(LogPosition.NONE);
@@ -567,70 +407,6 @@ public final class RocksGroupReplica
         for (ShardView view : published.views()) {
             if (view.garbageBelow() > 0) {
                 reclaimer.trimmed(view.uid(), view.garbageBelow());
-            }
-        }
-    }
-
-    /** Returns the offset below which no block of a shard lies in a log file. */
-    private long firstInLog(long shardUid) {
-        return published
-                .find(shardUid)
-                .map(shard ->
-                        Math.max(shard.view().offsets().local(), shard.layout().replacedBelow()))
-                .orElse(Long.MAX_VALUE);
-    }
-
-    private BlockReader.Source source(long shardUid) {
-        return new BlockReader.Source(published.get(shardUid), cache, baseOffset -> {
-            integrity.corrupt().found(new CorruptBlocks.Id(shardUid, baseOffset));
-            damage.blockDamaged(group, shardUid, baseOffset);
-        });
-    }
-
-    private LogPosition positionOf(Path directory) {
-        return store.appliedRowOf(directory).map(RowCodec::applied).orElse(LogPosition.NONE);
-    }
-
-    private Path stage(Checkpoint checkpoint) {
-        try {
-            Path staging = store.newStaging();
-            CheckpointStaging.fill(staging, checkpoint);
-            return staging;
-        } catch (IOException e) {
-            throw StorageFailedException.of(store.directory(), "receiving a checkpoint", e);
-        }
-    }
-
-    private void discard(Path checkpoint) {
-        try {
-            store.deleteCheckpoint(checkpoint);
-        } catch (IOException e) {
-            LOG.warn("{}: checkpoint {} could not be deleted", group, checkpoint, e);
-        }
-    }
-
-    private final class Transactions implements ReplicaTransactions {
-
-        @Override
-        public Optional<TransactionId> of(long producerId) {
-            return state.transactions().of(producerId);
-        }
-
-        @Override
-        public List<OpenTransaction> openIn(long shardUid) {
-            return published
-                    .find(shardUid)
-                    .map(shard -> shard.transactions().open())
-                    .orElse(List.of());
-        }
-
-        @Override
-        public Map<ProducerId, ProducerMemory> producers(long shardUid) {
-            applying.lock();
-            try {
-                return state.shard(shardUid).map(Shard::producerMemories).orElse(Map.of());
-            } finally {
-                applying.unlock();
             }
         }
     }

@@ -89,6 +89,7 @@ final class RowCodec {
         return row.setOpening(opening(shard.spec()))
                 .setTransactionalBelow(shard.transactions().writtenBelow())
                 .setFirstOffset(progress.firstOffset())
+                .setDeferredFirstOffset(shard.deferredTrim())
                 .setNextOffset(progress.nextOffset())
                 .setLastArrivalMillis(progress.lastArrivalMillis())
                 .setSealed(progress.sealed())
@@ -115,6 +116,7 @@ final class RowCodec {
                             new Shard.Correction(shard.getCorrectedOffset(), shard.getCorrectedMillis())));
             restored.restoreLayout(new ShardLayout(
                     shard.getLocalOffset(), shard.getGeneration(), shard.getReplacedBelow(), shard.getHiddenBelow()));
+            restored.deferTrim(shard.getDeferredFirstOffset());
             if (shard.hasMirror()) {
                 restored.fence(
                         shard.getMirror().getFenceEpoch(), shard.getMirror().getMirror());

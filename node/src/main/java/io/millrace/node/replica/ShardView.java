@@ -21,6 +21,7 @@ import io.millrace.node.shard.ShardSpec;
  * @param sealed whether it has stopped accepting records
  * @param mirror whether it accepts only imports
  * @param move its part in a move between groups
+ * @param deferredTrim the offset of a trim that waits for a backup to end, or 0
  */
 public record ShardView(
         long uid,
@@ -33,7 +34,8 @@ public record ShardView(
         long lastArrivalMillis,
         boolean sealed,
         MirrorState mirror,
-        MoveState move) {
+        MoveState move,
+        long deferredTrim) {
 
     /** Creates the view of a shard that was never part of a mirror stream. */
     public ShardView(
@@ -57,7 +59,8 @@ public record ShardView(
                 lastArrivalMillis,
                 sealed,
                 MirrorState.NONE,
-                MoveState.NONE);
+                MoveState.NONE,
+                0);
     }
 
     /** Returns the current state of a shard. */
@@ -75,7 +78,8 @@ public record ShardView(
                 progress.lastArrivalMillis(),
                 progress.sealed(),
                 shard.mirror(),
-                shard.move());
+                shard.move(),
+                shard.deferredTrim());
     }
 
     /** Returns whether the shard is closed and all its records are stable, so that a reader can finish it. */

@@ -1,6 +1,8 @@
 package io.millrace.node.shard;
 
 import io.millrace.common.error.ErrorCode;
+import io.millrace.common.removal.Hold;
+import java.util.Optional;
 
 /**
  * The part that one group's copy of a shard has in a move (ADR 0101).
@@ -45,9 +47,19 @@ public record MoveState(long id, Role role, int sourceGroup, long sourceEnd, lon
         return id == moveId && (wanted == Role.LEAVING ? isLeaving() : role == wanted);
     }
 
-    /** Returns whether this copy's blocks may be uploaded and evicted. */
+    /** Returns whether this copy's blocks may be uploaded. */
     public boolean allowsTiering() {
         return role == Role.NONE || role == Role.TIERING;
+    }
+
+    /** Returns the hold that the move has on this copy. */
+    public Optional<Hold> hold() {
+        return switch (role) {
+            case NONE -> Optional.empty();
+            case LEAVING, ADOPTED -> Optional.of(Hold.FROZEN);
+            case TIERING -> Optional.of(Hold.TIERING_SOURCE);
+            case ARRIVING -> Optional.of(Hold.ARRIVING);
+        };
     }
 
     public boolean isMoving() {

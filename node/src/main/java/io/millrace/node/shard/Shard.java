@@ -23,6 +23,7 @@ public final class Shard {
 
     private final ShardSpec spec;
     private long firstOffset;
+    private long deferredFirstOffset;
     private long nextOffset;
     private long lastArrivalMillis;
     private boolean sealed;
@@ -178,6 +179,16 @@ public final class Shard {
         return true;
     }
 
+    /** Notes the offset to which the shard is trimmed once no hold stops that, or 0 for none. */
+    public void deferTrim(long offset) {
+        deferredFirstOffset = offset;
+    }
+
+    /** Returns the offset of a trim that still waits, or 0. */
+    public long deferredTrim() {
+        return deferredFirstOffset > firstOffset ? deferredFirstOffset : 0;
+    }
+
     /**
      * Corrects arrival times that lie in the future: existing records count as having arrived by now, and later records
      * may have earlier times than they do. Returns false if no time lies in the future.
@@ -192,22 +203,19 @@ public final class Shard {
     }
 
     /**
-     * Decides whether the blocks of a range may be replaced and, if so, starts the next generation.
+     * Checks that a replacement is up to date and, if so, starts the next generation.
      *
      * @param generation the generation in which the old blocks were read
      * @return the reason for a rejection, or empty
      */
     public Optional<String> replace(long generation, OffsetRange range) {
-        if (move.isMoving()) {
-            return Optional.of("it is moving to another replica group");
-        }
+
         if (generation != layout.generation()) {
             return Optional.of("it is at generation " + layout.generation() + ", not " + generation);
         }
         ShardOffsets offsets = offsets();
-        if (range.from() < offsets.local() || range.length() <= 0 || range.to() > offsets.stable()) {
-            return Optional.of(
-                    "only its offsets from " + offsets.local() + " to " + offsets.stable() + " are local and stable");
+        if (range.from() < offsets.local() || range.length() <= 0 || range.to() > offsets.end()) {
+            return Optional.of("only its offsets from " + offsets.local() + " to " + offsets.end() + " are local");
         }
         boolean adjoins = range.from() <= Math.max(offsets.local(), layout.replacedBelow());
         layout = new ShardLayout(
@@ -218,23 +226,10 @@ public final class Shard {
         return Optional.empty();
     }
 
-    /** Notes that a range is hidden. Returns false if it is not retained, or does not follow the earlier hidden ranges. */
-    public boolean hide(OffsetRange range) {
-        if (move.isMoving()
-                || range.from() < layout.hiddenBelow()
-                || range.length() <= 0
-                || range.to() <= firstOffset
-                || range.to() > nextOffset) {
-            return false;
-        }
-        layout = new ShardLayout(layout.evictedBelow(), layout.generation(), layout.replacedBelow(), range.to());
-        return true;
-    }
-
-    /** Raises the local offset. Returns false if it is there already, or would pass the stable offset. */
+    /** Raises the local offset. Returns false if it is there already, or would pass the end. */
     public boolean evict(long localOffset) {
         ShardOffsets offsets = offsets();
-        if (!move.allowsTiering() || localOffset <= offsets.local() || localOffset > offsets.stable()) {
+        if (localOffset <= offsets.local() || localOffset > offsets.end()) {
             return false;
         }
         layout = new ShardLayout(localOffset, layout.generation(), layout.replacedBelow(), layout.hiddenBelow());

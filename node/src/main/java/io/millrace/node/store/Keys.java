@@ -13,6 +13,7 @@ final class Keys {
     static final byte APPLIED = 'a';
     static final byte ENDED = 'e';
     static final byte HIDDEN = 'h';
+    static final byte BACKUP_HOLD = 'k';
     static final byte LOG_FILE = 'l';
     static final byte MOVED = 'm';
     static final byte PLACED = 'n';

@@ -72,6 +72,7 @@ final class StorePurge {
     private void rewrite(RocksDatabase db, BlobRewriter blobs, LogFileSearch search)
             throws RocksDBException, SpaceBudget.NoSpaceException {
         if (!blobs.step()) {
+            activity.accept("is waiting for its database to give up " + blobs.remainingFiles() + " old files");
             submitLater(db, same -> rewrite(db, blobs, search));
         } else if (blobs.remainingFiles() > 0) {
             activity.accept("is rewriting its files (" + blobs.remainingFiles() + " left)");

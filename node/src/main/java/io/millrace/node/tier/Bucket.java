@@ -3,9 +3,11 @@ package io.millrace.node.tier;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.proto.storage.v1.ObjectRow;
+import io.millrace.proto.storage.v1.ObjectState;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -15,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +31,8 @@ public final class Bucket {
     private static final Duration FAILURE_LIFETIME = Duration.ofMinutes(2);
 
     private final Optional<ObjectStore> store;
+    private final Supplier<TierStanding> standing;
+    private final Supplier<ClusterInfo> cluster;
     private final TimeSource time;
     private final TierMetrics metrics;
     private final Map<Operation, Failure> failures = new ConcurrentHashMap<>();
@@ -45,8 +50,10 @@ public final class Bucket {
 
     private record Failure(String message, long nanos) {}
 
-    public Bucket(Optional<ObjectStore> store, TimeSource time, TierMetrics metrics) {
-        this.store = store;
+    public Bucket(TierPlace place, Supplier<ClusterInfo> cluster, TimeSource time, TierMetrics metrics) {
+        store = place.store();
+        standing = place.standing();
+        this.cluster = cluster;
         this.time = time;
         this.metrics = metrics;
     }
@@ -55,14 +62,47 @@ public final class Bucket {
         return store.isPresent();
     }
 
-    /** See {@link ObjectReader#index}. */
+    public TierStanding standing() {
+        return standing.get();
+    }
+
+    /** Returns the chunks of a stored object or, if another cluster has replaced it, those of its substitute. */
     public List<Chunk> index(ObjectRow object) {
-        return call(Operation.READ, it -> ObjectReader.index(it, object));
+        return call(Operation.READ, it -> {
+            try {
+                return ObjectReader.index(it, object);
+            } catch (MillraceException missing) {
+                return ObjectReader.index(it, substitute(it, object).orElseThrow(() -> missing));
+            }
+        });
+    }
+
+    private Optional<ObjectRow> substitute(ObjectStore target, ObjectRow object) {
+        ClusterInfo info = cluster.get();
+        if (object.getState() != ObjectState.OBJECT_STATE_STORED) {
+            return Optional.empty();
+        }
+        TierOwners owners = TierOwners.read(target, info.tier().marker());
+        return owners.acceptsSubstitute(info.clusterId(), object)
+                ? new Substitutes(target, owners).of(object)
+                : Optional.empty();
     }
 
     /** See {@link ObjectReader#read}. */
     public void read(ObjectRow object, List<Chunk> chunks, ObjectReader.Receiver receiver) {
-        run(Operation.READ, it -> ObjectReader.read(it, object, chunks, receiver));
+        run(Operation.READ, it -> {
+            try {
+                ObjectReader.read(it, object, chunks, receiver);
+            } catch (MillraceException e) {
+                if (e.code() == ErrorCode.CORRUPT
+                        && !it.exists(chunks.get(0).key())
+                        && substitute(it, object).isPresent()) {
+                    throw new MillraceException(
+                            ErrorCode.UNAVAILABLE, "Another cluster has just replaced the object. Retry the read.", e);
+                }
+                throw e;
+            }
+        });
         metrics.downloaded(chunks.stream().mapToLong(Chunk::bytes).sum());
     }
 
@@ -80,8 +120,13 @@ public final class Bucket {
         metrics.uploaded(object.getBytes());
     }
 
+    /** Deletes an object, or the revisions that erasures have left in its place. */
     public void delete(ObjectRow object) {
         run(Operation.DELETE, it -> {
+            if (!it.exists(ObjectNames.key(object))) {
+                it.list(ObjectNames.key(object) + ".", "", ObjectStore.UNLIMITED)
+                        .forEach(it::delete);
+            }
             it.delete(ObjectNames.key(object));
             if (object.getAbandoned()) {
                 it.discardInterrupted(ObjectNames.key(object));
@@ -108,11 +153,14 @@ public final class Bucket {
         return problem(operation).isPresent();
     }
 
-    /** Returns a sentence for each kind of request whose last one failed. */
+    /** Returns a sentence for each kind of request whose last one failed, or why the tier's owner is in doubt. */
     public List<String> problems() {
-        return Arrays.stream(Operation.values())
-                .flatMap(operation -> problem(operation).stream())
-                .toList();
+        Optional<String> doubt = standing().problem();
+        return doubt.isPresent()
+                ? List.of(doubt.get())
+                : Arrays.stream(Operation.values())
+                        .flatMap(operation -> problem(operation).stream())
+                        .toList();
     }
 
     private Optional<String> problem(Operation operation) {
@@ -126,14 +174,16 @@ public final class Bucket {
                 + (message.endsWith(".") ? "" : ".");
     }
 
-    private void run(Operation operation, Consumer<ObjectStore> request) {
+    /** Makes any other request. */
+    public void run(Operation operation, Consumer<ObjectStore> request) {
         var unused = call(operation, it -> {
             request.accept(it);
             return true;
         });
     }
 
-    private <T> T call(Operation operation, Function<ObjectStore, T> request) {
+    /** Makes any other request, and returns its result. */
+    public <T> T call(Operation operation, Function<ObjectStore, T> request) {
         ObjectStore target = store.orElseThrow(() -> new MillraceException(
                 ErrorCode.UNAVAILABLE, "This server cannot reach tiered records, because it has no tier.place."));
         try {

@@ -10,24 +10,25 @@ import java.util.List;
 /**
  * A chunk and its place in an object.
  *
+ * @param key the key of the object that has it, which may be a {@link Substitutes substitute}
  * @param number its number in the object, from 0
  * @param from the offset at which its first block begins
  * @param position the position of its first byte
  * @param entry what the object's index says about it
  */
-public record Chunk(int number, long from, long position, ObjectChunk entry) {
+public record Chunk(String key, int number, long from, long position, ObjectChunk entry) {
     /** The size at which a chunk is full. */
     public static final int MAX_BYTES = 1 << 20;
 
     /** The memory of a block's objects. */
     private static final int BLOCK_OVERHEAD = 112;
 
-    static List<Chunk> of(ObjectIndex index) {
+    static List<Chunk> of(String key, ObjectIndex index) {
         List<Chunk> chunks = new ArrayList<>(index.getChunksCount());
         long from = index.getFromOffset();
         long position = 0;
         for (ObjectChunk entry : index.getChunksList()) {
-            chunks.add(new Chunk(chunks.size(), from, position, entry));
+            chunks.add(new Chunk(key, chunks.size(), from, position, entry));
             from = entry.getToOffset();
             position += entry.getBytes();
         }

@@ -105,6 +105,15 @@ final class DownloadCache<K, V> {
         }
     }
 
+    /** Forgets a value that may be out of date. A running download and a failure stay. */
+    synchronized void invalidate(K key) {
+        Download download = downloads.get(key);
+        if (download != null && !download.running && !download.failed) {
+            downloads.remove(key);
+            weight -= download.weight;
+        }
+    }
+
     /** Frees the memory of values that nobody uses. */
     synchronized void expire() {
         evict(0, download -> isOlder(download, MAX_IDLE));

@@ -234,6 +234,8 @@ public final class ObjectDownloads {
             try {
                 request.run();
             } catch (RuntimeException e) {
+                // The next read may find a substitute.
+                indexes.invalidate(new Key(object, -1));
                 failure = explained(e, replica, object);
             } finally {
                 timeout.cancel();

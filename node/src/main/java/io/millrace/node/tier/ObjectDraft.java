@@ -3,7 +3,6 @@ package io.millrace.node.tier;
 import io.millrace.common.batch.RecordBatch;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.record.BatchBlocks;
-import io.millrace.node.replica.ShardView;
 import io.millrace.node.replica.StoredBlock;
 import io.millrace.objectstore.Content;
 import io.millrace.proto.storage.v1.ObjectIndex;
@@ -84,14 +83,14 @@ public final class ObjectDraft implements Content {
         private long bytes;
 
         /** @param decrypt returns the plain form of a block, from which only its timestamps are taken */
-        public Builder(String clusterId, ShardView shard, UnaryOperator<StoredBlock> decrypt) {
+        public Builder(String clusterId, long streamUid, long shardUid, UnaryOperator<StoredBlock> decrypt) {
             this.decrypt = decrypt;
             row = ObjectRow.newBuilder()
                     .setClusterId(clusterId)
-                    .setStreamUid(shard.streamUid())
-                    .setShardUid(shard.uid())
+                    .setStreamUid(streamUid)
+                    .setShardUid(shardUid)
                     .setMaxTimestampMillis(-1);
-            index = ObjectIndex.newBuilder().setStreamUid(shard.streamUid()).setShardUid(shard.uid());
+            index = ObjectIndex.newBuilder().setStreamUid(streamUid).setShardUid(shardUid);
         }
 
         /** Returns the size of the blocks so far. */

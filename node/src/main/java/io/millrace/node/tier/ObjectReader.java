@@ -1,6 +1,7 @@
 package io.millrace.node.tier;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.MessageDigests;
@@ -12,6 +13,7 @@ import io.millrace.proto.storage.v1.ObjectIndex;
 import io.millrace.proto.storage.v1.ObjectRow;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -28,6 +30,8 @@ public final class ObjectReader {
     static final byte[] MAGIC = {'M', 'R', 'T', '1'};
 
     static final int FOOTER_BYTES = Integer.BYTES + MAGIC.length;
+
+    private static final int MAX_INDEX_BYTES = 1 << 20;
 
     private ObjectReader() {}
 
@@ -46,6 +50,50 @@ public final class ObjectReader {
         read(store, object, index(store, object), (chunk, blocks) -> {});
     }
 
+    /** Completes the row of a listed object from its own index. That detects corruption, but not a forgery. */
+    public static ObjectRow describe(ObjectStore store, ObjectRow listed) {
+        try {
+            ByteBuffer footer = ByteBuffer.wrap(tail(store, listed, FOOTER_BYTES));
+            int length = footer.getInt();
+            if (!footer.equals(ByteBuffer.wrap(MAGIC)) || length < 0 || length > MAX_INDEX_BYTES) {
+                throw corrupt(listed, "has a corrupt footer");
+            }
+            byte[] tail = tail(store, listed, length + FOOTER_BYTES);
+            ObjectIndex index = ObjectIndex.parser().parseFrom(tail, 0, length);
+            List<Chunk> chunks = Chunk.of(ObjectNames.key(listed), index);
+            long position = listed.getBytes() - tail.length;
+            if (chunks.isEmpty()
+                    || index.getShardUid() != listed.getShardUid()
+                    || index.getFromOffset() != listed.getFromOffset()
+                    || chunks.get(chunks.size() - 1).to() != listed.getToOffset()
+                    || chunks.stream()
+                                    .mapToLong(chunk -> Integer.toUnsignedLong(chunk.bytes()))
+                                    .sum()
+                            != position) {
+                throw corrupt(listed, "has a corrupt index");
+            }
+            return listed.toBuilder()
+                    .setIndexPosition(position)
+                    .setIndexSha256(sha256(tail))
+                    .build();
+        } catch (InvalidProtocolBufferException e) {
+            throw corrupt(listed, "has a corrupt index");
+        } catch (IOException e) {
+            throw interrupted(listed, e);
+        }
+    }
+
+    private static byte[] tail(ObjectStore store, ObjectRow object, int length) throws IOException {
+        try (InputStream in = store.read(ObjectNames.key(object), Math.max(0, object.getBytes() - length), length)
+                .orElseThrow(() -> corrupt(object, "is missing"))) {
+            byte[] tail = in.readNBytes(length);
+            if (tail.length < length) {
+                throw corrupt(object, "is too short");
+            }
+            return tail;
+        }
+    }
+
     static List<Chunk> index(ObjectStore store, ObjectRow object) {
         int length = Math.toIntExact(object.getBytes() - object.getIndexPosition());
         try (InputStream in = store.read(ObjectNames.key(object), object.getIndexPosition(), length)
@@ -54,7 +102,7 @@ public final class ObjectReader {
             if (!sha256(tail).equals(object.getIndexSha256())) {
                 throw corrupt(object, tail.length < length ? "is too short" : "has a corrupt index");
             }
-            return Chunk.of(ObjectIndex.parser().parseFrom(tail, 0, length - FOOTER_BYTES));
+            return Chunk.of(ObjectNames.key(object), ObjectIndex.parser().parseFrom(tail, 0, length - FOOTER_BYTES));
         } catch (IOException e) {
             throw interrupted(object, e);
         }
@@ -63,7 +111,7 @@ public final class ObjectReader {
     /** Reads consecutive chunks with one request. */
     static void read(ObjectStore store, ObjectRow object, List<Chunk> chunks, Receiver receiver) {
         long length = chunks.stream().mapToLong(Chunk::bytes).sum();
-        try (InputStream in = store.read(ObjectNames.key(object), chunks.get(0).position(), length)
+        try (InputStream in = store.read(chunks.get(0).key(), chunks.get(0).position(), length)
                 .orElseThrow(() -> corrupt(object, "is missing"))) {
             for (Chunk chunk : chunks) {
                 byte[] bytes = new byte[chunk.bytes()];

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import io.millrace.node.queuestate.NoRows;
 import io.millrace.node.queuestate.Rows;
+import io.millrace.node.shard.ShardOffsets;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.proto.storage.v1.PlanObject;
 import io.millrace.proto.storage.v1.TierTotalsRow;
@@ -179,6 +180,11 @@ public final class TierRows {
             listing.objects().forEach(visitor);
             continuation = listing.continuation();
         } while (!continuation.isEmpty());
+    }
+
+    /** Returns whether an object has retained records that the replicas have evicted. */
+    public static boolean isNeeded(ShardOffsets offsets, ObjectRow object) {
+        return offsets.startOfRead(object.getFromOffset()) < Math.min(offsets.local(), object.getToOffset());
     }
 
     /** Returns the objects that are planned for a shard. */

@@ -1,7 +1,10 @@
 package io.millrace.node.tierstate;
 
+import io.millrace.common.removal.Hold;
+import io.millrace.common.removal.Removal;
 import io.millrace.node.queuestate.Rows;
 import io.millrace.node.shard.MoveState;
+import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.Shard;
 import io.millrace.node.shard.ShardOffsets;
 import io.millrace.proto.storage.v1.ForgetObjects;
@@ -44,6 +47,9 @@ public final class TierState {
     /** The shards of the group. */
     public interface Shards {
         Optional<Shard> find(long shardUid);
+
+        /** Returns the hold that stops a removal from a shard, which may have been dropped. */
+        Optional<Hold> obstacle(Removal removal, long shardUid, OffsetRange range);
 
         /** Records that a shard has a new generation, and maybe a higher local offset. */
         void rewritten(Shard shard);
@@ -119,6 +125,11 @@ public final class TierState {
         }
 
         @Override
+        public Optional<Hold> obstacle(Removal removal, long shardUid, OffsetRange range) {
+            throw new IllegalStateException("This step must not remove records.");
+        }
+
+        @Override
         public void rewritten(Shard shard) {
             throw new IllegalStateException("This step must not change a shard.");
         }
@@ -173,19 +184,22 @@ public final class TierState {
             if (shard == null) {
                 return Optional.of("the shard is not in this group");
             }
-            if (plan.getReplacesId() == 0
-                    ? !shard.move().allowsTiering()
-                    : shard.move().isMoving()) {
+            if (plan.getReplacesId() != 0) {
+                return replaced(plan).isEmpty()
+                        ? Optional.of("the object that it replaces is no longer stored")
+                        : shards.obstacle(
+                                        Removal.REPLACE_OBJECT,
+                                        object.getShardUid(),
+                                        new OffsetRange(object.getFromOffset(), object.getToOffset()))
+                                .map(Hold::reason);
+            }
+            if (!shard.move().allowsTiering()) {
                 return Optional.of("the shard is moving to another replica group");
             }
             if (shard.move().isMoving() && objects(object.getShardUid()) >= MoveState.MAX_OBJECTS) {
                 return Optional.of("the shard is moving, and cannot take more objects along");
             }
-            if (plan.getReplacesId() != 0) {
-                return replaced(plan).isPresent()
-                        ? Optional.empty()
-                        : Optional.of("the object that it replaces is no longer stored");
-            }
+
             if (plan.getGeneration() != shard.layout().generation()) {
                 return Optional.of("blocks of the shard were replaced");
             }
@@ -237,10 +251,10 @@ public final class TierState {
         Optional<String> retire(RetireObjects command) {
             Set<Long> seen = new HashSet<>();
             for (ShardRetirement retirement : command.getShardsList()) {
-                boolean moves = shards.find(retirement.getShardUid())
-                        .filter(shard -> shard.move().isMoving())
-                        .isPresent();
-                if (!moves && seen.add(retirement.getShardUid())) {
+                long uid = retirement.getShardUid();
+                if (shards.obstacle(Removal.DELETE_OBJECT, uid, new OffsetRange(0, tieredBelow(uid)))
+                                .isEmpty()
+                        && seen.add(uid)) {
                     retire(retirement);
                 }
             }

@@ -151,7 +151,7 @@ public final class MemoryReplica implements GroupReplica, ReplicaQueues, Replica
             case SKIP_RECORDS,
                     REPLACE_BLOCKS,
                     MARK_CLEANED,
-                    HIDE_BLOCKS,
+                    BACKUP_HOLD,
                     EVICT_SHARDS,
                     END_TRANSACTIONS,
                     TIER,

@@ -36,13 +36,13 @@ class BlocksInTheLogTest {
             for (int i = 0; i < 5; i++) {
                 rig.append(i, Commands.block(1, Commands.random(i, 4, 100_000)));
             }
-            byte[] digest = rig.replica.digest(1).sha256();
+            byte[] digest = rig.replica.maintenance().digest(1).sha256();
             rig.replica.flush();
             assertThat(bytes("db")).as("beside the log").isLessThan(200_000);
             rig.log.close(rig.replica);
             assertThat(rig.log.size()).isZero();
             assertThat(bytes("db")).isBetween(2_000_000L, 2_300_000L);
-            assertThat(rig.replica.digest(1).sha256()).isEqualTo(digest);
+            assertThat(rig.replica.maintenance().digest(1).sha256()).isEqualTo(digest);
             rig.append(9, Commands.block(1, Commands.records("new")));
             assertThat(rig.payloads(1, 20)).containsExactly("new");
         }
@@ -167,11 +167,11 @@ class BlocksInTheLogTest {
                 rig.append(i, Commands.block(i % 10 == 0 ? 1 : 2, Commands.random(i, 4, 10_000)));
             }
             rig.log.close(rig.replica);
-            byte[] kept = rig.replica.digest(1).sha256();
+            byte[] kept = rig.replica.maintenance().digest(1).sha256();
             assertThat(files()).hasSize(3);
             rig.apply(Commands.trim(2, 360));
             Await.until("the files are gone", () -> files().isEmpty());
-            assertThat(rig.replica.digest(1).sha256()).isEqualTo(kept);
+            assertThat(rig.replica.maintenance().digest(1).sha256()).isEqualTo(kept);
             assertThat(rig.damaged).isEmpty();
             assertThat(bytes("db")).isLessThan(1_000_000);
         }

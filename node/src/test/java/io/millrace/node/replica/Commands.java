@@ -19,7 +19,6 @@ import io.millrace.proto.storage.v1.BlockAppend;
 import io.millrace.proto.storage.v1.DropShards;
 import io.millrace.proto.storage.v1.EvictShards;
 import io.millrace.proto.storage.v1.GroupCommand;
-import io.millrace.proto.storage.v1.HideBlocks;
 import io.millrace.proto.storage.v1.OpenShards;
 import io.millrace.proto.storage.v1.Reshard;
 import io.millrace.proto.storage.v1.ShardEviction;
@@ -65,13 +64,19 @@ public final class Commands {
         return new Replacement(uid, generation, List.of(gap)).command();
     }
 
-    public static GroupCommand hide(long uid, long from, long to) {
-        return GroupCommand.newBuilder()
-                .setHideBlocks(HideBlocks.newBuilder()
-                        .setShardUid(uid)
-                        .setFromOffset(from)
-                        .setToOffset(to))
-                .build();
+    /** Makes a block part of a transaction, unless the number is 0. */
+    public static BlockAppend inTransaction(BlockAppend block, long number) {
+        BlockAppend.Builder changed = block.toBuilder();
+        if (number > 0) {
+            changed.getTransactionBuilder().setNumber(number).setProducerId(1);
+        }
+        return changed.build();
+    }
+
+    public static GroupCommand abort(long transaction) {
+        GroupCommand.Builder command = GroupCommand.newBuilder();
+        command.getEndTransactionsBuilder().addAborted(transaction);
+        return command.build();
     }
 
     public static GroupCommand evict(long uid, long localOffset) {

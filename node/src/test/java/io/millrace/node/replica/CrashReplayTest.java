@@ -155,7 +155,7 @@ class CrashReplayTest {
             digests.put(
                     view.uid(),
                     java.util.HexFormat.of()
-                            .formatHex(replica.digest(view.uid()).sha256()));
+                            .formatHex(replica.maintenance().digest(view.uid()).sha256()));
         }
         return digests;
     }

@@ -118,8 +118,8 @@ class DamageTest {
                                             .get(0)
                                             .bytes()))
                     .isTrue();
-            assertThat(rig.replica.digest(1).sha256())
-                    .isEqualTo(peer.replica.digest(1).sha256());
+            assertThat(rig.replica.maintenance().digest(1).sha256())
+                    .isEqualTo(peer.replica.maintenance().digest(1).sha256());
         }
     }
 
@@ -169,7 +169,8 @@ class DamageTest {
     private void repairsTellThatTheStoreIsDamaged(ReplicaRig rig) {
         try (ReplicaRig peer = new ReplicaRig(peers)) {
             List<StoredBlock> first = peer.replica.records().read(1, 0, 1, 1).blocks();
-            assertThatThrownBy(() -> rig.replica.ranges().replace(1, 0, first, StoredRanges.ReplaceReason.DAMAGED))
+            assertThatThrownBy(() ->
+                            rig.replica.maintenance().ranges().replace(1, 0, first, StoredRanges.ReplaceReason.DAMAGED))
                     .isInstanceOf(StorageFailedException.class);
             assertThat(rig.beyondRepair).containsExactly(ReplicaRig.GROUP);
             assertThatThrownBy(() -> rig.replica
@@ -191,8 +192,8 @@ class DamageTest {
             try (Checkpoint checkpoint = peer.replica.checkpoint()) {
                 rig.replica.install(checkpoint);
             }
-            assertThat(rig.replica.digest(1).sha256())
-                    .isEqualTo(peer.replica.digest(1).sha256());
+            assertThat(rig.replica.maintenance().digest(1).sha256())
+                    .isEqualTo(peer.replica.maintenance().digest(1).sha256());
         }
     }
 
@@ -280,8 +281,8 @@ class DamageTest {
             try (Checkpoint checkpoint = peer.replica.checkpoint()) {
                 rig.replica.install(checkpoint);
             }
-            assertThat(rig.replica.digest(1).sha256())
-                    .isEqualTo(peer.replica.digest(1).sha256());
+            assertThat(rig.replica.maintenance().digest(1).sha256())
+                    .isEqualTo(peer.replica.maintenance().digest(1).sha256());
         }
     }
 
@@ -297,15 +298,15 @@ class DamageTest {
                                 e -> assertThat(e.code()).isEqualTo(ErrorCode.CORRUPT));
             }
             assertThat(rig.damaged).isNotEmpty().containsOnly(base);
-            assertThatThrownBy(() -> rig.replica.digest(1)).isInstanceOf(MillraceException.class);
+            assertThatThrownBy(() -> rig.replica.maintenance().digest(1)).isInstanceOf(MillraceException.class);
 
             byte[] copy =
                     peer.replica.records().read(1, base, 1, 1).blocks().get(0).bytes();
             assertThat(rig.replica.maintenance().repair(1, 0, base, copy)).isTrue();
             assertThat(rig.registry.getSampleValue("millrace_damaged_blocks_repaired_total"))
                     .isEqualTo(1);
-            assertThat(rig.replica.digest(1).sha256())
-                    .isEqualTo(peer.replica.digest(1).sha256());
+            assertThat(rig.replica.maintenance().digest(1).sha256())
+                    .isEqualTo(peer.replica.maintenance().digest(1).sha256());
             rig.replica.flush();
         }
         try (ReplicaRig rig = new ReplicaRig(mine, 0)) {

@@ -10,6 +10,7 @@ import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.shard.MirrorState;
 import io.millrace.node.shard.Shard;
 import io.millrace.node.shard.ShardOffsets;
+import io.millrace.proto.storage.v1.BackupHold;
 import io.millrace.proto.storage.v1.BlockAppend;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.ShardFence;
@@ -43,6 +44,18 @@ class ImportEntryTest {
         assertThat(shard().offsets()).isEqualTo(new ShardOffsets(100, 100, 110, 110));
         assertThat(shard().progress().lastArrivalMillis()).isEqualTo(500);
         assertThat(RowCodec.shard(RowCodec.shard(shard())).mirror()).isEqualTo(new MirrorState(true, 1, "after 110"));
+    }
+
+    @Test
+    void aBackupDefersTheDeletionsOfTheSourceButNotItsRecords() {
+        apply(imported(0, 0, 0, 1, 500));
+        apply(ReplicaHolds.command(7, BackupHold.Step.PLACE, 0).toBuilder());
+        apply(imported(1, 100, 103, 110, 500));
+        assertThat(shard().offsets()).isEqualTo(new ShardOffsets(0, 0, 110, 110));
+        assertThat(RowCodec.shard(RowCodec.shard(shard())).deferredTrim()).isEqualTo(100);
+
+        apply(ReplicaHolds.command(7, BackupHold.Step.LIFT, 0).toBuilder());
+        assertThat(shard().offsets()).isEqualTo(new ShardOffsets(100, 100, 110, 110));
     }
 
     @Test

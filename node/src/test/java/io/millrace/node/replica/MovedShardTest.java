@@ -41,7 +41,9 @@ class MovedShardTest {
             apply(target, step(Step.BACKFILL).setBackfill(part));
             target.persist();
 
-            Await.until("the log file is deleted", () -> target.replica.diskBytes() < 3_000_000);
+            Await.until(
+                    "the log file is deleted",
+                    () -> target.replica.maintenance().diskBytes() < 3_000_000);
             assertThat(target.payloads(UID, 0)).hasSize(21).endsWith("new");
         }
     }

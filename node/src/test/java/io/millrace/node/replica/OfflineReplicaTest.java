@@ -42,7 +42,10 @@ class OfflineReplicaTest {
             rig.append(11, Commands.block(2, PRODUCER, 0, Commands.random(1, 50, 2_000)));
             rig.apply(Commands.reshard(List.of(1L), List.of()));
             lastIndex = rig.index();
-            rig.replica.shards().forEach(shard -> live.put(shard.uid(), hash(rig.replica.digest(shard.uid()))));
+            rig.replica
+                    .shards()
+                    .forEach(shard ->
+                            live.put(shard.uid(), hash(rig.replica.maintenance().digest(shard.uid()))));
             try (Checkpoint checkpoint = rig.replica.checkpoint()) {
                 Path files = offline(rig).files();
                 for (Checkpoint.File file : checkpoint.files()) {
@@ -72,7 +75,7 @@ class OfflineReplicaTest {
             RocksGroupReplica replica =
                     rig.storage.replica(ReplicaRig.GROUP, directory.resolve("copy"), new OfflineReplica.ThrownAnyway());
             assertThat(replica.open()).isEqualTo(new LogPosition(LogPosition.RESTORED_TERM, lastIndex));
-            assertThat(hash(replica.digest(2))).isEqualTo(live.get(2L));
+            assertThat(hash(replica.maintenance().digest(2))).isEqualTo(live.get(2L));
             replica.close();
         }
     }

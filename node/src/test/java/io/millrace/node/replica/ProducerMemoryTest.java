@@ -44,9 +44,9 @@ class ProducerMemoryTest {
                     assertThat(installed.applyAt(at, Commands.append(5, blocks)))
                             .isEqualTo(result);
                 }
-                byte[] digest = steady.replica.digest(1).sha256();
-                assertThat(restarted.replica.digest(1).sha256()).isEqualTo(digest);
-                assertThat(installed.replica.digest(1).sha256()).isEqualTo(digest);
+                byte[] digest = steady.replica.maintenance().digest(1).sha256();
+                assertThat(restarted.replica.maintenance().digest(1).sha256()).isEqualTo(digest);
+                assertThat(installed.replica.maintenance().digest(1).sha256()).isEqualTo(digest);
             }
         }
     }

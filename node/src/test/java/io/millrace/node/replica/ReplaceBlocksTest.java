@@ -108,11 +108,13 @@ class ReplaceBlocksTest {
         rig.apply(Commands.gap(UID, 0, 2, 4, 1002));
 
         assertThat(rig.replica
+                        .maintenance()
                         .ranges()
                         .replace(UID, old.generation(), old.blocks(), StoredRanges.ReplaceReason.DIVERGENT))
                 .isFalse();
-        assertThat(rig.replica.repair(
-                        UID, old.generation(), 2, old.blocks().get(0).bytes()))
+        assertThat(rig.replica
+                        .maintenance()
+                        .repair(UID, old.generation(), 2, old.blocks().get(0).bytes()))
                 .isFalse();
         assertThat(rig.payloads(UID, 0)).doesNotContain("2", "3");
     }
@@ -194,25 +196,28 @@ class ReplaceBlocksTest {
                 .isInstanceOfSatisfying(
                         MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE));
         assertThat(rig.payloads(UID, 6)).containsExactly("6", "7", "8", "9");
-        assertThat(rig.replica.ranges().read(new AuditRange(UID, 0, 10), Detail.DIGEST))
+        assertThat(rig.replica.maintenance().ranges().read(new AuditRange(UID, 0, 10), Detail.DIGEST))
                 .isEqualTo(new ReplicaAnswer.Trimmed(6));
-        assertThat(rig.replica.digest(UID).bytes()).isPositive();
+        assertThat(rig.replica.maintenance().digest(UID).bytes()).isPositive();
         assertThat(rig.damaged).isEmpty();
     }
 
     @Test
     void hiddenRangesAreStoredHashedAndDeletedWithTheirRecords() {
-        byte[] before = rig.replica.digest(UID).sha256();
-        rig.apply(Commands.hide(UID, 2, 4));
-        rig.apply(Commands.hide(UID, 6, 8));
-        assertThat(rig.apply(Commands.hide(UID, 4, 6))).isInstanceOf(GroupResult.Refused.class);
+        long uid = UID + 1;
+        rig.apply(Commands.open(uid));
+        for (int block = 0; block < 5; block++) {
+            rig.append(1, Commands.inTransaction(Commands.block(uid, Commands.records("a", "b")), block % 2));
+        }
+        byte[] before = rig.replica.maintenance().digest(uid).sha256();
+        rig.apply(Commands.abort(1));
         restart();
 
-        assertThat(rig.replica.records().read(UID, 0, 6, Integer.MAX_VALUE).hidden())
+        assertThat(rig.replica.records().read(uid, 0, 6, Integer.MAX_VALUE).hidden())
                 .containsExactly(new OffsetRange(2, 4));
-        assertThat(rig.replica.digest(UID).sha256()).isNotEqualTo(before);
-        rig.apply(Commands.trim(UID, 4));
-        assertThat(rig.replica.records().hidden(UID, new OffsetRange(0, 10), 10))
+        assertThat(rig.replica.maintenance().digest(uid).sha256()).isNotEqualTo(before);
+        rig.apply(Commands.trim(uid, 4));
+        assertThat(rig.replica.records().hidden(uid, new OffsetRange(0, 10), 10))
                 .containsExactly(new OffsetRange(6, 8));
     }
 }

@@ -79,7 +79,7 @@ class ReplicaRangesTest {
                 assertThat(seen.get(i)).isEqualTo(expected);
             }
             assertThat(rig.damaged).isEmpty();
-            rig.replica.ranges().read(ALL, Detail.DIGEST);
+            rig.replica.maintenance().ranges().read(ALL, Detail.DIGEST);
             assertThat(rig.damaged).containsExactly(0L, 21L, 57L);
         }
     }
@@ -100,19 +100,19 @@ class ReplicaRangesTest {
         try (ReplicaRig rig = new ReplicaRig(mine.directory());
                 ReplicaRig peer = new ReplicaRig(peers)) {
             assertThat(list(rig)).isEqualTo(list(peer));
-            rig.replica.ranges().read(ALL, Detail.DIGEST);
+            rig.replica.maintenance().ranges().read(ALL, Detail.DIGEST);
             List<StoredBlock> all = peer.replica
                     .records()
                     .read(1, 0, Integer.MAX_VALUE, Integer.MAX_VALUE)
                     .blocks();
-            rig.replica.ranges().replace(1, 0, all, ReplaceReason.DIVERGENT);
+            rig.replica.maintenance().ranges().replace(1, 0, all, ReplaceReason.DIVERGENT);
             assertThat(rig.replica
                             .records()
                             .read(1, 0, Integer.MAX_VALUE, Integer.MAX_VALUE)
                             .blocks())
                     .hasSize(BLOCKS);
             assertThat(rig.damaged).isEmpty();
-            rig.replica.ranges().read(new AuditRange(2, 0, RECORDS), Detail.DIGEST);
+            rig.replica.maintenance().ranges().read(new AuditRange(2, 0, RECORDS), Detail.DIGEST);
             assertThat(rig.damaged).containsExactly(0L);
         }
     }
@@ -125,8 +125,8 @@ class ReplicaRangesTest {
                 ReplicaRig peer = new ReplicaRig(peers)) {
             AuditRange before = new AuditRange(1, 0, 7 * RECORDS);
             for (Detail detail : Detail.values()) {
-                assertThat(rig.replica.ranges().read(before, detail))
-                        .isEqualTo(peer.replica.ranges().read(before, detail));
+                assertThat(rig.replica.maintenance().ranges().read(before, detail))
+                        .isEqualTo(peer.replica.maintenance().ranges().read(before, detail));
             }
             assertThat(rig.damaged).isEmpty();
         }
@@ -142,6 +142,7 @@ class ReplicaRangesTest {
                 ReplicaRig peer = new ReplicaRig(peers)) {
             assertThat(list(rig)).isNotEmpty().noneMatch(BlockEntry::isIntact);
             rig.replica
+                    .maintenance()
                     .ranges()
                     .replace(
                             1,
@@ -158,8 +159,8 @@ class ReplicaRangesTest {
     @Test
     void whatIsReplacedIsThereAfterARestart() {
         try (ReplicaRig rig = new ReplicaRig(mine.directory())) {
-            rig.replica.ranges().replace(1, 0, List.of(stored(30, content(99))), ReplaceReason.DIVERGENT);
-            rig.replica.ranges().sync();
+            rig.replica.maintenance().ranges().replace(1, 0, List.of(stored(30, content(99))), ReplaceReason.DIVERGENT);
+            rig.replica.maintenance().ranges().sync();
             assertThat(rig.registry.getSampleValue("millrace_divergent_blocks_replaced_total"))
                     .isEqualTo(1);
         }
@@ -177,7 +178,7 @@ class ReplicaRangesTest {
             byte[] before =
                     rig.replica.records().read(1, base, 1, 1).blocks().get(0).bytes();
             byte[] other = content(99);
-            rig.replica.ranges().replace(1, 0, List.of(stored(base, other)), ReplaceReason.DIVERGENT);
+            rig.replica.maintenance().ranges().replace(1, 0, List.of(stored(base, other)), ReplaceReason.DIVERGENT);
             assertThat(rig.replica.records().read(1, base, 1, 1).blocks().get(0).bytes())
                     .isEqualTo(other)
                     .isNotEqualTo(before);
@@ -188,7 +189,7 @@ class ReplicaRangesTest {
     void blocksThatReachIntoTheRangeGoToo() {
         try (ReplicaRig rig = new ReplicaRig(mine.directory())) {
             byte[] four = Commands.random(98, 4, 10);
-            rig.replica.ranges().replace(1, 0, List.of(stored(31, four)), ReplaceReason.DIVERGENT);
+            rig.replica.maintenance().ranges().replace(1, 0, List.of(stored(31, four)), ReplaceReason.DIVERGENT);
             assertThat(list(rig))
                     .extracting(BlockEntry::baseOffset)
                     .contains(27L, 31L, 36L)
@@ -199,7 +200,7 @@ class ReplicaRangesTest {
     @Test
     void nothingIsPutWhereNothingWasApplied() {
         try (ReplicaRig rig = new ReplicaRig(mine.directory())) {
-            StoredRanges ranges = rig.replica.ranges();
+            StoredRanges ranges = rig.replica.maintenance().ranges();
             assertThat(ranges.replace(1, 0, List.of(stored(58, content(99))), ReplaceReason.DIVERGENT))
                     .isFalse();
             assertThat(ranges.replace(9, 0, List.of(stored(0, content(99))), ReplaceReason.DIVERGENT))
@@ -225,8 +226,8 @@ class ReplicaRangesTest {
             for (int i = 0; i < 6; i++) {
                 rig.append(1000, Commands.block(2, Commands.random(i, 1, 1 << 20)));
             }
-            ReplicaAnswer.Read big =
-                    (ReplicaAnswer.Read) rig.replica.ranges().read(new AuditRange(2, 0, 6), Detail.DIGEST);
+            ReplicaAnswer.Read big = (ReplicaAnswer.Read)
+                    rig.replica.maintenance().ranges().read(new AuditRange(2, 0, 6), Detail.DIGEST);
             assertThat(big.coveredTo()).isEqualTo(4);
         }
     }
@@ -242,7 +243,7 @@ class ReplicaRangesTest {
                     .records()
                     .read(1, 0, RECORDS, Integer.MAX_VALUE)
                     .blocks();
-            assertThatThrownBy(() -> rig.replica.ranges().replace(1, 0, some, ReplaceReason.DAMAGED))
+            assertThatThrownBy(() -> rig.replica.maintenance().ranges().replace(1, 0, some, ReplaceReason.DAMAGED))
                     .isInstanceOfSatisfying(
                             StorageFailedException.class,
                             e -> assertThat(e.kind()).isEqualTo(StorageFailedException.Kind.DAMAGED));
@@ -259,11 +260,11 @@ class ReplicaRangesTest {
     }
 
     private static List<BlockEntry> list(ReplicaRig rig) {
-        return ((ReplicaAnswer.Read) rig.replica.ranges().read(ALL, Detail.BLOCKS)).entries();
+        return ((ReplicaAnswer.Read) rig.replica.maintenance().ranges().read(ALL, Detail.BLOCKS)).entries();
     }
 
     private static ReplicaAnswer.Read read(ReplicaRig rig, long to) {
-        return (ReplicaAnswer.Read) rig.replica.ranges().read(new AuditRange(1, 0, to), Detail.DIGEST);
+        return (ReplicaAnswer.Read) rig.replica.maintenance().ranges().read(new AuditRange(1, 0, to), Detail.DIGEST);
     }
 
     private static StoredBlock stored(long base, byte[] block) {

@@ -87,12 +87,12 @@ class ReturningReplicaSimTest {
             new DamagedFiles(sender.directory).flipIn(missed, 500);
             new DamagedFiles(away.directory).flipIn(own, 500);
             if (repaired) {
-                assertThat(away.replica.repair(1, 0, 0, own)).isTrue();
+                assertThat(away.replica.maintenance().repair(1, 0, 0, own)).isTrue();
             }
 
             copy(sender, away, Integer.MAX_VALUE, Bug.NONE);
 
-            ReplicaIntegrity integrity = away.replica.integrity().orElseThrow();
+            ReplicaIntegrity integrity = away.replica.maintenance().integrity().orElseThrow();
             while (integrity.verifySome()) {}
             assertThat(integrity.corrupt().due(1, 10))
                     .extracting(CorruptBlocks.Id::offset)
@@ -119,19 +119,20 @@ class ReturningReplicaSimTest {
                 copy(present.get(random.nextInt(2)), all.get(0), Integer.MAX_VALUE, bug);
                 for (ReplicaRig rig : all) {
                     for (long uid : SHARDS) {
-                        assertThat(rig.replica.digest(uid).sha256())
+                        assertThat(rig.replica.maintenance().digest(uid).sha256())
                                 .as("seed %d, round %d, shard %d", seed, round, uid)
-                                .isEqualTo(model.replica.digest(uid).sha256());
+                                .isEqualTo(
+                                        model.replica.maintenance().digest(uid).sha256());
                     }
                 }
             }
             // A purge empties every file that is left, whichever replica has written it.
-            a.replica.space().purge(entry -> true, activity -> {}).join();
+            a.replica.maintenance().space().purge(entry -> true, activity -> {}).join();
             assertThat(a.directory.resolve("db/entries")).as("seed %d", seed).isEmptyDirectory();
             for (long uid : SHARDS) {
-                assertThat(a.replica.digest(uid).sha256())
+                assertThat(a.replica.maintenance().digest(uid).sha256())
                         .as("seed %d", seed)
-                        .isEqualTo(model.replica.digest(uid).sha256());
+                        .isEqualTo(model.replica.maintenance().digest(uid).sha256());
             }
         }
         FileTree.delete(base);

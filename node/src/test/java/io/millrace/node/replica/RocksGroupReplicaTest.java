@@ -53,7 +53,7 @@ class RocksGroupReplicaTest {
     void measuresASmallShardExactlyAndALargeOneClosely() {
         try (ReplicaRig rig = new ReplicaRig(directory)) {
             rig.apply(Commands.open(SHARD));
-            assertThat(rig.replica.storedBytes(SHARD)).isZero();
+            assertThat(rig.replica.maintenance().storedBytes(SHARD)).isZero();
             for (int i = 0; i < 2000; i++) {
                 rig.append(
                         1000,
@@ -61,12 +61,12 @@ class RocksGroupReplicaTest {
                                 SHARD,
                                 i % 3 == 0 ? Commands.records("x".repeat(i)) : Commands.records("a", "b".repeat(100))));
                 if (i == 200) {
-                    assertThat(rig.replica.storedBytes(SHARD))
-                            .isEqualTo(rig.replica.digest(SHARD).bytes());
+                    assertThat(rig.replica.maintenance().storedBytes(SHARD))
+                            .isEqualTo(rig.replica.maintenance().digest(SHARD).bytes());
                 }
             }
-            assertThat(rig.replica.storedBytes(SHARD))
-                    .isCloseTo(rig.replica.digest(SHARD).bytes(), withinPercentage(20));
+            assertThat(rig.replica.maintenance().storedBytes(SHARD))
+                    .isCloseTo(rig.replica.maintenance().digest(SHARD).bytes(), withinPercentage(20));
         }
     }
 

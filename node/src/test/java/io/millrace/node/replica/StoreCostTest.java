@@ -41,7 +41,7 @@ class StoreCostTest {
     void deletingTheLargerOfTwoStreamsReadsTheSmallerOnce() throws IOException {
         try (ReplicaRig rig = new ReplicaRig(directory, 0)) {
             long live = fill(rig, 1600, 3);
-            byte[] digest = rig.replica.digest(1).sha256();
+            byte[] digest = rig.replica.maintenance().digest(1).sha256();
             // Little spare space makes the steps small, so that there are many.
             rig.diskBytes = rig.usedBytes() * 100 / 75;
             long before = counted("rchar");
@@ -50,7 +50,7 @@ class StoreCostTest {
 
             Await.until("the space is free", () -> rig.usedBytes() < 1.1 * live, () -> rig.usedBytes() + " bytes");
             assertThat(counted("rchar") - before).isLessThan(2 * live);
-            assertThat(rig.replica.digest(1).sha256()).isEqualTo(digest);
+            assertThat(rig.replica.maintenance().digest(1).sha256()).isEqualTo(digest);
         }
     }
 
@@ -76,7 +76,7 @@ class StoreCostTest {
         byte[] digest;
         try (ReplicaRig rig = new ReplicaRig(directory, 0)) {
             live = fill(rig, 800, 20);
-            digest = rig.replica.digest(1).sha256();
+            digest = rig.replica.maintenance().digest(1).sha256();
         }
         assertThat(readAfterRestart(digest)).isLessThan(2 * live);
 
@@ -95,7 +95,7 @@ class StoreCostTest {
     private long readAfterRestart(byte[] digest) throws IOException {
         try (ReplicaRig rig = new ReplicaRig(directory, 0, 16 * MIB, NEVER)) {
             long before = counted("rchar");
-            assertThat(rig.replica.digest(1).sha256()).isEqualTo(digest);
+            assertThat(rig.replica.maintenance().digest(1).sha256()).isEqualTo(digest);
             return counted("rchar") - before;
         }
     }
@@ -147,13 +147,14 @@ class StoreCostTest {
             rig.apply(Commands.gap(1, 0, 0, 30, 580));
             rig.persist();
             assertThat(contains("personal data")).isTrue();
-            byte[] digest = rig.replica.digest(2).sha256();
+            byte[] digest = rig.replica.maintenance().digest(2).sha256();
             long used = rig.usedBytes();
             rig.diskBytes = used;
             List<String> activities = new CopyOnWriteArrayList<>();
             long before = counted("wchar");
 
-            CompletableFuture<PurgedStore> purge = rig.replica.space().purge(entry -> true, activities::add);
+            CompletableFuture<PurgedStore> purge =
+                    rig.replica.maintenance().space().purge(entry -> true, activities::add);
 
             Await.until("it waits", () -> activities.stream().anyMatch(it -> it.contains("more disk space")));
             rig.diskBytes = used * 100 / 70;
@@ -165,7 +166,7 @@ class StoreCostTest {
                     .as("the steps")
                     .hasSizeGreaterThan(8);
             assertThat(counted("wchar") - before).isLessThan(used * 3 / 2);
-            assertThat(rig.replica.digest(2).sha256()).isEqualTo(digest);
+            assertThat(rig.replica.maintenance().digest(2).sha256()).isEqualTo(digest);
         }
         assertThat(contains("personal data")).isFalse();
     }
@@ -191,7 +192,7 @@ class StoreCostTest {
             rig.append(i, Commands.block(i % nth == 0 ? 1 : 2, Commands.random(i, 1, 32_000)));
         }
         rig.persist();
-        return rig.replica.storedBytes(1);
+        return rig.replica.maintenance().storedBytes(1);
     }
 
     private static boolean isStalled(ReplicaRig rig) {

@@ -83,13 +83,13 @@ class TrimTest {
     void spaceComesBackEvenWhereOneShardKeepsEverything() throws Exception {
         try (ReplicaRig rig = new ReplicaRig(directory, 0)) {
             fill(rig, 120 * MIB);
-            ShardDigestResult kept = rig.replica.digest(8);
+            ShardDigestResult kept = rig.replica.maintenance().digest(8);
             rig.apply(Commands.drop(1, 2, 3, 4, 5, 6, 7));
             Await.until(
                     "dead blocks leave files shared with live ones",
                     () -> diskBytes() < 60 * MIB,
                     () -> diskBytes() + " bytes");
-            assertThat(rig.replica.digest(8).sha256()).isEqualTo(kept.sha256());
+            assertThat(rig.replica.maintenance().digest(8).sha256()).isEqualTo(kept.sha256());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.server.tier;
 
 import io.millrace.common.metadata.ClusterInfo;
+import io.millrace.node.tier.TierStanding;
 import io.millrace.objectstore.Content;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectStore.Traits;
@@ -12,13 +13,16 @@ import java.util.function.Supplier;
 
 /**
  * The tier as a node may use it (ADR 0098). A place without the cluster's marker, such as an unmounted directory, is unavailable
- * instead of empty. The objects of other clusters are never written, and are deleted only after their adoption. Thread-safe.
+ * instead of empty. The objects of other clusters change only after their adoption. Each deletion first asks the tier who owns it.
+ * Thread-safe.
  */
 public final class GuardedStore implements ObjectStore {
     private final ObjectStore store;
     private final Supplier<ClusterInfo> cluster;
+    private final TierOwnership ownership;
 
-    public GuardedStore(ObjectStore store, Supplier<ClusterInfo> cluster) {
+    public GuardedStore(ObjectStore store, Supplier<ClusterInfo> cluster, TierOwnership ownership) {
+        this.ownership = ownership;
         this.store = store;
         this.cluster = cluster;
     }
@@ -39,29 +43,45 @@ public final class GuardedStore implements ObjectStore {
     }
 
     private void requireOwn(String key) {
-        if (!key.startsWith(cluster.get().clusterId() + "/")) {
+        if (!cluster.get().restore().tierAdopted()
+                && !key.startsWith(cluster.get().clusterId() + "/")) {
             throw new ObjectStoreException(
                     "the object " + key + " belongs to another cluster; see `millrace tier adopt`");
         }
     }
 
     private void requireDeletable(String key) {
-        if (!cluster.get().restore().tierAdopted()) {
-            requireOwn(key);
+        requireOwn(key);
+        TierStanding standing = ownership.refresh();
+        if (!standing.mayDelete()) {
+            throw notSole(standing);
         }
+    }
+
+    /** A copy of this cluster may choose the same key for other records. */
+    private void requireWritable(String key) {
+        requireOwn(key);
+        requireMarker();
+        TierStanding standing = ownership.standing();
+        if (!standing.mayEvict() || (!standing.mayDelete() && store.exists(key))) {
+            throw notSole(standing);
+        }
+    }
+
+    private static ObjectStoreException notSole(TierStanding standing) {
+        return new ObjectStoreException(standing.problem()
+                .orElse("this server has just started, and is checking that no copy of it uses the tier"));
     }
 
     @Override
     public void write(String key, Content contents, Traits traits) {
-        requireOwn(key);
-        requireMarker();
+        requireWritable(key);
         store.write(key, contents, traits);
     }
 
     @Override
     public boolean copy(String source, String key) {
-        requireOwn(key);
-        requireMarker();
+        requireWritable(key);
         return store.copy(source, key);
     }
 
@@ -99,8 +119,18 @@ public final class GuardedStore implements ObjectStore {
     @Override
     public void delete(String key) {
         requireDeletable(key);
-        requireMarker();
         store.delete(key);
+    }
+
+    @Override
+    public Optional<String> deleteOldVersions(String prefix, String position) {
+        requireDeletable(prefix);
+        return store.deleteOldVersions(prefix, position);
+    }
+
+    @Override
+    public boolean isVersioned(String key) {
+        return store.isVersioned(key);
     }
 
     @Override

@@ -2,18 +2,16 @@ package io.millrace.server.tier;
 
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.metadata.ClusterInfo;
+import io.millrace.node.tier.TierOwners;
 import io.millrace.objectstore.Content;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectStoreException;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Looks at a node's place (ADR 0098). It finds the marker, or offers one, and leaves a sign that this cluster is running.
@@ -21,10 +19,9 @@ import java.util.regex.Pattern;
  */
 public final class PlaceProbe {
     private static final String MARKERS = "/marker/";
-    private static final String LAST_SEEN = "/last-seen";
+
     private static final Duration WRITE_INTERVAL = Duration.ofMinutes(1);
     private static final Duration RECENT = Duration.ofMinutes(5);
-    private static final int MAX_SIGN_BYTES = 512;
 
     /**
      * What a probe has found.
@@ -35,6 +32,10 @@ public final class PlaceProbe {
      */
     public record Finding(String marker, String problem, Optional<List<String>> otherClusters) {
         public static final Finding NONE = new Finding("", "", Optional.empty());
+
+        public static Finding of(ObjectStoreException failure) {
+            return new Finding("", "The tier cannot be used: " + failure.getMessage() + ".", Optional.empty());
+        }
     }
 
     private final ObjectStore store;
@@ -46,9 +47,9 @@ public final class PlaceProbe {
         this.random = random;
     }
 
-    /** Returns whether a key is one of those that probes write, which hold no records. */
+    /** Returns whether a key is one of those that describe the tier, which hold no records. */
     public static boolean isOwnObject(String key) {
-        return key.contains(MARKERS) || key.endsWith(LAST_SEEN);
+        return key.matches("[^/]+/(last-seen|(marker|owners|servers|names)/.*)");
     }
 
     /** Probes the place for a cluster that has its final ID. */
@@ -57,7 +58,7 @@ public final class PlaceProbe {
             String marker = cluster.tier().exists() ? cluster.tier().marker() : offeredMarker(cluster);
             GuardedStore.requireMarker(store, marker);
             if (nowMillis >= nextWriteMillis) {
-                write(cluster.clusterId() + LAST_SEEN, marker + " " + nowMillis);
+                write(TierOwners.lastSeenKey(cluster.clusterId()), marker + " " + nowMillis);
                 nextWriteMillis = nowMillis + WRITE_INTERVAL.toMillis();
             }
             return new Finding(
@@ -65,7 +66,7 @@ public final class PlaceProbe {
                     "",
                     cluster.awaitsTierAdoption() ? Optional.of(otherClusters(cluster, nowMillis)) : Optional.empty());
         } catch (ObjectStoreException e) {
-            return new Finding("", "The tier cannot be used: " + e.getMessage() + ".", Optional.empty());
+            return Finding.of(e);
         }
     }
 
@@ -80,20 +81,11 @@ public final class PlaceProbe {
     }
 
     private List<String> otherClusters(ClusterInfo cluster, long nowMillis) {
-        return store.folders("").stream()
-                .filter(other -> !other.equals(cluster.clusterId()))
-                .filter(other -> isRecent(other + LAST_SEEN, cluster.tier().marker(), nowMillis))
+        return TierOwners.lastSeen(store, cluster.tier().marker()).entrySet().stream()
+                .filter(seen ->
+                        !seen.getKey().equals(cluster.clusterId()) && nowMillis - seen.getValue() < RECENT.toMillis())
+                .map(Map.Entry::getKey)
                 .toList();
-    }
-
-    private boolean isRecent(String key, String marker, long nowMillis) {
-        try (InputStream in = store.read(key, 0, MAX_SIGN_BYTES).orElse(InputStream.nullInputStream())) {
-            Matcher sign = Pattern.compile(Pattern.quote(marker) + " ([0-9]{1,18})")
-                    .matcher(new String(in.readAllBytes(), StandardCharsets.UTF_8));
-            return sign.matches() && nowMillis - Long.parseLong(sign.group(1)) < RECENT.toMillis();
-        } catch (IOException e) {
-            throw new ObjectStoreException("cannot read the object " + key + ": " + e.getMessage(), e);
-        }
     }
 
     private void write(String key, String text) {

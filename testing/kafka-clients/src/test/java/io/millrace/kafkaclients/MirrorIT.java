@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -183,6 +184,11 @@ class MirrorIT {
         assertThat(east.streams().texts("orders", ReaderOptions.polling())).containsExactly("a", "b", "c", "d", "e");
         assertThat(east.streams().texts("orders.diverged-1", ReaderOptions.polling()))
                 .containsExactly("never copied", "stale");
+
+        assertThatThrownBy(() -> erase(east, "orders")).hasMessageContaining("Stream orders.diverged-1");
+        assertThat(east.streams().texts("orders", ReaderOptions.polling())).isEmpty();
+        erase(east, "orders.diverged-1");
+        erase(east, "orders");
     }
 
     @Test
@@ -354,6 +360,10 @@ class MirrorIT {
                         .workers()
                         .isEmpty());
         return seen;
+    }
+
+    private static void erase(TestCluster cluster, String stream) {
+        cluster.client().erasure().erase(stream, List.of("key".getBytes(UTF_8)), Set.of(), progress -> {});
     }
 
     private static void put(TestCluster cluster, String stream, String value) {

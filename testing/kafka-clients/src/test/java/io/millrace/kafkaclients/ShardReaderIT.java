@@ -62,10 +62,15 @@ import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -129,6 +134,10 @@ class ShardReaderIT {
                     .get();
         }
         for (int base = 0; base < END; base += 5) {
+            if (base == 5 || base == 30) {
+                writeAborted(base);
+                continue;
+            }
             client.putRecords(
                     STREAM,
                     IntStream.range(base, base + 5)
@@ -143,6 +152,33 @@ class ShardReaderIT {
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    private void writeAborted(int base) {
+        try (KafkaProducer<String, String> producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", cluster.bootstrap(), "transactional.id", "aborting", "linger.ms", "60000"),
+                new StringSerializer(),
+                new StringSerializer())) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            IntStream.range(base, base + 5)
+                    .forEach(offset -> producer.send(new ProducerRecord<>(STREAM, "key", value(offset))));
+            producer.flush();
+            producer.abortTransaction();
+        }
+        Await.until("the abort has reached the shard", () -> {
+            try (Admin admin = cluster.kafka().admin(Map.of())) {
+                return admin.listOffsets(
+                                        Map.of(PARTITION, OffsetSpec.latest()),
+                                        new ListOffsetsOptions(IsolationLevel.READ_COMMITTED))
+                                .partitionResult(PARTITION)
+                                .toCompletionStage()
+                                .toCompletableFuture()
+                                .join()
+                                .offset()
+                        == base + 5;
+            }
+        });
     }
 
     private void rearrange(ManagedChannel channel) {
@@ -178,8 +214,6 @@ class ShardReaderIT {
         for (GroupCommand command : List.of(
                 new Replacement(uid, 0, List.of(gap(blocks.get(3)), sparse)).command(),
                 new Replacement(uid, 1, List.of(gap(blocks.get(8)))).command(),
-                hide(uid, 5, 10),
-                hide(uid, 30, 35),
                 evict.build())) {
             assertThat(node.propose(ProposeRequest.newBuilder()
                                     .setGroup(shard.getGroup())
@@ -194,12 +228,6 @@ class ShardReaderIT {
         return StoredBlock.verified(
                 block.baseOffset(),
                 BlockHeader.gap(block.header().span(), block.header().arrivalMillis()));
-    }
-
-    private static GroupCommand hide(long uid, long from, long to) {
-        GroupCommand.Builder command = GroupCommand.newBuilder().setFeatureLevel(FeatureLevels.GAPS);
-        command.getHideBlocksBuilder().setShardUid(uid).setFromOffset(from).setToOffset(to);
-        return command.build();
     }
 
     private static String value(int offset) {

@@ -11,16 +11,22 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DeletedRecords;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +38,7 @@ class TransactionRestoreIT {
     private static final String STATE = "state";
     private static final String GROUP = "copier";
     private static final int MAX_TRANSACTIONS = 100_000;
+    private static final int RECORDS = 10_000;
 
     @Test
     void outputsAndOffsetsAgreeAfterARestore(@TempDir Path directory) throws Exception {
@@ -100,6 +107,64 @@ class TransactionRestoreIT {
                         .as(output)
                         .isEqualTo(expected);
             }
+        }
+    }
+
+    /** Kafka Streams deletes the records of a repartition topic once it has committed their offsets. */
+    @Test
+    void aRestoredGroupFindsTheRecordsThatItDeletedDuringTheBackup(@TempDir Path directory) throws Exception {
+        Map<String, String> settings = TestSettings.withStableLeaders(Map.of("cluster.secret", TestCluster.SECRET));
+        Path restored = directory.resolve("restored");
+        String backups = directory.resolve("backups").toString();
+        try (TestCluster cluster = TestCluster.builder(directory.resolve("data"))
+                        .unlimited()
+                        .settings(settings)
+                        .start();
+                Admin admin = cluster.kafka().admin(Map.of());
+                KafkaProducer<String, String> producer = cluster.kafka().producer(Map.of())) {
+            cluster.streams().create(INPUT.topic());
+            IntStream.range(0, RECORDS).forEach(i -> producer.send(new ProducerRecord<>(INPUT.topic(), "")));
+            producer.flush();
+            admin.alterConsumerGroupOffsets(GROUP, Map.of(INPUT, new OffsetAndMetadata(0)))
+                    .all()
+                    .get();
+            String config = cluster.serverSettings(directory.resolve("server.yaml"), 1, restored);
+            CompletableFuture<String> backup = CompletableFuture.supplyAsync(
+                    () -> Commands.run("cluster", "backup", "--config", config, "--to", backups),
+                    task -> new Thread(task, "backup").start());
+            Map<Long, KafkaFuture<DeletedRecords>> deletions = new TreeMap<>();
+            for (long offset = 1; offset < RECORDS && !backup.isDone(); offset++) {
+                admin.alterConsumerGroupOffsets(GROUP, Map.of(INPUT, new OffsetAndMetadata(offset)))
+                        .all()
+                        .get();
+                deletions.put(
+                        offset,
+                        admin.deleteRecords(Map.of(INPUT, RecordsToDelete.beforeOffset(offset)))
+                                .lowWatermarks()
+                                .get(INPUT));
+            }
+            assertThat(backup.get()).startsWith("0:");
+            for (var deletion : deletions.entrySet()) {
+                assertThat(deletion.getValue().get().lowWatermark()).isGreaterThanOrEqualTo(deletion.getKey());
+            }
+            assertThat(Commands.run("cluster", "restore", "--config", config, "--from", backups))
+                    .startsWith("0:");
+        }
+
+        try (TestCluster cluster = TestCluster.builder(restored)
+                        .unlimited()
+                        .settings(settings)
+                        .start();
+                Admin admin = cluster.kafka().admin(Map.of())) {
+            assertThat(admin.listOffsets(Map.of(INPUT, OffsetSpec.earliest()))
+                            .partitionResult(INPUT)
+                            .get()
+                            .offset())
+                    .isLessThanOrEqualTo(admin.listConsumerGroupOffsets(GROUP)
+                            .partitionsToOffsetAndMetadata()
+                            .get()
+                            .get(INPUT)
+                            .offset());
         }
     }
 

@@ -11,6 +11,7 @@ import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.env.Timers;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.id.GroupId;
@@ -43,6 +44,7 @@ import io.millrace.node.catalog.StreamCatalog;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.cluster.MetadataFreshness;
 import io.millrace.node.iterator.IteratorTokens;
+import io.millrace.node.job.JobRunner;
 import io.millrace.node.job.retention.RetentionTask;
 import io.millrace.node.load.LoadMeters;
 import io.millrace.node.metrics.TrafficMetrics;
@@ -166,7 +168,8 @@ final class ClockWorld implements AutoCloseable {
                     new Throttles(() -> Limits.UNLIMITED, seen),
                     new TrafficMetrics(new CollectorRegistry()),
                     new LoadMeters(() -> ShardCapacity.of(Limits.UNLIMITED), seen));
-            return new RetentionTask(context, new ShardPositions(RemoteBlocks.NONE), this, report -> {});
+            return new RetentionTask(
+                    context, new ShardPositions(RemoteBlocks.NONE), this, report -> {}, new JobRunner(context.env()));
         }
 
         private TimeSource time() {
@@ -241,7 +244,11 @@ final class ClockWorld implements AutoCloseable {
             controller.keeper.due().ifPresent(due -> decide(MetadataCommands.keepTime(due)));
             if (++beats % BEATS_A_MINUTE == 0) {
                 putRecord();
-                leader.retention.run();
+                try {
+                    leader.retention.run();
+                } catch (MillraceException unconfirmed) {
+                    assertThat(unconfirmed).hasMessageContaining("No controller");
+                }
                 checkNothingWasForgottenEarly();
             }
         }

@@ -10,28 +10,26 @@ import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.FileTree;
-import io.millrace.common.grpc.Channels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.GroupInfo;
 import io.millrace.common.metadata.MetadataImage;
-import io.millrace.common.metadata.NodeInfo;
 import io.millrace.common.metadata.TierInfo;
 import io.millrace.controller.restore.RestoredMetadata;
 import io.millrace.node.replica.NodeStorage;
 import io.millrace.node.replica.OfflineReplica;
 import io.millrace.node.replica.ShardDigest;
 import io.millrace.node.replica.ShardDigestResult;
+import io.millrace.node.replica.ShardView;
+import io.millrace.node.shard.ShardOffsets;
 import io.millrace.node.store.StoreConfig;
+import io.millrace.node.tierstate.TierRows;
 import io.millrace.objectstore.Place;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.proto.storage.v1.ObjectState;
 import io.millrace.raft.checkpoint.CheckpointCopy;
 import io.millrace.raft.checkpoint.CheckpointCopy.Copied;
 import io.millrace.raft.checkpoint.CheckpointCopy.CopiedFile;
-import io.millrace.raft.checkpoint.CheckpointCopy.Earlier;
 import io.millrace.server.Version;
-import io.millrace.server.config.ControllerAddress;
-import io.millrace.server.config.ServerConfig;
 import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,15 +39,18 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
  * Backs up a running cluster (ADR 0028): first the metadata, then each data group, then the metadata again. Each group therefore
  * contains at least the records that were acknowledged before the first copy of the metadata, and no consumer group's position lies
- * beyond the last record.
+ * beyond the last record. The groups are held from before that copy, so no position lies before the first record either.
  */
 public final class BackupJob {
 
@@ -59,23 +60,28 @@ public final class BackupJob {
     private static final DateTimeFormatter NAME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
-    private final ServerConfig config;
-    private final LeaderFinder leaders;
-    private final GroupRepair repair;
+    private final String clusterName;
+    private final BackupSource cluster;
     private final Narrator narrator;
     private final BackupPlace place;
     private final Instant began;
     private final Optional<Place> tierToCopy;
-    private final List<ObjectRow> objects = new ArrayList<>();
+
+    /** Both groups of a moving shard may name an object. */
+    private final Set<ObjectRow> objects = new LinkedHashSet<>();
 
     public BackupJob(
-            ServerConfig config, Channels channels, BackupPlace place, Optional<Place> tierToCopy, Narrator narrator) {
-        this.config = config;
+            String clusterName,
+            BackupSource cluster,
+            BackupPlace place,
+            Optional<Place> tierToCopy,
+            Narrator narrator) {
+        this.clusterName = clusterName;
+        this.cluster = cluster;
         this.tierToCopy = tierToCopy;
         this.place = place;
         this.narrator = narrator;
-        leaders = new LeaderFinder(channels, narrator);
-        repair = new GroupRepair(channels, narrator);
+
         began = Instant.ofEpochMilli(narrator.environment().time().wallMillis());
     }
 
@@ -84,18 +90,22 @@ public final class BackupJob {
         Optional<Backup> before = Backup.newestAtHand(place, narrator::say);
         String folder = NAME.format(began);
         try (BackupDraft draft = place.begin(folder, before.map(Backup::kept).orElse(KeptFiles.NONE));
-                BackupLease lease = new BackupLease(leaders, controllers(), narrator)) {
-            BackupManifest manifest = copy(draft, before);
+                BackupLease lease = new BackupLease(cluster, narrator)) {
+            BackupManifest manifest = copy(draft, lease, before);
             lease.confirm();
             Backup.finish(draft, manifest);
         }
         return Backup.open(place, folder);
     }
 
-    private BackupManifest copy(BackupDraft draft, Optional<Backup> before) throws IOException {
+    private BackupManifest copy(BackupDraft draft, BackupLease lease, Optional<Backup> before) throws IOException {
         List<StoredFile> files = new ArrayList<>();
-        Metadata cut = metadata(draft, CUT, files);
-        MetadataImage image = RestoredMetadata.read(cut.bytes(), cut.bytes()).cut();
+        Metadata cut = metadata(draft, CUT);
+        while (lease.hold(cut.image())) {
+            cut = metadata(draft, CUT);
+        }
+        files.addAll(keep(draft, CUT, cut));
+        MetadataImage image = cut.image();
         before.ifPresent(backup -> checkCluster(backup, image));
         narrator.say("metadata: version " + image.version() + ", "
                 + Human.count(image.streams().size(), "stream") + ", "
@@ -103,31 +113,32 @@ public final class BackupJob {
         List<BackupManifest.Group> groups = new ArrayList<>();
         try (NodeStorage storage = storage()) {
             for (GroupInfo group : image.groups().values()) {
-                groups.add(group(draft, image, group, storage));
+                groups.add(group(draft, lease, image, group, storage));
             }
         }
-        Metadata later = metadata(draft, LATER, files);
+        Metadata later = metadata(draft, LATER);
+        files.addAll(keep(draft, LATER, later));
         if (!RestoredMetadata.read(cut.bytes(), later.bytes()).keptMovedRecords()) {
             throw CommandFailure.refused(
                     "a partition finished its move to another group while the controllers did not know of this backup, so records could be missing; run the backup again");
         }
-        TierInfo tier = RestoredMetadata.read(later.bytes(), later.bytes())
-                .cut()
-                .cluster()
-                .tier();
+        TierInfo tier = later.image().cluster().tier();
+        objects.removeIf(TierBackup.needed(image, later.image(), groups).negate());
         return new BackupManifest(
                 BackupManifest.FORMAT,
                 Version.current(),
                 began.toString(),
                 image.cluster().clusterId(),
-                config.cluster().name(),
+                clusterName,
                 image.cluster().featureLevel(),
                 image.version(),
                 new BackupManifest.Positions(cut.index(), later.index()),
                 files,
                 ShardDigest.FORMAT,
                 groups,
-                tier.exists() ? new TierBackup(narrator).add(draft, tier, began, objects, tierToCopy) : null);
+                tier.exists()
+                        ? new TierBackup(narrator).add(draft, tier, began, List.copyOf(objects), tierToCopy)
+                        : null);
     }
 
     /** A restore uses the newest backup of a place, so all backups there must belong to one cluster. */
@@ -148,31 +159,33 @@ public final class BackupJob {
     /**
      * A copy of the metadata.
      *
-     * @param index the last log entry that it includes
      * @param bytes the snapshot
      */
-    private record Metadata(long index, byte[] bytes) {}
-
-    private List<String> controllers() {
-        return config.cluster().controllers().stream()
-                .map(ControllerAddress::grpcEndpoint)
-                .toList();
+    private record Metadata(Copied copied, byte[] bytes, MetadataImage image) {
+        long index() {
+            return copied.position().index();
+        }
     }
 
-    private Metadata metadata(BackupDraft draft, String name, List<StoredFile> files) throws IOException {
+    private Metadata metadata(BackupDraft draft, String name) throws IOException {
         Path dir = draft.gather(name);
-        Copied copied = leaders.copy(GroupId.METADATA, controllers(), dir, Earlier.NONE, bytes -> {});
+        Copied copied = cluster.copyMetadata(dir);
         byte[] snapshot = Files.readAllBytes(dir.resolve(copied.files().get(0).name()));
-        List<StoredFile> stored = stored(name, copied);
-        draft.keep(name, stored, bytes -> {});
-        files.addAll(stored);
-        return new Metadata(copied.position().index(), snapshot);
+        return new Metadata(
+                copied, snapshot, RestoredMetadata.read(snapshot, snapshot).cut());
     }
 
-    private BackupManifest.Group group(BackupDraft draft, MetadataImage image, GroupInfo group, NodeStorage storage)
+    private static List<StoredFile> keep(BackupDraft draft, String name, Metadata metadata) throws IOException {
+        List<StoredFile> stored = stored(name, metadata.copied());
+        draft.keep(name, stored, bytes -> {});
+        return stored;
+    }
+
+    private BackupManifest.Group group(
+            BackupDraft draft, BackupLease lease, MetadataImage image, GroupInfo group, NodeStorage storage)
             throws IOException {
         String name = "group-" + group.id().value();
-        Copied copied = gather(draft, image, group, name);
+        Copied copied = gather(draft, lease, image, group, name);
         List<BackupManifest.Shard> shards;
         try {
             shards = digests(group.id(), draft.gather(name), storage);
@@ -180,13 +193,8 @@ public final class BackupJob {
             if (e.code() != ErrorCode.CORRUPT) {
                 throw e;
             }
-            repair.run(
-                    group.id(),
-                    group.replicas().stream()
-                            .flatMap(node -> image.node(node).stream())
-                            .map(NodeInfo::endpoint)
-                            .toList());
-            copied = gather(draft, image, group, name);
+            cluster.repair(image, group.id());
+            copied = gather(draft, lease, image, group, name);
             shards = digests(group.id(), draft.gather(name), storage);
         }
         BackupManifest.Group entry = new BackupManifest.Group(
@@ -208,16 +216,12 @@ public final class BackupJob {
         return entry;
     }
 
-    private Copied gather(BackupDraft draft, MetadataImage image, GroupInfo group, String name) throws IOException {
-        List<String> endpoints = Stream.concat(
-                        group.replicas().stream().flatMap(node -> image.node(node).stream()),
-                        image.nodes().values().stream())
-                .map(NodeInfo::endpoint)
-                .distinct()
-                .toList();
+    private Copied gather(BackupDraft draft, BackupLease lease, MetadataImage image, GroupInfo group, String name)
+            throws IOException {
+        lease.check();
         try (ProgressDisplay display = narrator.bytes(name)) {
-            return leaders.copy(
-                    group.id(), endpoints, draft.gather(name), draft.earlier(name), new Gathering(draft, display));
+            return cluster.copyGroup(
+                    image, group.id(), draft.gather(name), draft.earlier(name), new Gathering(draft, lease, display));
         }
     }
 
@@ -225,10 +229,12 @@ public final class BackupJob {
     private static final class Gathering implements CheckpointCopy.Progress {
 
         private final BackupDraft draft;
+        private final BackupLease lease;
         private final ProgressDisplay display;
         private long bytes;
 
-        Gathering(BackupDraft draft, ProgressDisplay display) {
+        Gathering(BackupDraft draft, BackupLease lease, ProgressDisplay display) {
+            this.lease = lease;
             this.draft = draft;
             this.display = display;
         }
@@ -240,6 +246,7 @@ public final class BackupJob {
 
         @Override
         public void copied(long more) {
+            lease.check();
             bytes += more;
             display.update(bytes, 0, Human.bytes(bytes));
         }
@@ -251,20 +258,25 @@ public final class BackupJob {
                 .toList();
     }
 
-    /** Hashes the shards and collects the rows of stored objects. It uses a second set of the files, because opening a store modifies some of them. */
+    /** Hashes the shards and collects the rows of evicted objects. It uses a second set of the files, because opening a store modifies some of them. */
     private List<BackupManifest.Shard> digests(GroupId group, Path copied, NodeStorage storage) throws IOException {
         Path scratch = copied.resolveSibling("hashing");
         try {
             OfflineReplica replica = new OfflineReplica(group, scratch, storage);
             replica.adopt(copied);
-            List<BackupManifest.Shard> shards =
-                    replica.digests().stream().map(BackupJob::shard).toList();
+            List<ShardDigestResult> digests = replica.digests();
+            Map<Long, ShardOffsets> offsets = digests.stream()
+                    .map(ShardDigestResult::view)
+                    .collect(Collectors.toMap(ShardView::uid, ShardView::offsets));
             replica.visitObjects(row -> {
-                if (row.getState() == ObjectState.OBJECT_STATE_STORED) {
+                ShardOffsets shard = offsets.get(row.getShardUid());
+                if (row.getState() == ObjectState.OBJECT_STATE_STORED
+                        && shard != null
+                        && TierRows.isNeeded(shard, row)) {
                     objects.add(row);
                 }
             });
-            return shards;
+            return digests.stream().map(BackupJob::shard).toList();
         } finally {
             FileTree.delete(scratch);
         }

@@ -1,90 +1,144 @@
 package io.millrace.backup;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.env.DaemonThreads;
-import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.RunningBackups;
-import io.millrace.proto.internal.v1.ControllerServiceGrpc;
+import io.millrace.node.replica.ReplicaHolds;
 import io.millrace.proto.storage.v1.BackupAnnouncement;
+import io.millrace.proto.storage.v1.BackupHold;
 import io.millrace.proto.storage.v1.BackupPhase;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/** Tells the cluster for as long as it is open that a backup is running, which pauses compaction (ADR 0028). */
+/**
+ * Keeps a cluster from removing what a backup needs, for as long as it is open (ADR 0114). It announces the backup in the metadata, and
+ * places a hold in each group. The holds end by themselves when the announcement is not renewed.
+ */
 final class BackupLease implements AutoCloseable {
 
     private static final long RENEWAL_SECONDS = 60;
-    private static final long CALL_TIMEOUT_SECONDS = 15;
 
-    private final LeaderFinder leaders;
-    private final List<String> controllers;
+    private final BackupSource cluster;
     private final Narrator narrator;
     private final long id;
     private final ScheduledExecutorService renewals;
+    private final Map<GroupId, PlacedHold> holds = new ConcurrentSkipListMap<>();
 
     /** False for a cluster below feature level 7, which compacts nothing. */
     private final boolean granted;
 
-    BackupLease(LeaderFinder leaders, List<String> controllers, Narrator narrator) throws IOException {
-        this.leaders = leaders;
-        this.controllers = controllers;
+    private volatile @Nullable String broken;
+
+    private record PlacedHold(MetadataImage image, long index) {}
+
+    BackupLease(BackupSource cluster, Narrator narrator) throws IOException {
+        this.cluster = cluster;
         this.narrator = narrator;
         id = narrator.environment().random("backup").nextLong();
         granted = announce(BackupPhase.BACKUP_PHASE_BEGINNING);
         renewals = Executors.newSingleThreadScheduledExecutor(DaemonThreads.numbered("millrace-backup-lease-"));
         var unused = renewals.scheduleWithFixedDelay(
-                () -> tryToAnnounce(BackupPhase.BACKUP_PHASE_RUNNING),
-                RENEWAL_SECONDS,
-                RENEWAL_SECONDS,
-                TimeUnit.SECONDS);
+                () -> attempt(this::renew), RENEWAL_SECONDS, RENEWAL_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Fails unless the cluster has known of the backup without interruption. */
+    /**
+     * Places a hold in each group of an image that has none yet.
+     *
+     * @return whether there was such a group, which may have removed records since the image was copied
+     */
+    boolean hold(MetadataImage image) throws IOException {
+        if (!granted || !image.cluster().allows(FeatureLevels.BACKUP_HOLDS)) {
+            narrator.say(
+                    "warning: until the upgrade is finalized, the backup may lack records that expire or are deleted while it runs");
+            return false;
+        }
+        List<GroupId> unheld = image.groups().keySet().stream()
+                .filter(group -> !holds.containsKey(group))
+                .toList();
+        for (GroupId group : unheld) {
+            long index = cluster.propose(image, group, ReplicaHolds.command(id, BackupHold.Step.PLACE, 0))
+                    .getIndex();
+            holds.put(group, new PlacedHold(image, index));
+        }
+        return !unheld.isEmpty();
+    }
+
+    /** Fails if the lease is known to be broken, so that a long copy ends early. */
+    void check() {
+        String reason = broken;
+        if (reason != null) {
+            throw CommandFailure.refused(reason);
+        }
+    }
+
+    /** Fails unless the cluster has kept everything for the backup without interruption. */
     void confirm() throws IOException {
-        if (granted && !announce(BackupPhase.BACKUP_PHASE_RUNNING)) {
-            throw CommandFailure.refused("the controllers did not hear from this backup for "
-                    + RunningBackups.TIMEOUT.toMinutes()
-                    + " minutes, so compaction may have removed records that it needs; run the backup again");
+        renew();
+        check();
+    }
+
+    private void renew() throws IOException {
+        if (!granted || broken != null) {
+            return;
+        }
+        if (!announce(BackupPhase.BACKUP_PHASE_RUNNING)) {
+            broken = "the controllers did not hear from this backup for " + RunningBackups.TIMEOUT.toMinutes()
+                    + " minutes, so records that it needs may have been removed; run the backup again";
+            return;
+        }
+        for (Map.Entry<GroupId, PlacedHold> hold : holds.entrySet()) {
+            if (!step(hold.getKey(), hold.getValue(), BackupHold.Step.CHECK)) {
+                broken = "a disk of group " + hold.getKey().value()
+                        + " has reached data.slow-at-percent, so the group stopped keeping deleted records for this backup; add disk space, or raise that setting, and run the backup again";
+                return;
+            }
         }
     }
 
-    private void tryToAnnounce(BackupPhase phase) {
-        try {
-            if (granted) {
-                var unused = announce(phase);
-            }
-        } catch (IOException | RuntimeException e) {
-            narrator.say("warning: the controllers could not be told how far the backup is: " + e.getMessage());
-        }
+    private boolean step(GroupId group, PlacedHold hold, BackupHold.Step step) throws IOException {
+        return cluster.propose(hold.image(), group, ReplicaHolds.command(id, step, hold.index()))
+                .getErrorCode()
+                .isEmpty();
     }
 
     private boolean announce(BackupPhase phase) throws IOException {
-        BackupAnnouncement announcement =
-                BackupAnnouncement.newBuilder().setId(id).setPhase(phase).build();
-        return leaders.call(GroupId.METADATA, controllers, "noted the backup", channel -> {
-            try {
-                return ControllerServiceGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(CALL_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                        .announceBackup(announcement)
-                        .getListed();
-            } catch (StatusRuntimeException e) {
-                if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                    return false;
-                }
-                throw GrpcErrors.fromStatus(e);
-            }
-        });
+        return cluster.announce(
+                BackupAnnouncement.newBuilder().setId(id).setPhase(phase).build());
     }
 
+    private void attempt(Calls calls) {
+        try {
+            calls.run();
+        } catch (IOException | RuntimeException e) {
+            narrator.say("warning: the cluster could not be told how far the backup is: " + e.getMessage());
+        }
+    }
+
+    /** The leaders lift any hold that is left once the announcement has ended. */
     @Override
     public void close() {
         renewals.shutdown();
-        tryToAnnounce(BackupPhase.BACKUP_PHASE_ENDED);
+        attempt(() -> {
+            for (Map.Entry<GroupId, PlacedHold> hold : holds.entrySet()) {
+                var unused = step(hold.getKey(), hold.getValue(), BackupHold.Step.LIFT);
+            }
+        });
+        if (granted) {
+            attempt(() -> announce(BackupPhase.BACKUP_PHASE_ENDED));
+        }
+    }
+
+    @FunctionalInterface
+    private interface Calls {
+        void run() throws IOException;
     }
 }

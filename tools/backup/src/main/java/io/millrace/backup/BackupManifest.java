@@ -91,7 +91,7 @@ public record BackupManifest(
      *
      * @param place the setting {@code tier.place}
      * @param marker the key of the object that identifies the place
-     * @param keptUntil the time until which the cluster keeps the objects unless keys are erased, ISO 8601 in UTC
+     * @param keptUntil the time until which the cluster keeps the objects or their substitutes, ISO 8601 in UTC
      * @param rows the file that lists the objects
      * @param copied whether the backup has copies of the objects
      * @param copies those copies

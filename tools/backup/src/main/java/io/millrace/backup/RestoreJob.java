@@ -107,8 +107,12 @@ public final class RestoreJob {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Runs the restore. If that fails, the directory is emptied again. */
-    public void run() throws IOException {
+    /**
+     * Runs the restore. If that fails, the directory is emptied again.
+     *
+     * @param acceptsLoss whether to go on although the tier lacks objects of the backup
+     */
+    public void run(boolean acceptsLoss) throws IOException {
         RestoredMetadata.Restored restored = metadata.as(
                 provisionalId(),
                 names.renamed(),
@@ -118,7 +122,7 @@ public final class RestoreJob {
         check(mine);
         BackupManifest.Tier tier = backup.manifest().tier();
         if (tier != null && config.has(Role.NODE)) {
-            new TierBackup(narrator).restore(backup, tier, config);
+            new TierBackup(narrator).restore(backup, tier, config, acceptsLoss);
         }
         Path dir = config.data().dir();
         try (DataDirectory directory = DataDirectory.open(dir, self)) {
@@ -256,7 +260,7 @@ public final class RestoreJob {
         OfflineReplica replica = new OfflineReplica(id, dir, storage);
         copy(group, replica.files());
         compare(group, replica);
-        replica.settleMoves(restored.image());
+        replica.settleHolds(restored.image());
         ShardCorrections corrections = ShardCorrections.between(restored.image(), id, replica.shards());
         replica.correct(corrections);
         replica.settleTransactions(decidedTransactions());

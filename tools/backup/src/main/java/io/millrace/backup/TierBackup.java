@@ -7,9 +7,15 @@ import io.millrace.cli.terminal.Human;
 import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.common.file.DurableFiles;
 import io.millrace.common.hash.MessageDigests;
+import io.millrace.common.id.GroupId;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.ShardInfo;
+import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.metadata.TierInfo;
 import io.millrace.node.tier.ObjectNames;
 import io.millrace.node.tier.ObjectReader;
+import io.millrace.node.tier.Substitutes;
+import io.millrace.node.tier.TierOwners;
 import io.millrace.objectstore.Content;
 import io.millrace.objectstore.DirectoryObjectStore;
 import io.millrace.objectstore.FileContent;
@@ -24,16 +30,23 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Adds the tier to a backup, verifies it, and restores it (ADR 0098). Nothing here deletes or overwrites an object. */
 public final class TierBackup {
@@ -44,6 +57,24 @@ public final class TierBackup {
 
     public TierBackup(Narrator narrator) {
         this.narrator = narrator;
+    }
+
+    /** Selects the objects with records that a restore brings back. The former group of a moved shard still names expired ones. */
+    static Predicate<ObjectRow> needed(MetadataImage cut, MetadataImage later, List<BackupManifest.Group> groups) {
+        Map<Long, GroupId> owners = cut.streams().values().stream()
+                .flatMap(stream -> stream.allShards().stream())
+                .collect(Collectors.toMap(ShardInfo::uid, ShardInfo::group));
+        Map<Long, Long> firstOffsets = new HashMap<>();
+        for (BackupManifest.Group group : groups) {
+            group.shards().stream()
+                    .filter(shard -> new GroupId(group.group()).equals(owners.get(shard.uid())))
+                    .forEach(shard -> firstOffsets.put(shard.uid(), shard.firstOffset()));
+        }
+        // The children of a running reshard are restored too, although the cut does not list them yet.
+        return row -> later.stream(row.getStreamUid())
+                        .filter(now -> now.status() != StreamStatus.DELETING)
+                        .isPresent()
+                && row.getToOffset() > firstOffsets.getOrDefault(row.getShardUid(), 0L);
     }
 
     /** Lists the stored objects in a backup, and copies them from {@code source} if that is present. */
@@ -61,11 +92,15 @@ public final class TierBackup {
             try (TierConnection connection = connect(source.get());
                     ProgressDisplay progress = narrator.bytes("tier")) {
                 GuardedStore.requireMarker(connection.store(), tier.marker());
+                Substitutes substitutes =
+                        new Substitutes(connection.store(), TierOwners.read(connection.store(), tier.marker()));
                 long all = bytes(rows);
                 long done = 0;
                 for (ObjectRow row : rows) {
-                    if (TierComparison.mustExist(row) || connection.store().exists(ObjectNames.key(row))) {
-                        copies.add(copy(draft, connection.store(), row));
+                    Optional<ObjectRow> found =
+                            connection.store().exists(ObjectNames.key(row)) ? Optional.of(row) : substitutes.of(row);
+                    if (TierComparison.mustExist(row) || found.isPresent()) {
+                        copies.add(copy(draft, connection.store(), row, found.orElse(row)));
                     }
                     done += row.getBytes();
                     progress.update(done, all, "");
@@ -89,7 +124,19 @@ public final class TierBackup {
                 copies);
     }
 
-    private static StoredFile copy(BackupDraft draft, ObjectStore store, ObjectRow row) throws IOException {
+    /** The copy of a substitute is named as a revision, so that it is found in a place that has no other objects. */
+    private static StoredFile copy(BackupDraft draft, ObjectStore store, ObjectRow named, ObjectRow source)
+            throws IOException {
+        ObjectRow row = source.equals(named)
+                ? named
+                : named.toBuilder()
+                        .setBytes(source.getBytes())
+                        .setIndexPosition(source.getIndexPosition())
+                        .setIndexSha256(source.getIndexSha256())
+                        .setRevision(ObjectNames.nextRevision(
+                                named,
+                                source.getIndexSha256().asReadOnlyByteBuffer().getLong()))
+                        .build();
         String key = ObjectNames.key(row);
         Path directory = draft.gather(COPIES);
         Path file = directory.resolve(key);
@@ -102,7 +149,7 @@ public final class TierBackup {
         } else {
             draft.checkRoom(row.getBytes());
             MessageDigest digest = MessageDigests.sha256();
-            DurableFiles.write(file, out -> store.readTo(key, new DigestOutputStream(out, digest)));
+            DurableFiles.write(file, out -> store.readTo(ObjectNames.key(source), new DigestOutputStream(out, digest)));
             sha256 = HexFormat.of().formatHex(digest.digest());
             if (TierComparison.mustExist(row)) {
                 ObjectReader.verify(new DirectoryObjectStore(directory, "", () -> 0, problem -> ""), row);
@@ -125,44 +172,82 @@ public final class TierBackup {
             rows.add(row);
         }
         try (TierConnection connection = connect(place)) {
-            return TierComparison.of(connection.store(), backup.manifest().clusterId(), () -> rows, read);
+            return TierComparison.of(
+                    connection.store(),
+                    TierOwners.read(connection.store(), tier.marker()),
+                    backup.manifest().clusterId(),
+                    () -> rows,
+                    row -> true,
+                    read);
         }
     }
 
-    /** Fills a place that lacks the tier from the backup's copies, and reports the objects that the place lacks. */
-    void restore(Backup backup, BackupManifest.Tier tier, ServerConfig config) throws IOException {
+    /**
+     * Fills in what a place lacks from the backup's copies.
+     *
+     * @throws CommandFailure if objects are still missing, unless the operator accepts that
+     */
+    void restore(Backup backup, BackupManifest.Tier tier, ServerConfig config, boolean acceptsLoss) throws IOException {
+        String places = tier.place()
+                + (tier.copied() ? ", or to an empty place for the backup's copies" : ", or to a copy of it");
         if (config.tier().place().isEmpty()) {
             if (tier.rows().bytes() > 0) {
-                throw CommandFailure.refused("the backup has records in a tier; set tier.place to " + tier.place()
-                        + (tier.copied() ? ", or to an empty place for the backup's copies" : ", or to a copy of it"));
+                throw CommandFailure.refused("the backup has records in a tier; set tier.place to " + places);
             }
             return;
         }
         Place place = config.tier().place().orElseThrow();
         try (TierConnection connection = connect(place)) {
-            if (!connection.store().exists(tier.marker())
-                    && (tier.copied() || tier.rows().bytes() == 0)) {
-                fill(backup, tier, connection.store(), config.data().dir());
+            ObjectStore store = connection.store();
+            TierComparison found = compare(backup, tier, place, false);
+            if (tier.copied()) {
+                fill(backup, tier, found, store, config.data().dir());
+                found = compare(backup, tier, place, false);
+            }
+            report(found, tier, place, acceptsLoss);
+            // The marker comes last, so that an interrupted restore is continued.
+            if (!store.exists(tier.marker())) {
+                store.write(tier.marker(), Content.of(new byte[0]), ObjectStore.Traits.NONE);
             }
         }
-        TierComparison found = compare(backup, tier, place, false);
-        narrator.result(
-                found.faults().isEmpty()
-                        ? "tier: " + Human.count(found.objects(), "object") + " found in " + place
-                                + ". The restored cluster only reads them until you run 'millrace tier adopt'."
-                        : "tier: " + found.faults().size() + " of " + Human.count(found.objects(), "object")
-                                + " are missing or corrupt in " + place
-                                + ", so readers stop at their records unless those have expired. "
-                                + found.faults().get(0));
     }
 
-    /** The marker comes last, so that an interrupted restore is continued. */
-    private static void fill(Backup backup, BackupManifest.Tier tier, ObjectStore store, Path scratch)
+    private void report(TierComparison found, BackupManifest.Tier tier, Place place, boolean acceptsLoss) {
+        if (found.faults().isEmpty()) {
+            narrator.result("tier: " + Human.count(found.objects(), "object") + " found in " + place
+                    + (found.substituted() > 0
+                            ? ", " + found.substituted() + " of them without the keys that were erased since"
+                            : "")
+                    + ". The restored cluster only reads them until you run 'millrace tier adopt'.");
+            return;
+        }
+        String loss = found.faults().size() + " of " + Human.count(found.objects(), "tiered object")
+                + " are missing or corrupt in " + place + ". " + found.faults().get(0);
+        if (!acceptsLoss) {
+            throw CommandFailure.refused(
+                    "nothing was restored, because " + loss + " They were to be kept in " + tier.place() + " until "
+                            + tier.keptUntil()
+                            + ". Correct tier.place, put the objects back, or restore another backup. To go on without their records, add --accept-missing-records.");
+        }
+        narrator.result(
+                "tier: " + loss
+                        + " Readers stop at their records until those expire, or until you run 'millrace cluster skip-lost-records'.");
+    }
+
+    /** An object that has a substitute is not put back, because it has keys that were erased. */
+    private static void fill(
+            Backup backup, BackupManifest.Tier tier, TierComparison found, ObjectStore store, Path scratch)
             throws IOException {
         Path file = Files.createDirectories(scratch).resolve("tier-object");
+        boolean empty = !store.exists(tier.marker());
+        Set<String> clusters = new TreeSet<>();
         for (StoredFile copy : tier.copies()) {
             String key = copy.name().substring(COPIES.length() + 1);
-            if (!store.exists(key)) {
+            ObjectRow object = ObjectNames.parse(new ObjectStore.Entry(key, copy.bytes()))
+                    .orElseThrow(() -> CommandFailure.refused(
+                            "the backup is corrupt: '" + copy.name() + "' is not the name of an object"));
+            clusters.add(object.getClusterId());
+            if ((empty || found.missing().contains(ObjectNames.baseKey(object))) && !store.exists(key)) {
                 try {
                     DurableFiles.write(file, out -> backup.copy(copy, out));
                     store.write(
@@ -174,7 +259,15 @@ public final class TierBackup {
                 }
             }
         }
-        store.write(tier.marker(), Content.of(new byte[0]), ObjectStore.Traits.NONE);
+        // An erasure searches only the folders that name the marker.
+        for (String cluster : clusters) {
+            if (!store.exists(TierOwners.lastSeenKey(cluster))) {
+                store.write(
+                        TierOwners.lastSeenKey(cluster),
+                        Content.of((tier.marker() + " 0").getBytes(StandardCharsets.UTF_8)),
+                        ObjectStore.Traits.NONE);
+            }
+        }
     }
 
     private TierConnection connect(Place place) {

@@ -3,14 +3,21 @@ package io.millrace.backup;
 import io.millrace.common.error.MillraceException;
 import io.millrace.node.tier.ObjectNames;
 import io.millrace.node.tier.ObjectReader;
+import io.millrace.node.tier.Substitutes;
+import io.millrace.node.tier.TierOwners;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.proto.storage.v1.ObjectState;
 import io.millrace.server.tier.PlaceProbe;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,37 +28,73 @@ import org.jspecify.annotations.Nullable;
  *
  * @param objects the number of objects that must exist
  * @param bytes their size
+ * @param substituted the number of them that an erasure has replaced, and whose substitutes are there
  * @param faults a sentence for each one that is missing or corrupt
+ * @param missing the keys of the missing ones
  * @param unused the keys under the cluster's own ID that no row names
  */
-public record TierComparison(long objects, long bytes, List<String> faults, List<String> unused) {
+public record TierComparison(
+        long objects, long bytes, long substituted, List<String> faults, Set<String> missing, List<String> unused) {
 
     /**
      * Compares a cluster that may be running. Its rows are fetched before and after the listing, so that objects that come or
      * go meanwhile are not reported.
      *
+     * @param acceptsSubstitute selects the objects that another cluster may have replaced
      * @param read whether to download the objects and verify their hashes
      */
-    public static TierComparison of(ObjectStore store, String clusterId, Supplier<List<ObjectRow>> rows, boolean read) {
+    public static TierComparison of(
+            ObjectStore store,
+            TierOwners owners,
+            String clusterId,
+            Supplier<List<ObjectRow>> rows,
+            Predicate<ObjectRow> acceptsSubstitute,
+            boolean read) {
         List<ObjectRow> before = rows.get();
-        Map<String, Long> sizes = new TreeMap<>();
-        Stream.concat(Stream.of(clusterId), before.stream().map(ObjectRow::getClusterId))
+        NavigableMap<String, ObjectStore.Entry> listed = new TreeMap<>();
+        Stream.of(
+                        Stream.of(clusterId),
+                        owners.lineage().stream(),
+                        before.stream().map(ObjectRow::getClusterId))
+                .flatMap(ids -> ids)
                 .distinct()
                 .forEach(owner -> store.entries(owner + "/", "", ObjectStore.UNLIMITED)
-                        .forEach(entry -> sizes.put(entry.key(), entry.size())));
+                        .forEach(entry -> listed.put(entry.key(), entry)));
+        Substitutes substitutes = new Substitutes(
+                store,
+                owners,
+                prefix -> List.copyOf(
+                        listed.subMap(prefix, prefix + Character.MAX_VALUE).values()));
         Map<String, ObjectRow> stored = stored(before);
         Map<String, String> faults = new TreeMap<>();
-        stored.forEach(
-                (key, row) -> fault(store, row, sizes.get(key), read).ifPresent(fault -> faults.put(key, fault)));
+        Map<String, ObjectRow> substituted = new HashMap<>();
+        stored.forEach((key, row) -> {
+            if (!listed.containsKey(key) && acceptsSubstitute.test(row)) {
+                substitutes.of(row).ifPresent(other -> substituted.put(key, other));
+            }
+            ObjectRow actual = substituted.getOrDefault(key, row);
+            fault(store, actual, listed.get(ObjectNames.key(actual)), read).ifPresent(fault -> faults.put(key, fault));
+        });
         List<ObjectRow> after = rows.get();
         faults.keySet().retainAll(stored(after).keySet());
-        Stream.concat(before.stream(), after.stream()).map(ObjectNames::key).forEach(sizes::remove);
+        Set<String> named = Stream.of(before, after, substituted.values())
+                .flatMap(Collection::stream)
+                .map(ObjectNames::baseKey)
+                .collect(Collectors.toSet());
         return new TierComparison(
                 stored.size(),
                 stored.values().stream().mapToLong(ObjectRow::getBytes).sum(),
+                substituted.size(),
                 List.copyOf(faults.values()),
-                sizes.keySet().stream()
-                        .filter(key -> key.startsWith(clusterId + "/") && !PlaceProbe.isOwnObject(key))
+                faults.keySet().stream().filter(key -> !listed.containsKey(key)).collect(Collectors.toSet()),
+                listed.values().stream()
+                        .filter(entry ->
+                                entry.key().startsWith(clusterId + "/") && !PlaceProbe.isOwnObject(entry.key()))
+                        .filter(entry -> ObjectNames.parse(entry)
+                                .map(ObjectNames::baseKey)
+                                .filter(named::contains)
+                                .isEmpty())
+                        .map(ObjectStore.Entry::key)
                         .toList());
     }
 
@@ -66,10 +109,13 @@ public record TierComparison(long objects, long bytes, List<String> faults, List
                 .collect(Collectors.toMap(ObjectNames::key, row -> row, (first, again) -> first));
     }
 
-    private static Optional<String> fault(ObjectStore store, ObjectRow row, @Nullable Long size, boolean read) {
-        if (size == null || size != row.getBytes()) {
+    private static Optional<String> fault(
+            ObjectStore store, ObjectRow row, ObjectStore.@Nullable Entry listed, boolean read) {
+        if (listed == null || listed.size() != row.getBytes()) {
             return Optional.of("The object " + ObjectNames.key(row)
-                    + (size == null ? " is missing." : " has " + size + " bytes instead of " + row.getBytes() + "."));
+                    + (listed == null
+                            ? " is missing."
+                            : " has " + listed.size() + " bytes instead of " + row.getBytes() + "."));
         }
         try {
             if (read) {

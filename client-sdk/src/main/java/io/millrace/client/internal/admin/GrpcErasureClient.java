@@ -65,7 +65,9 @@ public final class GrpcErasureClient implements ErasureClient {
             } catch (MillraceException e) {
                 boolean passing = e.code() == ErrorCode.OUTCOME_UNKNOWN
                         || e.code() == ErrorCode.UNAVAILABLE
-                        || e.code() == ErrorCode.OVERLOADED;
+                        || e.code() == ErrorCode.OVERLOADED
+                        || e.code() == ErrorCode.TIMEOUT
+                        || e.code().deniesLeadership();
                 if (!passing || attempt == MAX_ATTEMPTS) {
                     throw e;
                 }

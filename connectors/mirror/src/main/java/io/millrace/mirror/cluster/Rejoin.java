@@ -2,6 +2,7 @@ package io.millrace.mirror.cluster;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.metadata.DivergedStreams;
 import io.millrace.common.metadata.TopicInfo;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.DeleteStreamRequest;
@@ -23,7 +24,7 @@ import java.util.TreeMap;
  * deleted and copied again, after those records were saved in another stream. An interrupted run can be repeated. One thread.
  */
 public final class Rejoin {
-    private static final int MAX_NAME = 200;
+
     private static final String OWNER = "the rejoin that saved its records";
 
     private final Mirror mirror;
@@ -39,11 +40,8 @@ public final class Rejoin {
 
     /** Returns the name of the stream for the records that a promoted stream lacks. */
     static String savedName(StreamLayout promoted) {
-        String name = promoted.getStreamName();
-        return (name.length() > MAX_NAME
-                        ? name.substring(0, MAX_NAME) + "-" + Integer.toHexString(name.hashCode())
-                        : name)
-                + ".diverged-" + promoted.getLineage().getPromotions();
+        return DivergedStreams.prefix(promoted.getStreamName())
+                + promoted.getLineage().getPromotions();
     }
 
     /**

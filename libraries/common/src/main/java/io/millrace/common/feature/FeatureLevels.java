@@ -191,6 +191,12 @@ public final class FeatureLevels {
     /** The URL and attributes of a delivery are stored sealed, and sealing them again does not restart it. */
     public static final int SEALED_DELIVERIES = 8;
 
+    /** A backup places a hold in each replica group, which defers trims. */
+    public static final int BACKUP_HOLDS = 8;
+
+    /** The tier records its owner and the names of its streams, and erasures rewrite the objects that only backups use. */
+    public static final int TIER_OWNERS = 8;
+
     /** Users can have SCRAM passwords. */
     public static final int PASSWORDS = 8;
 

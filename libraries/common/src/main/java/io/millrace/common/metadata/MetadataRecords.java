@@ -73,7 +73,8 @@ public final class MetadataRecords {
                     .setProvisionalId(cluster.restore().provisionalId())
                     .setBackupMillis(cluster.restore().backupMillis())
                     .setStartedMillis(cluster.restore().startedMillis())
-                    .setTierAdopted(cluster.restore().tierAdopted());
+                    .setTierAdopted(cluster.restore().tierAdopted())
+                    .setAdoptedMillis(cluster.restore().adoptedMillis());
         }
         if (cluster.tier().exists()) {
             state.setTier(cluster.tier().state());
@@ -350,7 +351,8 @@ public final class MetadataRecords {
                         state.getRestore().getProvisionalId(),
                         state.getRestore().getBackupMillis(),
                         state.getRestore().getStartedMillis(),
-                        state.getRestore().getTierAdopted()),
+                        state.getRestore().getTierAdopted(),
+                        state.getRestore().getAdoptedMillis()),
                 TierInfo.of(state.getTier()),
                 new RunningBackups(state.getBackupsList()));
     }

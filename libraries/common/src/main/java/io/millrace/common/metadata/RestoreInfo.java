@@ -12,8 +12,10 @@ import java.time.Instant;
  * @param backupMillis when the backup began, in milliseconds since the epoch
  * @param startedMillis when the restored cluster first started, which is after {@code backupMillis}; 0 until then
  * @param tierAdopted whether this cluster may delete the tiered objects that earlier clusters wrote
+ * @param adoptedMillis when an operator last made this cluster the owner of the tier, even without a restore; 0 if that is unknown
  */
-public record RestoreInfo(String provisionalId, long backupMillis, long startedMillis, boolean tierAdopted) {
+public record RestoreInfo(
+        String provisionalId, long backupMillis, long startedMillis, boolean tierAdopted, long adoptedMillis) {
 
     /** The value for a cluster that was not restored. */
     public static final RestoreInfo NONE = new RestoreInfo("", 0, 0);
@@ -43,12 +45,22 @@ public record RestoreInfo(String provisionalId, long backupMillis, long startedM
 
     /** Creates a restore that only reads the objects of earlier clusters. */
     public RestoreInfo(String provisionalId, long backupMillis, long startedMillis) {
-        this(provisionalId, backupMillis, startedMillis, false);
+        this(provisionalId, backupMillis, startedMillis, false, 0);
     }
 
     /** Returns the same restore after {@code millrace tier adopt}. */
     public RestoreInfo withTierAdopted() {
-        return new RestoreInfo(provisionalId, backupMillis, startedMillis, true);
+        return new RestoreInfo(provisionalId, backupMillis, startedMillis, true, adoptedMillis);
+    }
+
+    /** Returns the same restore after an adoption that takes precedence over earlier ones. */
+    public RestoreInfo withTierAdoptedAt(long nowMillis) {
+        return new RestoreInfo(
+                provisionalId,
+                backupMillis,
+                startedMillis,
+                true,
+                Math.max(nowMillis, Math.max(startedMillis, adoptedMillis) + 1));
     }
 
     /** Returns whether the cluster was restored and has not started yet. */

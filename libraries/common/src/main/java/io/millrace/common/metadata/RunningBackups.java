@@ -1,5 +1,8 @@
 package io.millrace.common.metadata;
 
+import io.millrace.common.removal.Hold;
+import io.millrace.common.removal.Removal;
+import io.millrace.common.removal.RemovalRules;
 import io.millrace.proto.storage.v1.BackupAnnouncement;
 import io.millrace.proto.storage.v1.BackupPhase;
 import io.millrace.proto.storage.v1.RunningBackup;
@@ -25,9 +28,18 @@ public record RunningBackups(List<RunningBackup> all) {
         all = List.copyOf(all);
     }
 
-    /** Returns whether any backup is running at the given cluster time. */
-    public boolean isRunning(long nowMillis) {
-        return all.stream().anyMatch(backup -> nowMillis < backup.getExpiryMillis());
+    /** Returns whether a backup that is running at the given cluster time stops a removal. */
+    public boolean stop(Removal removal, long nowMillis) {
+        return RemovalRules.STANDARD.stops(Hold.BACKUP, removal)
+                && !runningAt(nowMillis).isEmpty();
+    }
+
+    /** Returns the IDs of the backups that are running at the given cluster time. */
+    public List<Long> runningAt(long nowMillis) {
+        return all.stream()
+                .filter(backup -> nowMillis < backup.getExpiryMillis())
+                .map(RunningBackup::getId)
+                .toList();
     }
 
     public boolean contains(long id) {

@@ -4,12 +4,16 @@ import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.job.JobFailures;
 import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.common.metadata.Partitions;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamStatus;
+import io.millrace.common.removal.Hold;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.cluster.MetadataFreshness;
+import io.millrace.node.job.JobKind;
+import io.millrace.node.job.JobRunner;
 import io.millrace.node.job.rewrite.ShardRewriter;
 import io.prometheus.client.CollectorRegistry;
 import java.time.Duration;
@@ -22,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +49,7 @@ public final class Cleaner {
     private final Supplier<CleanerSettings> settings;
     private final LongPredicate isAudited;
     private final RandomSource random;
-    private final CleanerFailures failures = new CleanerFailures();
+    private final JobFailures<PartitionKey> failures;
     private final CleanerMetrics metrics;
 
     /** The partitions that were due at the last survey, most urgent first. */
@@ -63,6 +68,7 @@ public final class Cleaner {
             ShardRewriter rewriter,
             Supplier<CleanerSettings> settings,
             LongPredicate isAudited,
+            JobRunner jobs,
             CollectorRegistry registry) {
         this.env = env;
         this.view = view;
@@ -71,12 +77,17 @@ public final class Cleaner {
         this.settings = settings;
         this.isAudited = isAudited;
         random = env.random("cleaner");
+        failures = jobs.failures(JobKind.CLEANER);
         metrics = new CleanerMetrics(failures, registry).register(registry);
     }
 
     /** Returns why cleaning keeps failing, by the UID of the stream. */
     public Map<Long, String> stalls() {
-        return failures.reasons();
+        Map<Long, String> reasons = new TreeMap<>();
+        failures.stalls()
+                .forEach((key, stall) ->
+                        reasons.putIfAbsent(key.streamUid(), "Partition " + key.number() + ": " + stall.reason()));
+        return reasons;
     }
 
     /** Does a bounded amount of work, and returns how long to pause before the next call. It blocks on the disk and the log. */
@@ -105,7 +116,8 @@ public final class Cleaner {
             for (PartitionInfo partition : isCleaned(stream) ? Partitions.all(stream) : List.<PartitionInfo>of()) {
                 LedChain.find(view, stream, partition).ifPresent(chain -> {
                     led.add(PartitionKey.of(chain));
-                    if (!failures.mustWait(chain, env.time().monotonicNanos())) {
+                    if (!failures.mustWait(PartitionKey.of(chain))
+                            && obstacle(chain).isEmpty()) {
                         plan(chain).ifPresent(plan -> urgencies.put(PartitionKey.of(chain), plan.urgency()));
                     }
                 });
@@ -124,7 +136,7 @@ public final class Cleaner {
             Optional<CleanPlan> plan =
                     now == 0 ? Optional.empty() : CleanPlan.of(chain.stream().topic(), chain.state(), chain, now);
             if (plan.isEmpty()) {
-                failures.succeeded(chain);
+                failures.succeeded(PartitionKey.of(chain));
             }
             return plan;
         } catch (RuntimeException e) {
@@ -135,11 +147,7 @@ public final class Cleaner {
 
     /** The metadata is confirmed first, because compaction may have just been turned off. */
     private void begin(PartitionKey key) {
-        if (isBackupRunning()) {
-            LOG.info("Cleaning {} partitions waits for a running backup.", due.size() + 1);
-            due.clear();
-            return;
-        }
+
         boolean confirmed = freshness.confirm().join();
         current(key.streamUid())
                 .flatMap(stream -> Partitions.get(stream, key.number())
@@ -159,7 +167,7 @@ public final class Cleaner {
 
     /** A plan that was made before a backup began contains nothing that a restore of that backup discards. */
     private void begin(LedChain chain, CleanPlan plan) {
-        if (!freshness.confirm().join() || isBackupRunning()) {
+        if (!freshness.confirm().join() || obstacle(chain).isPresent()) {
             return;
         }
         LOG.debug("Cleaning {} from offset {} to {}", chain, plan.dirtyFrom(), plan.dirtyTo());
@@ -168,20 +176,20 @@ public final class Cleaner {
         pass = new CleanPass(chain, plan, map, rewriter, env.time());
     }
 
-    private boolean isBackupRunning() {
-        return view.image()
-                .cluster()
-                .backups()
-                .isRunning(env.time().clusterTime().expiryMillis());
-    }
-
     private Duration advance(CleanPass running) {
         LedChain chain = running.chain();
         Optional<StreamInfo> stream = current(chain.stream().uid())
                 .filter(now -> now.topic().equals(chain.stream().topic()));
-        if (stream.isEmpty() || !chain.isStillLed()) {
+        Optional<Hold> hold = obstacle(chain);
+        if (stream.isEmpty()
+                || !chain.isStillLed()
+                || hold.filter(it -> it != Hold.BACKUP).isPresent()) {
             pass = null;
             return Duration.ZERO;
+        }
+        // A backup holds all other partitions too, and frequent backups must not keep a long pass from ending.
+        if (hold.isPresent()) {
+            return settings.get().interval();
         }
         if (running.nextShard().filter(isAudited::test).isPresent()) {
             return AUDIT_PAUSE;
@@ -193,7 +201,7 @@ public final class Cleaner {
             if (running.isDone()) {
                 pass = null;
                 surveyNow |= running.hasLeftWork();
-                failures.succeeded(chain);
+                failures.succeeded(PartitionKey.of(chain));
                 metrics.completed();
             }
             Duration took = Duration.ofNanos(env.time().monotonicNanos() - startNanos);
@@ -210,16 +218,16 @@ public final class Cleaner {
     }
 
     private void failed(LedChain chain, RuntimeException cause) {
-        if (!chain.isStillLed()) {
-            return;
+        if (chain.isStillLed() && obstacle(chain).isEmpty()) {
+            metrics.failed();
+            failures.failed(PartitionKey.of(chain), "Cleaning " + chain, cause);
         }
-        if (cause instanceof MillraceException) {
-            LOG.warn("Cleaning {} has failed and will be retried: {}", chain, cause.getMessage());
-        } else {
-            LOG.error("Cleaning {} has failed and will be retried", chain, cause);
-        }
-        metrics.failed();
-        failures.failed(chain, String.valueOf(cause.getMessage()), env.time().monotonicNanos());
+    }
+
+    private Optional<Hold> obstacle(LedChain chain) {
+        return chain.obstacle(chain.replica()
+                .holds()
+                .withAnnounced(view.image().cluster(), env.time().clusterTime()));
     }
 
     private Optional<StreamInfo> current(long streamUid) {

@@ -1,21 +1,23 @@
 package io.millrace.node.job.clean;
 
+import io.millrace.common.job.JobFailures;
 import io.prometheus.client.Collector;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
 import io.prometheus.client.GaugeMetricFamily;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** The metrics of the cleaner. Thread-safe. */
 final class CleanerMetrics extends Collector {
 
-    private final CleanerFailures failures;
+    private final JobFailures<PartitionKey> failures;
     private final Counter passes;
     private final Counter failedPasses;
     private final Counter readBytes;
     private final Counter removedRecords;
 
-    CleanerMetrics(CleanerFailures failures, CollectorRegistry registry) {
+    CleanerMetrics(JobFailures<PartitionKey> failures, CollectorRegistry registry) {
         this.failures = failures;
         passes = Counter.build(
                         "millrace_cleaner_passes_total", "Passes over a partition that the cleaner has completed.")
@@ -51,7 +53,9 @@ final class CleanerMetrics extends Collector {
                 "millrace_cleaner_stalled_partitions",
                 "Partitions of a compacted stream on which this node's cleaner keeps failing.",
                 List.of("stream"));
-        failures.counts().forEach((stream, count) -> stalled.addMetric(List.of(stream), (double) count));
+        failures.stalls().keySet().stream()
+                .collect(Collectors.groupingBy(PartitionKey::streamName, Collectors.counting()))
+                .forEach((stream, count) -> stalled.addMetric(List.of(stream), (double) count));
         return List.of(stalled);
     }
 }

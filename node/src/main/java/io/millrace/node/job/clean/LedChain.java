@@ -4,8 +4,11 @@ import io.millrace.common.id.ShardId;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.common.metadata.StreamInfo;
+import io.millrace.common.removal.Hold;
+import io.millrace.common.removal.Removal;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.replica.GroupReplica;
+import io.millrace.node.replica.ReplicaHolds;
 import io.millrace.node.replica.ReplicaSpace;
 import io.millrace.node.replica.ShardView;
 import io.millrace.node.shard.CleanState;
@@ -44,13 +47,13 @@ final class LedChain implements PartitionLog {
         }
     }
 
-    /** Returns a partition if this node leads it and has any of its shards, unless it is moving. */
+    /** Returns a partition if this node leads it and has any of its shards. */
     static Optional<LedChain> find(ClusterView view, StreamInfo stream, PartitionInfo partition) {
         return view.replica(partition.group()).flatMap(replica -> {
             Leadership leadership = replica.log().leadership();
             return leadership.ready()
                     ? Optional.of(new LedChain(stream, partition, replica, leadership.term()))
-                            .filter(chain -> !chain.links.isEmpty() && !chain.isMoving())
+                            .filter(chain -> !chain.links.isEmpty())
                     : Optional.empty();
         });
     }
@@ -73,14 +76,17 @@ final class LedChain implements PartitionLog {
 
     boolean isStillLed() {
         Leadership now = replica.log().leadership();
-        return now.ready() && now.term() == term && !isMoving();
+        return now.ready()
+                && now.term() == term
+                && replica.shard(last().shardUid()).isPresent();
     }
 
-    private boolean isMoving() {
+    /** Returns a hold that stops the cleaning of any of the shards. */
+    Optional<Hold> obstacle(ReplicaHolds holds) {
         return links.stream()
-                .anyMatch(link -> replica.shard(link.shardUid())
-                        .filter(shard -> shard.move().isMoving())
-                        .isPresent());
+                .flatMap(link -> replica.shard(link.shardUid()).stream())
+                .flatMap(shard -> holds.obstacle(Removal.REPLACE_BLOCKS, shard.move()).stream())
+                .findFirst();
     }
 
     /** Returns the most advanced state that any of the shards has. */

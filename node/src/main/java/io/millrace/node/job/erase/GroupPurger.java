@@ -29,7 +29,7 @@ import java.util.function.Predicate;
  * replicas close the log file that has it, and waits until they have passed that file. Only then do they cut their logs, so none
  * of them needs a checkpoint. It blocks, and runs on one thread.
  */
-final class GroupPurger {
+public final class GroupPurger implements ReplicaPurger {
 
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
 
@@ -42,16 +42,14 @@ final class GroupPurger {
     private final Peers peers;
     private final PurgeApi local;
 
-    /** @param waitingFor a sentence, or empty if the group is purged */
-    record Step(ErasureState state, String waitingFor) {}
-
-    GroupPurger(ClusterView view, Peers peers, PurgeApi local) {
+    public GroupPurger(ClusterView view, Peers peers, PurgeApi local) {
         this.view = view;
         this.peers = peers;
         this.local = local;
     }
 
-    Step step(GroupReplica replica, List<ByteString> keys, ErasureState state) {
+    @Override
+    public Step step(GroupReplica replica, List<ByteString> keys, ErasureState state) {
         String closing = "Group " + replica.group().value() + " is closing its log file.";
         if (state.getThroughIndex() == 0) {
             LogPosition entry = ShardRewriter.commit(replica, NOTHING).position();

@@ -1,6 +1,5 @@
 package io.millrace.node.job.erase;
 
-import io.millrace.common.metadata.StreamInfo;
 import io.millrace.node.job.rewrite.ShardRewriter;
 import io.millrace.node.job.tier.TierErasure;
 import io.millrace.node.replica.GroupReplica;
@@ -40,12 +39,12 @@ final class ObjectEraser {
      *
      * @param range the offsets whose visible records are counted
      */
-    Result erase(GroupReplica replica, StreamInfo stream, ShardView shard, ObjectRow object, OffsetRange range) {
+    Result erase(GroupReplica replica, ShardView shard, ObjectRow object, OffsetRange range) {
         Function<StoredBlock, Optional<List<StoredBlock>>> editor = block -> {
             // The filter sees a record again when the result is verified.
             Set<Long> removed = new HashSet<>();
             Set<Long> kept = new HashSet<>();
-            Optional<List<StoredBlock>> edited = rewriter.without(stream, shard.uid(), block, (offset, record) -> {
+            Optional<List<StoredBlock>> edited = rewriter.without(shard.uid(), block, (offset, record) -> {
                 ErasedKeys.Match match = offset < range.to() ? keys.match(record) : ErasedKeys.Match.NONE;
                 boolean keeps = match == ErasedKeys.Match.AGGREGATE && !request.getWithAggregates();
                 if (match != ErasedKeys.Match.NONE && offset >= range.from()) {
@@ -65,7 +64,7 @@ final class ObjectEraser {
                 var unused = editor.apply(block);
             });
         } else {
-            tier.rewrite(replica, shard, object, editor);
+            tier.rewrite(replica, object, editor);
         }
         return new Result(erased, aggregates, searchedBytes);
     }

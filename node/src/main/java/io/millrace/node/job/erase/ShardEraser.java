@@ -4,6 +4,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
+import io.millrace.common.removal.Removal;
 import io.millrace.node.job.rewrite.Merging;
 import io.millrace.node.job.rewrite.RecordFilter;
 import io.millrace.node.job.rewrite.Run;
@@ -62,14 +63,21 @@ final class ShardEraser {
         long removed = 0;
         long aggregates = 0;
         long searched = 0;
-        long stable = stable(replica, shard, at, end);
+        // Records that an open transaction holds back cannot be rewritten yet, and must not be passed over.
+        long stable = Math.min(end, view(replica, shard).offsets().stable());
         while (at < stable && searched < maxBytes) {
             ShardView view = view(replica, shard);
+            if (!request.getDryRun()
+                    && replica.holds()
+                            .obstacle(Removal.REPLACE_BLOCKS, view.move())
+                            .isPresent()) {
+                break;
+            }
             long from = view.offsets().startOfRead(at);
             Optional<ObjectRow> object = replica.tier().objectAt(shard.uid(), from);
             if (object.isPresent()) {
                 ObjectEraser.Result result = new ObjectEraser(rewriter, tier, request, keys)
-                        .erase(replica, stream, view, object.get(), new OffsetRange(Math.min(from, end), end));
+                        .erase(replica, view, object.get(), new OffsetRange(Math.min(from, end), end));
                 at = Math.min(end, object.get().getToOffset());
                 removed += result.erasedRecords();
                 aggregates += result.keptAggregates();
@@ -114,18 +122,6 @@ final class ShardEraser {
                 removed,
                 aggregates,
                 searched);
-    }
-
-    /** Records that an open transaction holds back cannot be rewritten yet, and must not be passed over. */
-    private static long stable(GroupReplica replica, ShardInfo shard, long at, long end) {
-        long stable = view(replica, shard).offsets().stable();
-        if (at >= stable && at < end) {
-            throw new MillraceException(
-                    ErrorCode.UNAVAILABLE,
-                    "An open transaction holds back records of " + shard.id()
-                            + ". Try again when it has ended; 'millrace transaction list' shows it.");
-        }
-        return Math.min(end, stable);
     }
 
     /** A deposed leader could miss records that were acknowledged before the erasure began. */

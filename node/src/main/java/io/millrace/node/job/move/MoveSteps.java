@@ -118,7 +118,9 @@ public final class MoveSteps {
         GroupCommand entry = GroupCommand.newBuilder()
                 .setMoveShards(command.toBuilder().setNowMillis(time.wallMillis()))
                 .setFeatureLevel(
-                        command.getKeepTiering() ? FeatureLevels.TIERING_DURING_MOVES : FeatureLevels.PARTITION_MOVES)
+                        command.getKeepTiering() || command.getStep() == MoveShards.Step.SETTLE
+                                ? FeatureLevels.TIERING_DURING_MOVES
+                                : FeatureLevels.PARTITION_MOVES)
                 .build();
         return replica.log()
                 .propose(ByteBuffer.wrap(entry.toByteArray()))

@@ -3,13 +3,19 @@ package io.millrace.node.job.retention;
 import io.millrace.common.clock.ClockRule;
 import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.common.id.GroupId;
+import io.millrace.common.id.ShardId;
+import io.millrace.common.job.JobFailures;
 import io.millrace.common.metadata.GroupInfo;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.TopicInfo;
 import io.millrace.node.cluster.MetadataFreshness;
+import io.millrace.node.job.JobKind;
+import io.millrace.node.job.JobRunner;
 import io.millrace.node.reader.ShardPositions;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.ShardView;
@@ -21,10 +27,11 @@ import io.millrace.proto.storage.v1.TrimShards;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,9 +59,17 @@ public final class RetentionTask {
     private final ShardPositions positions;
     private final Expiries expiries;
     private final SizeLimits sizes = new SizeLimits();
+    private final JobFailures<Long> shardFailures;
+    private final JobFailures<GroupId> groupFailures;
 
     public RetentionTask(
-            ServingContext context, ShardPositions positions, MetadataFreshness freshness, ShardReporter reporter) {
+            ServingContext context,
+            ShardPositions positions,
+            MetadataFreshness freshness,
+            ShardReporter reporter,
+            JobRunner jobs) {
+        shardFailures = jobs.failures(JobKind.RETENTION);
+        groupFailures = jobs.failures(JobKind.RETENTION);
         this.positions = positions;
         expiries = new Expiries(positions);
         this.context = context;
@@ -64,7 +79,7 @@ public final class RetentionTask {
 
     /**
      * Processes all groups that this node leads and removes the metrics of deleted resources. Blocks on the disk and on
-     * a controller.
+     * a controller, and throws UNAVAILABLE if none responds.
      */
     public void run() {
         ClusterTime now = time().clusterTime();
@@ -72,24 +87,31 @@ public final class RetentionTask {
             return; // The controllers report the reason.
         }
         if (!freshness.confirm().join()) {
-            LOG.info("Trimming is postponed because no controller has confirmed the retention of the streams");
-            return;
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE, "No controller has confirmed the retention of the streams.");
         }
         MetadataImage image = context.view().image();
         List<Long> drained = new ArrayList<>();
         List<OrphanShards.Orphan> orphans = new ArrayList<>();
         Map<String, Long> compacted = new HashMap<>();
+        Set<Long> ledShards = new HashSet<>();
+        Set<GroupId> proposing = new HashSet<>();
         for (GroupInfo group : image.groups().values()) {
             Optional<GroupReplica> led = context.view()
                     .replica(group.id())
                     .filter(replica -> replica.log().leadership().ready());
             led.ifPresent(replica -> {
                 correctTimes(replica, image, now);
-                run(replica, image, drained);
+                replica.shards().forEach(shard -> ledShards.add(shard.uid()));
+                if (run(replica, image, drained)) {
+                    proposing.add(group.id());
+                }
                 countCompacted(replica, image, compacted);
                 orphans.addAll(OrphanShards.find(image, group.id(), replica.shards()));
             });
         }
+        shardFailures.retain(ledShards);
+        groupFailures.retain(proposing);
         expiries.retain(image);
         sizes.endRun();
         context.metrics().retain(image);
@@ -137,7 +159,8 @@ public final class RetentionTask {
         }
     }
 
-    private void run(GroupReplica replica, MetadataImage image, List<Long> drained) {
+    /** Returns whether anything has expired. */
+    private boolean run(GroupReplica replica, MetadataImage image, List<Long> drained) {
         TrimShards.Builder trims = TrimShards.newBuilder();
         replica.shards().stream()
                 .map(ShardView::streamUid)
@@ -149,7 +172,12 @@ public final class RetentionTask {
         for (ShardView shard : replica.shards()) {
             Optional<StreamInfo> stream = image.stream(shard.streamUid());
             if (stream.isPresent() && !shard.move().isFrozen()) {
-                trimIfReadable(replica, shard, stream.get()).ifPresent(trims::addTrims);
+                // A corrupt block stops the trimming of its own shard only, until a read triggers its repair.
+                shardFailures.attempt(
+                        shard.uid(),
+                        () -> "The retention of " + new ShardId(shard.number()) + " of stream "
+                                + stream.get().name(),
+                        () -> trim(replica, shard, stream.get()).ifPresent(trims::addTrims));
                 if (isDrained(shard, stream.get())) {
                     drained.add(shard.uid());
                 }
@@ -161,20 +189,7 @@ public final class RetentionTask {
                     GroupCommand.newBuilder().setTrimShards(trims),
                     image.cluster().featureLevel());
         }
-    }
-
-    /** A corrupt block stops the trimming of its own shard only, until a read triggers its repair. */
-    private Optional<ShardTrim> trimIfReadable(GroupReplica replica, ShardView shard, StreamInfo stream) {
-        try {
-            return trim(replica, shard, stream);
-        } catch (CompletionException unreadable) {
-            LOG.warn(
-                    "{}: trimming of shard {} is postponed: {}",
-                    replica.group(),
-                    shard.number(),
-                    GrpcErrors.unwrap(unreadable).getMessage());
-            return Optional.empty();
-        }
+        return trims.getTrimsCount() > 0;
     }
 
     private Optional<ShardTrim> trim(GroupReplica replica, ShardView shard, StreamInfo stream) {
@@ -212,16 +227,17 @@ public final class RetentionTask {
                         .isPresent();
     }
 
-    private static void propose(GroupReplica replica, GroupCommand.Builder command, int featureLevel) {
+    private void propose(GroupReplica replica, GroupCommand.Builder command, int featureLevel) {
         ByteBuffer bytes =
                 ByteBuffer.wrap(command.setFeatureLevel(featureLevel).build().toByteArray());
         var unused = replica.log().propose(bytes).whenComplete((done, failure) -> {
-            if (failure != null) {
-                LOG.info(
-                        "{}: {} was rejected and will be retried in the next run: {}",
+            if (failure == null) {
+                groupFailures.succeeded(replica.group());
+            } else {
+                groupFailures.failed(
                         replica.group(),
-                        command.getCommandCase(),
-                        failure.toString());
+                        "The retention of group " + replica.group().value(),
+                        failure);
             }
         });
     }

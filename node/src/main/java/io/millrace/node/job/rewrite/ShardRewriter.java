@@ -109,7 +109,8 @@ public final class ShardRewriter {
      */
     public OptionalLong replace(
             GroupReplica replica, StreamInfo stream, Run run, RecordFilter filter, Merging merging) {
-        List<StoredBlock> blocks = encode(stream, run.shardUid(), run.blocks(), filter, merging);
+        List<StoredBlock> blocks =
+                encode(keys.forWriting(stream, run.shardUid()), run.shardUid(), run.blocks(), filter, merging);
         GroupResult result = commit(replica, new Replacement(run.shardUid(), run.generation(), blocks).command())
                 .result();
         if (result instanceof GroupResult.Refused refused) {
@@ -124,20 +125,24 @@ public final class ShardRewriter {
 
     /**
      * Returns verified blocks that cover the offsets of one block without the records that a filter removes, or empty if it
-     * removes none. The filter sees expired and hidden records too. Nothing is committed.
+     * removes none. The filter sees expired and hidden records too. Nothing is committed. The blocks keep their data key, because
+     * earlier backups, which have no later key, may have to read them.
      */
-    public Optional<List<StoredBlock>> without(
-            StreamInfo stream, long shardUid, StoredBlock block, RecordFilter filter) {
+    public Optional<List<StoredBlock>> without(long shardUid, StoredBlock block, RecordFilter filter) {
         List<SelectedBlock> old =
                 List.of(SelectedBlock.of(block, keys.decrypt(shardUid, block), block.baseOffset(), false, filter));
         return old.get(0).removed() == 0
                 ? Optional.empty()
-                : Optional.of(encode(stream, shardUid, old, filter, Merging.NONE));
+                : Optional.of(encode(keys.cipherOf(shardUid, block), shardUid, old, filter, Merging.NONE));
     }
 
     private List<StoredBlock> encode(
-            StreamInfo stream, long shardUid, List<SelectedBlock> old, RecordFilter filter, Merging merging) {
-        BlockCipher cipher = keys.forWriting(stream, shardUid);
+            @Nullable BlockCipher cipher,
+            long shardUid,
+            List<SelectedBlock> old,
+            RecordFilter filter,
+            Merging merging) {
+
         List<StoredBlock> blocks = RunEncoder.encode(old, merging).stream()
                 .map(output -> output.copied() ? output.block() : encrypt(output.block(), cipher))
                 .toList();

@@ -41,7 +41,7 @@ final class Deletions {
     List<ObjectRow> due(GroupReplica replica, long retiredByMillis) {
         List<ObjectRow> due = new ArrayList<>();
         for (String cluster : replica.tier().retiredClusters()) {
-            if (owns(cluster)) {
+            if (owns(cluster) && bucket.standing().mayDelete()) {
                 replica.tier()
                         .visitRetired(
                                 cluster,
@@ -59,7 +59,12 @@ final class Deletions {
         MillraceException failure = null;
         for (ObjectRow object : objects) {
             try {
-                bucket.delete(object);
+                // The cluster that planned an object may have stored it after the backup, as the substitute of one that
+                // is needed.
+                if (!object.getAbandoned()
+                        || object.getClusterId().equals(view.image().cluster().clusterId())) {
+                    bucket.delete(object);
+                }
                 deleted.addObjects(object);
             } catch (MillraceException e) {
                 boolean again = failure != null;

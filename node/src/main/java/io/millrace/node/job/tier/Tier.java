@@ -1,6 +1,5 @@
 package io.millrace.node.job.tier;
 
-import io.millrace.common.concurrent.Coalesced;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.id.NodeId;
@@ -8,6 +7,8 @@ import io.millrace.common.metadata.StreamInfo;
 import io.millrace.node.catalog.StreamCatalog;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.encryption.DataKeys;
+import io.millrace.node.job.JobKind;
+import io.millrace.node.job.JobRunner;
 import io.millrace.node.reader.RemoteBlocks;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.throttle.DiskWatermarks;
@@ -29,12 +30,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Assembles the tiered storage of a node. Thread-safe. */
 public final class Tier implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Tier.class);
+
     private static final int MAX_LISTED_PROBLEMS = 3;
 
     private final ClusterView view;
@@ -45,8 +44,8 @@ public final class Tier implements AutoCloseable {
     private final TieredBlocks blocks;
     private final TierTask task;
     private final TierErasure erasure;
+    private final UnusedObjects unusedObjects;
     private final LostObjects lost;
-    private final Coalesced runs;
 
     /**
      * The other parts of the node.
@@ -63,12 +62,12 @@ public final class Tier implements AutoCloseable {
             RemoteBlocks others,
             BiFunction<NodeId, VerifyObjectRequest, CompletableFuture<?>> verify) {}
 
-    /** Creates the parts, which do nothing until {@link #requestRun} is called. */
-    public Tier(TierPlace place, Node node, TierThreads threads, CollectorRegistry registry) {
+    /** Creates the parts, which do nothing until {@link #run} is called. */
+    public Tier(TierPlace place, Node node, TierThreads threads, JobRunner jobs, CollectorRegistry registry) {
         this.threads = threads;
         view = node.view();
         TimeSource time = node.env().time();
-        Bucket bucket = new Bucket(place.store(), time, new TierMetrics(registry));
+        Bucket bucket = new Bucket(place, () -> view.image().cluster(), time, new TierMetrics(registry));
         CorruptObjects corrupt = new CorruptObjects(bucket, time);
         TierLog log = new TierLog(time);
         verifier = new ObjectVerifier(view, bucket, node.verify()::apply);
@@ -79,20 +78,24 @@ public final class Tier implements AutoCloseable {
                 new Uploader(view, node.keys(), bucket, verifier, log),
                 new Evictions(bucket, corrupt, log, time),
                 new Deletions(view, bucket, log),
-                new TierJobs(threads.jobs(), time));
+                new ObjectPatrol(bucket, corrupt, time),
+                new StreamLabels(bucket),
+                jobs.pool(JobKind.TIER, threads.jobs()));
         downloads = new ObjectDownloads(
                 bucket, corrupt, () -> place.settings().get().memoryBytes(), node.env(), threads.downloads());
         blocks = new TieredBlocks(view, downloads, node.others());
         task = new TierTask(view, time, place.settings(), node.watermarks(), parts);
-        erasure = new TierErasure(parts, time);
+        erasure = new TierErasure(view, parts, time);
+        unusedObjects = new UnusedObjects(view, parts, erasure, node.env().random("tier-revisions"));
         lost = new LostObjects(new StreamCatalog(view), corrupt, log);
-        runs = new Coalesced(threads.task(), this::run);
+
         registry.register(new TierGauges(bucket, corrupt, blocks, task::summary));
     }
 
-    /** Has the node look for objects to upload, evict and delete. Does not block. */
-    public void requestRun() {
-        runs.request();
+    /** Looks for objects to upload, evict and delete. One thread at a time; waits for neither the store nor the log. */
+    public void run() {
+        downloads.expire();
+        task.run();
     }
 
     public RemoteBlocks blocks() {
@@ -101,6 +104,10 @@ public final class Tier implements AutoCloseable {
 
     public TierErasure erasure() {
         return erasure;
+    }
+
+    public UnusedObjects unusedObjects() {
+        return unusedObjects;
     }
 
     /**
@@ -155,15 +162,6 @@ public final class Tier implements AutoCloseable {
         problems.addAll(all.subList(0, Math.min(all.size(), MAX_LISTED_PROBLEMS)));
         if (all.size() > MAX_LISTED_PROBLEMS) {
             problems.add("Another " + (all.size() - MAX_LISTED_PROBLEMS) + " " + predicate + ".");
-        }
-    }
-
-    private void run() {
-        try {
-            downloads.expire();
-            task.run();
-        } catch (RuntimeException e) {
-            LOG.error("A run of tiered storage failed", e);
         }
     }
 

@@ -3,16 +3,18 @@ package io.millrace.node.job.tier;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ShardView;
 import io.millrace.node.replica.StoredBlock;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.tier.Chunk;
 import io.millrace.node.tier.CorruptObjects;
 import io.millrace.node.tier.ObjectDraft;
+import io.millrace.node.tier.ObjectNames;
 import io.millrace.node.tier.ObjectReader;
 import io.millrace.node.tier.TieredBlocks;
 import io.millrace.proto.storage.v1.ObjectRow;
+import io.millrace.proto.storage.v1.ObjectState;
 import io.millrace.proto.storage.v1.PlanObject;
 import io.millrace.proto.storage.v1.RetireObjects;
 import io.millrace.proto.storage.v1.TierCommand;
@@ -25,17 +27,19 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * What an erasure does in the bucket: it rewrites the objects that contain a key, and deletes the retired objects of the
- * stream without waiting for {@code tier.delete-after}. Runs on the leader; blocks, and throws {@link MillraceException}.
+ * What an erasure does in the bucket: it rewrites the stored objects that contain a key, and deletes abandoned uploads.
+ * {@link UnusedObjects} does the rest. Runs on the leader; blocks, and throws {@link MillraceException}.
  */
 public final class TierErasure {
     /** An abandoned upload that is younger than this may still arrive, so its row is kept for another deletion. */
     private static final Duration LATE_WRITES = Duration.ofHours(1);
 
+    private final ClusterView view;
     private final TierTask.Parts parts;
     private final TimeSource time;
 
-    TierErasure(TierTask.Parts parts, TimeSource time) {
+    TierErasure(ClusterView view, TierTask.Parts parts, TimeSource time) {
+        this.view = view;
         this.parts = parts;
         this.time = time;
     }
@@ -47,11 +51,25 @@ public final class TierErasure {
      * @param editor returns blocks with the same offsets, or empty to keep the block
      */
     public void rewrite(
-            GroupReplica replica,
-            ShardView shard,
-            ObjectRow object,
-            Function<StoredBlock, Optional<List<StoredBlock>>> editor) {
-        ObjectDraft.Builder builder = parts.uploader().builder(shard);
+            GroupReplica replica, ObjectRow object, Function<StoredBlock, Optional<List<StoredBlock>>> editor) {
+        parts.bucket().standing().problem().ifPresent(problem -> {
+            throw new MillraceException(ErrorCode.RESOURCE_IN_USE, "Tiered records cannot be erased now. " + problem);
+        });
+        try {
+            edit(replica, object, editor).ifPresent(draft -> parts.uploader().replace(replica, object, draft));
+        } catch (MillraceException e) {
+            // The group rejects a replacement if a hold has come or the object has expired meanwhile. The next step
+            // sees that.
+            throw e.code() == ErrorCode.RESOURCE_IN_USE
+                    ? new MillraceException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()), e)
+                    : e;
+        }
+    }
+
+    /** Returns the object as an editor leaves it, or empty if that changes nothing. */
+    Optional<ObjectDraft> edit(
+            GroupReplica replica, ObjectRow object, Function<StoredBlock, Optional<List<StoredBlock>>> editor) {
+        ObjectDraft.Builder builder = parts.uploader().builder(object.getStreamUid(), object.getShardUid());
         boolean[] changed = {false};
         ObjectReader.Receiver receiver = new ObjectReader.Receiver() {
             @Override
@@ -83,9 +101,7 @@ public final class TierErasure {
         } else {
             read(replica, object, receiver);
         }
-        if (changed[0]) {
-            parts.uploader().replace(replica, object, builder.build());
-        }
+        return changed[0] ? Optional.of(builder.build()) : Optional.empty();
     }
 
     /** Passes each block of an object that can be read to a visitor, and changes nothing. */
@@ -118,7 +134,7 @@ public final class TierErasure {
         try {
             parts.bucket().read(object, parts.bucket().index(object), receiver);
         } catch (MillraceException e) {
-            if (e.code() == ErrorCode.CORRUPT) {
+            if (e.code() == ErrorCode.CORRUPT && object.getState() == ObjectState.OBJECT_STATE_STORED) {
                 parts.corrupt().found(replica.group(), object, String.valueOf(e.getMessage()));
             }
             throw e;
@@ -137,8 +153,7 @@ public final class TierErasure {
     }
 
     /**
-     * Deletes some of a stream's objects that readers no longer need: expired, replaced and abandoned ones. Nobody has
-     * searched them, so any of them may contain an erased key.
+     * Abandons the uploads of a stream that may contain an erased key, and deletes some of its abandoned objects. No backup names those.
      *
      * @return whether none is left
      */
@@ -146,8 +161,8 @@ public final class TierErasure {
         RetireObjects.Builder retirements = RetireObjects.newBuilder();
         for (TieredShardRow row : replica.tier().shards()) {
             boolean stale = row.hasReplacement() || (row.hasPlan() && isStale(replica, row.getPlan()));
-            if (row.getStreamUid() == streamUid && (stale || Deletions.hasExpired(replica, row))) {
-                retirements.addShardsBuilder().setShardUid(row.getShardUid()).setPlan(stale);
+            if (row.getStreamUid() == streamUid && stale) {
+                retirements.addShardsBuilder().setShardUid(row.getShardUid()).setPlan(true);
             }
         }
         if (retirements.getShardsCount() > 0) {
@@ -158,10 +173,17 @@ public final class TierErasure {
         List<ObjectRow> recent = new ArrayList<>();
         long recentMillis = time.clusterTime().millis() - LATE_WRITES.toMillis();
         for (String cluster : replica.tier().retiredClusters()) {
+            boolean deletable = cluster.equals(view.image().cluster().clusterId())
+                    && parts.bucket().standing().mayDelete();
             replica.tier().visitRetired(cluster, object -> {
-                if (object.getStreamUid() == streamUid) {
-                    requireOwn(object);
-                    (object.getAbandoned() && object.getRetiredMillis() > recentMillis ? recent : settled).add(object);
+                if (object.getStreamUid() == streamUid && !parts.bucket().isConfigured()) {
+                    throw new MillraceException(
+                            ErrorCode.RESOURCE_IN_USE,
+                            "The keys may remain in " + ObjectNames.key(object) + ", but node " + view.self()
+                                    + " has no tier.place; set it on all nodes.");
+                }
+                if (object.getStreamUid() == streamUid && object.getAbandoned() && deletable) {
+                    (object.getRetiredMillis() > recentMillis ? recent : settled).add(object);
                 }
                 return settled.size() < Deletions.MAX_OBJECTS;
             });
@@ -180,15 +202,5 @@ public final class TierErasure {
                 .filter(shard -> shard.generation() == plan.getGeneration()
                         && shard.offsets().first() <= plan.getObject().getFromOffset())
                 .isEmpty();
-    }
-
-    private void requireOwn(ObjectRow object) {
-        if (!parts.deletions().owns(object.getClusterId())) {
-            throw new MillraceException(
-                    ErrorCode.RESOURCE_IN_USE,
-                    "The keys may remain in objects of cluster " + object.getClusterId()
-                            + ", which this restored cluster only reads. If that cluster is gone for good, run"
-                            + " `millrace tier adopt` and erase the keys again.");
-        }
     }
 }

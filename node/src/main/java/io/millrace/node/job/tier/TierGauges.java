@@ -27,7 +27,7 @@ final class TierGauges extends Collector {
         TierTask.Summary led = summary.get();
         GaugeMetricFamily available = new GaugeMetricFamily(
                 "millrace_tier_available",
-                "1 if this node's last requests to tier.place succeeded, and otherwise 0.",
+                "1 if this node's last requests to tier.place succeeded and the owner of the tier is not in doubt, and otherwise 0.",
                 List.of());
         if (bucket.isConfigured()) {
             available.addMetric(List.of(), bucket.problems().isEmpty() ? 1 : 0);

@@ -9,7 +9,9 @@ import io.millrace.common.metadata.GroupInfo;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.TierPolicy;
+import io.millrace.common.removal.Removal;
 import io.millrace.node.cluster.ClusterView;
+import io.millrace.node.job.JobPool;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.ShardView;
 import io.millrace.node.shard.MoveState;
@@ -68,7 +70,9 @@ final class TierTask {
             Uploader uploader,
             Evictions evictions,
             Deletions deletions,
-            TierJobs jobs) {}
+            ObjectPatrol patrol,
+            StreamLabels labels,
+            JobPool jobs) {}
 
     /**
      * What the last run has found.
@@ -146,6 +150,8 @@ final class TierTask {
         if (shard.isEmpty() || !leads(replica) || paidNanos.get() - time.monotonicNanos() > 0) {
             return false;
         }
+        view.image().stream(shard.get().streamUid())
+                .ifPresent(stream -> parts.labels().write(view.image().cluster(), stream));
         Optional<ObjectRow> object = parts.uploader().uploadNext(replica, shard.get(), rules.objectBytes());
         if (object.isEmpty()) {
             return false;
@@ -184,12 +190,12 @@ final class TierTask {
         return due.size() == Deletions.MAX_OBJECTS;
     }
 
-    private record DueUpload(long ageMillis, TierJobs.Job job) {}
+    private record DueUpload(long ageMillis, JobPool.Work job) {}
 
     /** One look at all groups. */
     private final class Run {
         private final MetadataImage image;
-        private final List<TierJobs.Job> jobs = new ArrayList<>();
+        private final List<JobPool.Work> jobs = new ArrayList<>();
         private final List<DueUpload> uploads = new ArrayList<>();
         private final Set<Long> visited = new HashSet<>();
         private final Set<Long> uploading = new HashSet<>();
@@ -213,8 +219,7 @@ final class TierTask {
                     continue;
                 }
                 rows.put(row.getShardUid(), row);
-                image.stream(row.getStreamUid())
-                        .ifPresent(stream -> storedBytes.merge(stream.name(), row.getBytes(), Long::sum));
+                image.stream(row.getStreamUid()).ifPresent(stream -> count(stream, row));
                 unreachableShards += !parts.bucket().isConfigured() && row.getObjects() > 0 ? 1 : 0;
                 if (hasUnwantedCopy(replica, row)) {
                     discarding.add(row.getShardUid());
@@ -226,7 +231,10 @@ final class TierTask {
                     retirements.addShardsBuilder().setShardUid(row.getShardUid());
                 }
             }
-            if (retirements.getShardsCount() > 0) {
+            if (retirements.getShardsCount() > 0
+                    && replica.holds()
+                            .obstacle(Removal.DELETE_OBJECT, MoveState.NONE)
+                            .isEmpty()) {
                 parts.log().send(replica, TierCommand.newBuilder().setRetire(retirements));
             }
             retiredBytes += replica.tier().totals().getRetiredBytes();
@@ -252,9 +260,24 @@ final class TierTask {
             if (evictions.getEvictionsCount() > 0) {
                 parts.log().send(replica, GroupCommand.newBuilder().setEvictShards(evictions));
             }
+            if (!rows.isEmpty() && parts.patrol().isDue(replica.group())) {
+                jobs.add(once(
+                        "The check of the objects of " + replica.group(),
+                        () -> parts.patrol().step(replica)));
+            }
             if (!deletable(replica).isEmpty()) {
-                jobs.add(new TierJobs.Job(
+                jobs.add(new JobPool.Work(
                         "The deletion of expired objects of " + replica.group(), () -> delete(replica)));
+            }
+        }
+
+        private void count(StreamInfo stream, TieredShardRow row) {
+            storedBytes.merge(stream.name(), row.getBytes(), Long::sum);
+            if (parts.labels().isDue(image.cluster(), stream)
+                    && parts.bucket().standing().mayEvict()) {
+                jobs.add(once(
+                        "Writing the name of stream " + stream.name(),
+                        () -> parts.labels().write(image.cluster(), stream)));
             }
         }
 
@@ -274,7 +297,7 @@ final class TierTask {
         }
 
         /**
-         * The cluster that wrote an object may delete it, so a restored one uploads again what it still has on disk. The
+         * The cluster that wrote an object may have deleted it, so a restored one uploads again what it still has on disk. The
          * cleaner cannot replace blocks that are in an object.
          */
         private boolean hasUnwantedCopy(GroupReplica replica, TieredShardRow row) {
@@ -287,7 +310,8 @@ final class TierTask {
                     .flatMap(offsets -> replica.tier()
                             .objectAt(row.getShardUid(), row.getTieredBelow() - 1)
                             .filter(last -> offsets.startOfRead(last.getFromOffset()) >= offsets.local()))
-                    .filter(last -> compacted || !parts.deletions().owns(last.getClusterId()))
+                    .filter(last -> compacted
+                            || !last.getClusterId().equals(image.cluster().clusterId()))
                     .isPresent();
         }
 
@@ -297,6 +321,9 @@ final class TierTask {
                 TierRules rules,
                 TieredShardRow row,
                 EvictShards.Builder evictions) {
+            if (!parts.bucket().standing().mayEvict()) {
+                return;
+            }
             visited.add(shard.uid());
             try {
                 if (row.getTieredBelow() > shard.offsets().local()
@@ -325,7 +352,7 @@ final class TierTask {
                     uploading.add(shard.uid());
                     uploads.add(new DueUpload(
                             backlog.get().ageMillis(),
-                            new TierJobs.Job(
+                            new JobPool.Work(
                                     "The upload of " + name(shard), () -> upload(replica, shard.uid(), rules))));
                 }
             } catch (MillraceException unreadable) {
@@ -346,6 +373,7 @@ final class TierTask {
             parts.uploader().retain(uploading);
             parts.evictions().expire(visited);
             backlogs.retain(visited);
+            parts.labels().retain(image);
             parts.corrupt()
                     .prune(view)
                     .ifPresent(finding -> jobs.add(once(
@@ -372,8 +400,8 @@ final class TierTask {
         }
     }
 
-    private static TierJobs.Job once(String subject, Runnable work) {
-        return new TierJobs.Job(subject, () -> {
+    private static JobPool.Work once(String subject, Runnable work) {
+        return new JobPool.Work(subject, () -> {
             work.run();
             return false;
         });

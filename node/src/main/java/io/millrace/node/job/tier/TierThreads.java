@@ -3,6 +3,7 @@ package io.millrace.node.job.tier;
 import io.millrace.common.env.DaemonThreads;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.node.job.JobPool;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * The threads of tiered storage. Calls to the store block, so they never run on threads that serve local records.
  *
  * @param task runs {@link TierTask}, one run at a time
- * @param jobs runs {@link TierJobs}
+ * @param jobs runs {@link JobPool}
  * @param checks verifies objects for other nodes, whose jobs wait for it; may throw OVERLOADED
  * @param downloads downloads for readers
  */
@@ -29,7 +30,7 @@ public record TierThreads(Executor task, Executor jobs, Executor checks, Executo
         // Their callers bound the queues that have no limit here.
         return new TierThreads(
                 pool(1, DaemonThreads.named("millrace-tier"), Integer.MAX_VALUE),
-                pool(TierJobs.THREADS, DaemonThreads.numbered("millrace-tier-job-"), Integer.MAX_VALUE),
+                pool(JobPool.THREADS, DaemonThreads.numbered("millrace-tier-job-"), Integer.MAX_VALUE),
                 pool(CHECK_THREADS, DaemonThreads.numbered("millrace-tier-check-"), MAX_WAITING_CHECKS),
                 pool(DOWNLOAD_THREADS, DaemonThreads.numbered("millrace-tier-read-"), Integer.MAX_VALUE));
     }

@@ -85,9 +85,9 @@ final class Uploader {
         store(replica, plan(replica, draft, PlanObject.newBuilder().setReplacesId(old.getId())));
     }
 
-    ObjectDraft.Builder builder(ShardView shard) {
+    ObjectDraft.Builder builder(long streamUid, long shardUid) {
         return new ObjectDraft.Builder(
-                view.image().cluster().clusterId(), shard, block -> keys.decrypt(shard.uid(), block));
+                view.image().cluster().clusterId(), streamUid, shardUid, block -> keys.decrypt(shardUid, block));
     }
 
     /** Forgets the unfinished uploads of all other shards. */
@@ -97,7 +97,7 @@ final class Uploader {
 
     private Optional<ObjectDraft> draft(GroupReplica replica, ShardView shard, long from, int objectBytes) {
         ReplicaSpace space = replica.maintenance().space();
-        ObjectDraft.Builder builder = builder(shard);
+        ObjectDraft.Builder builder = builder(shard.streamUid(), shard.uid());
         int chunkBytes = Math.max(1, Math.min(Chunk.MAX_BYTES, objectBytes / MIN_CHUNKS));
         for (long at = from; at < shard.offsets().stable() && builder.bytes() < objectBytes; ) {
             StoredRun run = space.scan(shard.uid(), at, chunkBytes);
@@ -158,7 +158,8 @@ final class Uploader {
      */
     private void deleteIfAbandoned(GroupReplica replica, ObjectRow object) {
         try {
-            if (TierRows.planned(replica.tier().shard(object.getShardUid())).stream()
+            if (bucket.standing().mayDelete()
+                    && TierRows.planned(replica.tier().shard(object.getShardUid())).stream()
                             .noneMatch(it -> it.getId() == object.getId())
                     && replica.tier().current(object).isEmpty()
                     && replica.shard(object.getShardUid()).isPresent()) {

@@ -92,6 +92,7 @@ public final class AuditTrio implements AutoCloseable {
         byte[] forged = ForgedBlock.of(before.bytes(), 1);
         rigs.get(node)
                 .replica
+                .maintenance()
                 .ranges()
                 .replace(
                         uid,
@@ -107,6 +108,7 @@ public final class AuditTrio implements AutoCloseable {
         damaged[damaged.length - 1] ^= 1;
         rigs.get(node)
                 .replica
+                .maintenance()
                 .ranges()
                 .replace(uid, 0, List.of(new StoredBlock(base, before.header(), damaged)), ReplaceReason.DAMAGED);
     }

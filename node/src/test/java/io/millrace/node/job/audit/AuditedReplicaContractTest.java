@@ -81,8 +81,12 @@ class AuditedReplicaContractTest {
         }
 
         private List<BlockEntry> entries(int node, long from, long to) {
-            return ((ReplicaAnswer.Read)
-                            trio.rigs.get(node).replica.ranges().read(new AuditRange(1, from, to), Detail.BLOCKS))
+            return ((ReplicaAnswer.Read) trio.rigs
+                            .get(node)
+                            .replica
+                            .maintenance()
+                            .ranges()
+                            .read(new AuditRange(1, from, to), Detail.BLOCKS))
                     .entries();
         }
 
@@ -109,7 +113,7 @@ class AuditedReplicaContractTest {
             assertThat(digest.entries()).isEmpty();
             assertThat(list.entries()).hasSize(20).isEqualTo(entries(1, 0, 60));
             assertThat(list.digest()).isEqualTo(digest.digest()).hasSize(64);
-            assertThat(trio.rigs.get(1).replica.ranges().read(new AuditRange(1, 0, 60), Detail.DIGEST))
+            assertThat(trio.rigs.get(1).replica.maintenance().ranges().read(new AuditRange(1, 0, 60), Detail.DIGEST))
                     .isEqualTo(digest);
         }
 

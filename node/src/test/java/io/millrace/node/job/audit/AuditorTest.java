@@ -150,7 +150,8 @@ class AuditorTest {
 
     private boolean equalReplicas(long uid) {
         return trio.rigs.stream()
-                        .map(rig -> Arrays.hashCode(rig.replica.digest(uid).sha256()))
+                        .map(rig -> Arrays.hashCode(
+                                rig.replica.maintenance().digest(uid).sha256()))
                         .distinct()
                         .count()
                 == 1;

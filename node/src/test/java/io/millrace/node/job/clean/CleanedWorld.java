@@ -31,6 +31,7 @@ import io.millrace.node.fake.LateNews;
 import io.millrace.node.fake.ManualEnvironment;
 import io.millrace.node.fake.NoTransactions;
 import io.millrace.node.fake.Samples;
+import io.millrace.node.job.JobRunner;
 import io.millrace.node.job.audit.AuditTrio;
 import io.millrace.node.job.rewrite.ShardRewriter;
 import io.millrace.node.replica.Commands;
@@ -85,6 +86,7 @@ final class CleanedWorld implements AutoCloseable {
 
     boolean audited;
     int leader;
+    private long transaction;
     Cleaner cleaner;
     CollectorRegistry registry;
 
@@ -159,6 +161,7 @@ final class CleanedWorld implements AutoCloseable {
                 new ShardRewriter(keys),
                 () -> new CleanerSettings(1 << 30, mapBytes, Duration.ofSeconds(15)),
                 uid -> audited,
+                new JobRunner(env),
                 registry);
     }
 
@@ -194,7 +197,7 @@ final class CleanedWorld implements AutoCloseable {
             written.add(record);
             arrivals.add(now());
         }
-        commit(Commands.append(now(), Commands.block(lastUid(), block)));
+        commit(Commands.append(now(), Commands.inTransaction(Commands.block(lastUid(), block), transaction)));
     }
 
     /** Appends one Kafka batch. A record is written as "key=value", or as "key" alone for a tombstone. */
@@ -206,6 +209,13 @@ final class CleanedWorld implements AutoCloseable {
                     bytes(parts[0]), parts.length == 1 ? null : bytes(parts[1]), RecordHeaders.NONE, now()));
         }
         append(BatchBlocks.of(batch, BatchCompression.NONE, 0));
+    }
+
+    void appendAborted(String... records) {
+        transaction = written.size() + 1L;
+        append(records);
+        commit(Commands.abort(transaction));
+        transaction = 0;
     }
 
     /** Lets time pass, and then steps the cleaner until it rests. */
@@ -238,8 +248,11 @@ final class CleanedWorld implements AutoCloseable {
         for (PartitionInfo.Link link : links) {
             long uid = shard(link.shard().number()).uid();
             if (replica(node).shard(uid).isPresent()) {
-                for (StoredBlock block :
-                        replica(node).space().scan(uid, 0, Integer.MAX_VALUE).blocks()) {
+                for (StoredBlock block : replica(node)
+                        .maintenance()
+                        .space()
+                        .scan(uid, 0, Integer.MAX_VALUE)
+                        .blocks()) {
                     long base = link.baseOffset() + block.baseOffset();
                     if (!blocks.isEmpty()) {
                         StoredBlock before = blocks.get(blocks.size() - 1);

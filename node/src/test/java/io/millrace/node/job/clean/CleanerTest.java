@@ -122,10 +122,10 @@ class CleanerTest {
     @Test
     void hiddenRecordsSupersedeNothingAndLostOnesStayLost() {
         world.append("a=1");
-        world.append("a=aborted");
+        world.appendAborted("a=aborted");
         world.append("b=lost");
         world.append("c=1", "c=2");
-        world.commit(Commands.hide(world.lastUid(), 1, 2));
+
         GroupCommand.Builder skip = GroupCommand.newBuilder();
         skip.getSkipRecordsBuilder()
                 .addRangesBuilder()

@@ -1,6 +1,7 @@
 package io.millrace.node.job.retention;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -31,6 +32,7 @@ import io.millrace.node.fake.ManualEnvironment;
 import io.millrace.node.fake.MemoryReplica;
 import io.millrace.node.fake.Samples;
 import io.millrace.node.iterator.IteratorTokens;
+import io.millrace.node.job.JobRunner;
 import io.millrace.node.load.LoadMeters;
 import io.millrace.node.metrics.TrafficMetrics;
 import io.millrace.node.peer.Peers;
@@ -68,11 +70,16 @@ class RetentionTest {
     private final List<OrphanShards.Orphan> orphans = new ArrayList<>();
     private final LateNews news = new LateNews(cluster);
     private final CollectorRegistry registry = new CollectorRegistry();
-    private final RetentionTask task =
-            new RetentionTask(context(), new ShardPositions(RemoteBlocks.NONE), news, report -> {
+    private final JobRunner jobs = new JobRunner(env);
+    private final RetentionTask task = new RetentionTask(
+            context(),
+            new ShardPositions(RemoteBlocks.NONE),
+            news,
+            report -> {
                 drained.addAll(report.drained());
                 orphans.addAll(report.orphans());
-            });
+            },
+            jobs);
 
     @BeforeEach
     void shardsAreOpen() {
@@ -178,7 +185,7 @@ class RetentionTest {
         append(LOW);
         env.advance(DAY.plusMillis(1));
         news.loseControllers();
-        task.run();
+        assertThatThrownBy(task::run).hasMessageContaining("No controller");
         assertThat(view(LOW).offsets().first()).isZero();
     }
 
@@ -209,8 +216,15 @@ class RetentionTest {
         task.run();
         assertThat(view(LOW).offsets().first()).isZero();
         assertThat(view(HIGH).offsets().first()).isEqualTo(1);
+        for (int run = 0; run < 2; run++) {
+            env.advance(Duration.ofSeconds(30));
+            task.run();
+        }
+        assertThat(jobs.stalls()).singleElement().asString().startsWith("The retention of " + LOW.id());
+        env.advance(Duration.ofSeconds(5));
         replica.repair(LOW.uid(), 0, 1, new byte[0]);
         task.run();
+        assertThat(jobs.stalls()).isEmpty();
         assertThat(view(LOW).offsets().first()).isEqualTo(2);
     }
 

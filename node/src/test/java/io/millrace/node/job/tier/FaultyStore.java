@@ -34,6 +34,9 @@ final class FaultyStore implements ObjectStore {
 
     boolean hidesFailedDeletions;
 
+    /** Whether the bucket has versioning, and its versions cannot be deleted. */
+    boolean locksVersions;
+
     private final List<Runnable> stalled = new ArrayList<>();
 
     void finishStalled() {
@@ -51,7 +54,7 @@ final class FaultyStore implements ObjectStore {
             throw new ObjectStoreException("cannot read the content", e);
         }
         Fault fault = faults.get();
-        if (fault == Fault.CORRUPT) {
+        if (fault == Fault.CORRUPT && bytes.length > 0) {
             bytes[bytes.length / 3] ^= 1;
         }
         change(fault, () -> objects.put(key, bytes));
@@ -95,6 +98,19 @@ final class FaultyStore implements ObjectStore {
     }
 
     @Override
+    public Optional<String> deleteOldVersions(String prefix, String position) {
+        if (locksVersions) {
+            throw new ObjectStoreException("the versions are locked");
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public boolean isVersioned(String key) {
+        return locksVersions;
+    }
+
+    @Override
     public void discardInterrupted(String key) {}
 
     @Override
@@ -104,11 +120,19 @@ final class FaultyStore implements ObjectStore {
 
     @Override
     public List<Entry> entries(String prefix, String after, int max) {
-        throw new UnsupportedOperationException();
+        change(faults.get(), () -> {});
+        return objects.tailMap(after, false).entrySet().stream()
+                .filter(it -> it.getKey().startsWith(prefix))
+                .limit(max)
+                .map(it -> new Entry(it.getKey(), it.getValue().length))
+                .toList();
     }
 
     @Override
     public List<String> folders(String prefix) {
-        throw new UnsupportedOperationException();
+        return list(prefix, "", UNLIMITED).stream()
+                .map(key -> key.substring(prefix.length(), key.indexOf('/', prefix.length())))
+                .distinct()
+                .toList();
     }
 }

@@ -11,7 +11,6 @@ import io.millrace.node.job.tier.TieredWorld.Seen;
 import io.millrace.node.job.tier.TieredWorld.Server;
 import io.millrace.node.reader.Page;
 import io.millrace.node.replica.Commands;
-import io.millrace.node.shard.OffsetRange;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.TierTotalsRow;
 import io.millrace.testkit.Seeds;
@@ -53,7 +52,7 @@ class TierSimTest {
     @EnumSource(Bug.class)
     @Tag("planted-bugs")
     void aPlantedBugIsCaught(Bug bug) {
-        assertThatThrownBy(() -> IntStream.range(0, SEEDS).forEach(seed -> simulate(seed, bug)))
+        assertThatThrownBy(() -> IntStream.range(0, 20).forEach(seed -> simulate(seed, bug)))
                 .isInstanceOf(AssertionError.class)
                 .cause()
                 .hasStackTraceContaining(
@@ -116,7 +115,7 @@ class TierSimTest {
                 interrupting = true;
                 world.lead((world.leader + 1 + random.nextInt(2)) % 3);
                 append();
-                world.leader().tier.requestRun();
+                world.leader().tier.run();
                 interrupting = false;
             }
         }
@@ -151,7 +150,7 @@ class TierSimTest {
             }
             world.run(Duration.ofMinutes(1));
             world.run(TieredWorld.DELETE_AFTER);
-            assertThat(world.store.objects.keySet()).as("the bucket").isEmpty();
+            assertThat(world.objectKeys()).as("the bucket").isEmpty();
             assertThat(world.rows()).isEmpty();
             assertThat(world.leader().replica.tier().totals()).isEqualTo(TierTotalsRow.getDefaultInstance());
         }
@@ -181,9 +180,11 @@ class TierSimTest {
             String[] records = new String[1 + random.nextInt(6)];
             Arrays.setAll(
                     records, i -> key(erasures + random.nextInt(8)) + "=value-" + "x".repeat(random.nextInt(200)));
-            OffsetRange range = world.append(world.now() - random.nextInt(1_000_000), records);
+            long timestamp = world.now() - random.nextInt(1_000_000);
             if (random.nextInt(10) == 0) {
-                world.hide(range);
+                world.appendAborted(timestamp, records);
+            } else {
+                world.append(timestamp, records);
             }
         }
 

@@ -4,8 +4,10 @@ import static io.millrace.node.job.tier.TieredWorld.UID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.grpc.Reply;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.BalanceInfo;
 import io.millrace.common.metadata.RestoreInfo;
@@ -20,6 +22,9 @@ import io.millrace.node.shard.TimeIndex;
 import io.millrace.node.tier.ObjectDownloads;
 import io.millrace.node.tier.ObjectNames;
 import io.millrace.node.tier.TierSettings;
+import io.millrace.node.tier.TierStanding;
+import io.millrace.proto.api.v1.EraseKeysRequest;
+import io.millrace.proto.api.v1.EraseKeysResponse;
 import io.millrace.proto.internal.v1.LostRange;
 import io.millrace.proto.internal.v1.SkipLostRecordsRequest;
 import io.millrace.proto.storage.v1.BalanceRecord;
@@ -37,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -263,13 +269,13 @@ class TierTest {
 
         world.change(cluster -> cluster.restoredAs("second", RestoreInfo.NONE.withTierAdopted()));
         world.run(Duration.ofMinutes(1));
-        assertThat(world.store.objects).isEmpty();
+        assertThat(world.objectKeys()).isEmpty();
     }
 
     @Test
     void anErasureCountsVisibleRecordsAndRemovesHiddenAndExpiredOnesToo() {
         start(3);
-        world.hide(world.append(1, "<key 1>=aborted"));
+        world.appendAborted(1, "<key 1>=aborted");
         world.tierAll();
         world.commit(Commands.trim(UID, 150));
         world.expected.headMap(150L).clear();
@@ -357,5 +363,80 @@ class TierTest {
 
         assertThat(world.offsets().local()).isEqualTo(400);
         assertAllReadable();
+    }
+
+    @Test
+    void anObjectThatDisappearsAfterItsEvictionIsReportedWithoutAReader() {
+        start(1);
+        world.tierAll();
+        String key = world.store.objects.pollFirstEntry().getKey();
+        world.run(ObjectPatrol.PERIOD);
+
+        assertThat(world.leader().tier.problems()).singleElement().asString().contains(key, "is missing");
+    }
+
+    @Test
+    void aClusterWhoseTierWasAdoptedKeepsItsRecordsOnDiskAndDeletesNothing() {
+        start(1);
+        world.tierAll();
+        write(40, 10, 100);
+        world.run(Duration.ZERO);
+        List<String> before = world.objectKeys();
+        world.standing = new TierStanding(TierStanding.State.SUPERSEDED, "second");
+        world.tierAll();
+        assertThat(world.offsets().local()).isEqualTo(400);
+        assertThatThrownBy(() -> world.erase("<key 1>", false)).hasMessageContaining("second has adopted");
+
+        world.commit(Commands.drop(UID));
+        world.run(Duration.ZERO);
+        world.run(TieredWorld.DELETE_AFTER);
+        assertThat(world.objectKeys()).isEqualTo(before);
+        assertThat(world.leader().tier.problems()).singleElement().asString().contains("second has adopted");
+        assertThat(world.leader().metric("millrace_tier_available")).isZero();
+    }
+
+    @Test
+    void aSlowStepOfAnErasureIsAnsweredInTimeAndRunsOnce() {
+        start(1);
+        Deque<Runnable> queued = new ArrayDeque<>();
+        world.erasing = queued::add;
+        EraseKeysRequest.Builder request =
+                EraseKeysRequest.newBuilder().setStreamName(Samples.STREAM).addKeys(ByteString.copyFromUtf8("<key 1>"));
+        Supplier<EraseKeysResponse> call = () -> {
+            CompletableFuture<EraseKeysResponse> response =
+                    Reply.to(observer -> world.leader().erasures.eraseKeys(request.build(), observer));
+            world.env.advance(Duration.ofSeconds(5));
+            assertThat(response).isCompleted();
+            request.setContinuation(response.join().getContinuation());
+            return response.join();
+        };
+
+        assertThat(List.of(call.get(), call.get()))
+                .allMatch(response -> response.getActivity().contains("still working"));
+        queued.remove().run();
+        assertThat(call.get().getErasedRecords()).isEqualTo(40);
+        assertThat(queued).isEmpty();
+    }
+
+    /** An earlier backup has only the earlier data keys. */
+    @Test
+    void anErasureDoesNotGiveTieredRecordsANewerDataKey() {
+        start(1);
+        world.tierAll();
+        world.encrypt();
+        world.erase("<key 1>", false);
+
+        assertThat(world.bucketContains("<key 1>")).isFalse();
+        assertThat(world.bucketContains("<key 2>")).isTrue();
+    }
+
+    @Test
+    void anErasureNamesTheVersionsThatItCannotDelete() {
+        start(1);
+        world.tierAll();
+        world.store.locksVersions = true;
+
+        assertThatThrownBy(() -> world.erase("<key 1>", false))
+                .hasMessageContainingAll("noncurrent versions below first/", "locked");
     }
 }

@@ -40,9 +40,11 @@ import io.millrace.node.fake.LateNews;
 import io.millrace.node.fake.ManualEnvironment;
 import io.millrace.node.fake.Samples;
 import io.millrace.node.iterator.IteratorTokens;
+import io.millrace.node.job.JobRunner;
 import io.millrace.node.job.clean.CleanerSettings;
 import io.millrace.node.job.erase.ErasureApi;
-import io.millrace.node.job.erase.PurgeApi;
+import io.millrace.node.job.erase.ErasureSteps;
+import io.millrace.node.job.erase.ReplicaPurger;
 import io.millrace.node.job.rewrite.ShardRewriter;
 import io.millrace.node.load.LoadMeters;
 import io.millrace.node.metrics.TrafficMetrics;
@@ -64,9 +66,9 @@ import io.millrace.node.throttle.DiskWatermarks;
 import io.millrace.node.throttle.Throttles;
 import io.millrace.node.tier.TierPlace;
 import io.millrace.node.tier.TierSettings;
+import io.millrace.node.tier.TierStanding;
 import io.millrace.proto.api.v1.EraseKeysRequest;
 import io.millrace.proto.api.v1.EraseKeysResponse;
-import io.millrace.proto.internal.v1.ErasureState;
 import io.millrace.proto.internal.v1.VerifyObjectRequest;
 import io.millrace.proto.internal.v1.VerifyObjectResponse;
 import io.millrace.proto.storage.v1.DataKeyState;
@@ -119,11 +121,17 @@ final class TieredWorld implements AutoCloseable {
 
     int leader;
 
+    /** The transaction of the next blocks, or 0. */
+    long transaction;
+
+    Executor erasing = Runnable::run;
+    TierStanding standing = TierStanding.SOLE;
+
     private final GroupId group;
     private final List<GroupCommand> log = new ArrayList<>();
     private final MasterKeys masterKeys =
             MasterKeys.ofKeyring(() -> List.of("the passphrase of the tests"), env.random("keyring"));
-    private ClusterInfo cluster = new ClusterInfo("first", Samples.TOKEN_KEY, 1000, FeatureLevels.TIERS)
+    private ClusterInfo cluster = new ClusterInfo("first", Samples.TOKEN_KEY, 1000, FeatureLevels.KNOWN)
             .withTier(new TierInfo(true, "place", "first/marker/x", LOCAL_RETENTION, DELETE_AFTER));
 
     record Seen(long offset, String key, String value, long arrivalMillis, long timestampMillis) {}
@@ -219,14 +227,17 @@ final class TieredWorld implements AutoCloseable {
         }
         commit(Commands.append(
                 now(),
-                Commands.block(UID, block).toBuilder()
+                Commands.inTransaction(Commands.block(UID, block), transaction).toBuilder()
                         .setMaxTimestampMillis(timestampMillis)
                         .build()));
         return new OffsetRange(base, base + records.length);
     }
 
-    void hide(OffsetRange range) {
-        commit(Commands.hide(UID, range.from(), range.to()));
+    void appendAborted(long timestampMillis, String... records) {
+        transaction = log.size();
+        OffsetRange range = append(timestampMillis, records);
+        commit(Commands.abort(transaction));
+        transaction = 0;
         expected.subMap(range.from(), range.to()).clear();
     }
 
@@ -245,7 +256,7 @@ final class TieredWorld implements AutoCloseable {
     /** Lets time pass, and then has every server look for work. */
     void run(Duration later) {
         env.advance(later);
-        servers.forEach(server -> server.tier.requestRun());
+        servers.forEach(server -> server.tier.run());
     }
 
     /** Lets the local retention pass, and runs until everything can have been evicted. */
@@ -276,22 +287,18 @@ final class TieredWorld implements AutoCloseable {
             response = call.join();
             erased += response.getErasedRecords();
             request.setContinuation(response.getContinuation());
-        } while (!response.getContinuation().isEmpty() && groupOf(response) == 0);
+        } while (!response.getContinuation().isEmpty());
         if (!dryRun) {
             expected.values().removeIf(record -> record.key().equals(key));
-            for (boolean done = false; !done; ) {
-                done = server.tier.erasure().purge(server.replica, Samples.STREAM_UID);
-            }
         }
         return erased;
     }
 
-    private static int groupOf(EraseKeysResponse response) {
-        try {
-            return ErasureState.parseFrom(response.getContinuation()).getGroup();
-        } catch (InvalidProtocolBufferException e) {
-            throw new AssertionError(e);
-        }
+    /** Returns the keys of the objects that hold records. */
+    List<String> objectKeys() {
+        return store.objects.keySet().stream()
+                .filter(key -> !key.contains("/names/"))
+                .toList();
     }
 
     boolean bucketContains(String text) {
@@ -360,7 +367,7 @@ final class TieredWorld implements AutoCloseable {
             view.replica(replica);
             keys = new DataKeys(view::image, masterKeys, env.time(), env.random("nonces" + number));
             tier = new Tier(
-                    new TierPlace(Optional.of(store), () -> settings),
+                    new TierPlace(Optional.of(store), () -> settings, () -> standing),
                     new Tier.Node(
                             env,
                             overriding(ClusterView.class, view, Map.of("diskFill", arguments -> diskFill)),
@@ -369,6 +376,7 @@ final class TieredWorld implements AutoCloseable {
                             RemoteBlocks.NONE,
                             TieredWorld.this::verify),
                     new TierThreads(Runnable::run, Runnable::run, Runnable::run, task -> downloads.execute(task)),
+                    new JobRunner(env),
                     registry);
             Peers nobody = new Peers(
                     endpoint -> {
@@ -388,13 +396,15 @@ final class TieredWorld implements AutoCloseable {
             reader = new ShardReader(context, keys, tier.blocks(), Runnable::run);
             erasures = new ErasureApi(
                     context,
-                    new LateNews(view),
-                    new ShardRewriter(keys),
-                    new PurgeApi(view, keys, env.time()),
-                    tier.erasure(),
-                    () -> CleanerSettings.DEFAULTS,
-                    Runnable::run,
-                    registry);
+                    new ErasureSteps(
+                            context,
+                            new LateNews(view),
+                            new ShardRewriter(keys),
+                            (led, erased, state) -> new ReplicaPurger.Step(state, ""),
+                            tier,
+                            () -> CleanerSettings.DEFAULTS,
+                            registry),
+                    task -> erasing.execute(task));
         }
 
         GroupResult catchUp() {

@@ -312,7 +312,7 @@ final class MoveWorld implements AutoCloseable, SnapshotStore {
             lost.replica().close();
             OfflineReplica files = new OfflineReplica(lost.group(), restoredDirectory(lost), storage);
             if (bug != MoveBug.RESTORES_FROZEN_SHARDS) {
-                files.settleMoves(restored.image());
+                files.settleHolds(restored.image());
             }
             files.correct(ShardCorrections.between(restored.image(), lost.group(), files.shards()));
             files.settleTransactions(decided);

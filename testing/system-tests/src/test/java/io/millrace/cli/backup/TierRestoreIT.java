@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -50,7 +51,7 @@ class TierRestoreIT {
     }
 
     @Test
-    void aRehearsedRestoreReadsTheObjectsAndLeavesThemAlone() throws IOException {
+    void aRehearsedRestoreReadsTheObjectsAndLeavesThemAlone() throws Exception {
         Path tier = Files.createDirectory(directory.resolve("tier"));
         String named = directory.resolve("named").toString();
         String copied = directory.resolve("copied").toString();
@@ -58,6 +59,7 @@ class TierRestoreIT {
         MillraceClient client = production.client();
         client.admin().createStream(STREAM, 1);
         client.admin().awaitActive(STREAM, Await.LIMIT);
+        client.put(STREAM, "erased", new byte[1]);
         RECORDS.forEach(record -> client.put(STREAM, "key", record.getBytes(StandardCharsets.UTF_8)));
         Await.until(
                 "all records have left the disk",
@@ -66,17 +68,25 @@ class TierRestoreIT {
                         .anyMatch(it -> it.tieredBytes() > 0 && it.localBytes() == 0),
                 () -> client.operations().tier().toString());
         Path own = tier.resolve(client.admin().clusterStatus().clusterId());
-        Map<Path, String> before = objects(own);
-        assertThat(before)
+        assertThat(objects(own))
                 .isNotEmpty()
                 .allSatisfy((file, text) -> assertThat(text).doesNotContain("confidential"));
         assertThat(run("cluster", "backup", "--config", production.settings(), "--to", named))
                 .isZero();
         assertThat(run("cluster", "backup", "--config", production.settings(), "--to", copied, "--with-tier"))
                 .isZero();
+        client.erasure().erase(STREAM, List.of("erased".getBytes(StandardCharsets.UTF_8)), Set.of(), progress -> {});
+        Map<Path, String> before = objects(own);
         assertThat(run("cluster", "verify-backup", "--from", named, "--read-tier"))
                 .isZero();
 
+        assertThat(read(start("earlier", tier, named))).isEqualTo(RECORDS);
+        open.pop().close();
+        open.pop().close();
+
+        named = directory.resolve("later").toString();
+        assertThat(run("cluster", "backup", "--config", production.settings(), "--to", named))
+                .isZero();
         Running rehearsal = start("rehearsal", tier, named);
         assertThat(read(rehearsal)).isEqualTo(RECORDS);
         assertThatThrownBy(() -> rehearsal.client().operations().adoptTier(false))
@@ -86,7 +96,8 @@ class TierRestoreIT {
                 "the rehearsal has deleted the stream",
                 () -> rehearsal.client().admin().clusterStatus().streams() == 0);
         assertThat(read(start("elsewhere", Files.createDirectory(directory.resolve("empty")), copied)))
-                .isEqualTo(RECORDS);
+                .hasSize(RECORDS.size() + 1)
+                .containsSequence(RECORDS);
         assertThat(objects(own)).isEqualTo(before);
         assertThat(read(production)).isEqualTo(RECORDS);
         assertThat(run("tier", "check", "--read", "--config", production.settings()))
@@ -98,6 +109,10 @@ class TierRestoreIT {
                 Duration.ofMinutes(4),
                 () -> before.keySet().stream().noneMatch(Files::exists),
                 () -> rehearsal.client().operations().tier().toString());
+        Await.until(
+                "the original cluster has lost the tier",
+                () -> client.admin().clusterStatus().problems().toString().contains("has adopted the tier"));
+        assertThatThrownBy(() -> client.operations().adoptTier(false)).hasMessageContaining("--force");
         assertThat(run("tier", "check", "--config", production.settings())).isOne();
         assertThat(run("cluster", "verify-backup", "--from", named)).isOne();
         assertThat(run("cluster", "verify-backup", "--from", copied)).isZero();
@@ -149,7 +164,7 @@ class TierRestoreIT {
             consumer.seek(PARTITION, 0);
             Await.until("the tiered records are read", () -> {
                 consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
-                return values.size() >= RECORDS.size();
+                return values.contains(RECORDS.get(RECORDS.size() - 1));
             });
         }
         return values;

@@ -1,0 +1,123 @@
+package io.millrace.node.replica;
+
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.id.GroupId;
+import io.millrace.node.store.GroupStore;
+import io.millrace.proto.storage.v1.SkippedRange;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What readers see of a replica's store: the views of its shards, its cached blocks, and which blocks are corrupt. The thread that
+ * applies the log brings it up to date after each write. Any thread may read.
+ */
+final class ReadableReplica {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReadableReplica.class);
+
+    private final GroupId group;
+    private final BlockCache blocks;
+    private final DamageListener damage;
+    private final PublishedShards published = new PublishedShards();
+    private final BlockReader reader;
+    private final ReplicaIntegrity integrity;
+    private final RocksRecords records;
+    private volatile BlockCache.Region cache;
+
+    ReadableReplica(GroupId group, GroupStore store, BlockCache blocks, DamageListener damage, ReentrantLock applying) {
+        this.group = group;
+        this.blocks = blocks;
+        this.damage = damage;
+        cache = blocks.region();
+        reader = new BlockReader(store);
+        integrity = new ReplicaIntegrity(store, published, reader, this::cache);
+        records = new RocksRecords(store, published, reader, this::source, applying);
+    }
+
+    GroupId group() {
+        return group;
+    }
+
+    DamageListener damage() {
+        return damage;
+    }
+
+    PublishedShards shards() {
+        return published;
+    }
+
+    BlockReader reader() {
+        return reader;
+    }
+
+    ReplicaIntegrity integrity() {
+        return integrity;
+    }
+
+    RocksRecords records() {
+        return records;
+    }
+
+    BlockCache.Region cache() {
+        return cache;
+    }
+
+    /** Forgets the cached blocks, because the store was replaced. */
+    void clearCache() {
+        cache = blocks.region();
+    }
+
+    void publish(Changes changes) {
+        changes.blocks().stream()
+                .filter(block -> published.get(block.shardUid()).isKept(block.baseOffset()))
+                .forEach(this::keep);
+        for (SkippedRange range : changes.skipped()) {
+            cache.remove(range.getShardUid(), range.getGeneration(), range.getFromOffset());
+            integrity.corrupt().skipped(range.getShardUid(), range.getFromOffset(), range.getToOffset());
+        }
+        published.publish(changes);
+        for (Replacement replaced : changes.replaced()) {
+            integrity
+                    .corrupt()
+                    .skipped(
+                            replaced.shardUid(),
+                            replaced.range().from(),
+                            replaced.range().to());
+        }
+    }
+
+    /** Caches a block for readers at the end of the shard, which would otherwise read it from the store. */
+    private void keep(NewBlock block) {
+        try {
+            byte[] bytes = block.bytes();
+            cache.put(
+                    block.shardUid(),
+                    published.get(block.shardUid()).view().generation(),
+                    StoredBlock.verified(block.baseOffset(), bytes));
+        } catch (MillraceException damagedOnTheWay) {
+            // Decisions depend only on the header, so the replicas stay identical. Readers get CORRUPT from disk.
+            LOG.error(
+                    "{}: block {} of shard {} was corrupt when it was received",
+                    group,
+                    block.baseOffset(),
+                    block.shardUid());
+        }
+    }
+
+    /** Returns the offset below which no block of a shard lies in a log file. */
+    long firstInLog(long shardUid) {
+        return published
+                .find(shardUid)
+                .map(shard ->
+                        Math.max(shard.view().offsets().local(), shard.layout().replacedBelow()))
+                .orElse(Long.MAX_VALUE);
+    }
+
+    BlockReader.Source source(long shardUid) {
+        return new BlockReader.Source(published.get(shardUid), cache, baseOffset -> {
+            integrity.corrupt().found(new CorruptBlocks.Id(shardUid, baseOffset));
+            damage.blockDamaged(group, shardUid, baseOffset);
+        });
+    }
+}

@@ -1,0 +1,67 @@
+package io.millrace.node.replica;
+
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.id.GroupId;
+import io.millrace.common.log.Checkpoint;
+import io.millrace.common.log.LogPosition;
+import io.millrace.node.store.GroupStore;
+import io.millrace.node.store.StorageFailedException;
+import io.millrace.raft.checkpoint.DirectoryCheckpoint;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates checkpoints of a replica's store, and prepares those of other replicas for their installation. Thread-safe. */
+final class StoreCheckpoints {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StoreCheckpoints.class);
+
+    private final GroupId group;
+    private final GroupStore store;
+
+    StoreCheckpoints(GroupId group, GroupStore store) {
+        this.group = group;
+        this.store = store;
+    }
+
+    Checkpoint create() {
+        Path directory = store.checkpoint();
+        return new DirectoryCheckpoint(directory, positionOf(directory), () -> discard(directory));
+    }
+
+    /** Puts a checkpoint's files where {@link GroupStore#replace} finds them, and returns its verified position. */
+    LogPosition prepare(Checkpoint checkpoint) {
+        LogPosition position = positionOf(stage(checkpoint));
+        if (!position.equals(checkpoint.position())) {
+            throw new MillraceException(
+                    ErrorCode.CORRUPT,
+                    group + ": the checkpoint declares position " + checkpoint.position()
+                            + ", but its actual position is " + position);
+        }
+        return position;
+    }
+
+    private LogPosition positionOf(Path directory) {
+        return store.appliedRowOf(directory).map(RowCodec::applied).orElse(LogPosition.NONE);
+    }
+
+    private Path stage(Checkpoint checkpoint) {
+        try {
+            Path staging = store.newStaging();
+            CheckpointStaging.fill(staging, checkpoint);
+            return staging;
+        } catch (IOException e) {
+            throw StorageFailedException.of(store.directory(), "receiving a checkpoint", e);
+        }
+    }
+
+    private void discard(Path checkpoint) {
+        try {
+            store.deleteCheckpoint(checkpoint);
+        } catch (IOException e) {
+            LOG.warn("{}: checkpoint {} could not be deleted", group, checkpoint, e);
+        }
+    }
+}

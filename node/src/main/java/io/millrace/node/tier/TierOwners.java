@@ -1,0 +1,140 @@
+package io.millrace.node.tier;
+
+import io.millrace.common.metadata.ClusterInfo;
+import io.millrace.objectstore.ObjectStore;
+import io.millrace.objectstore.ObjectStoreException;
+import io.millrace.proto.storage.v1.ObjectRow;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * What a tier says about its owners (ADR 0115). The folder {@code owners} beside the marker has an empty object for each adoption and
+ * each dispute. They are never changed or deleted, so the store needs no conditional writes. The latest adoption wins; without any,
+ * the cluster that wrote the marker is the owner.
+ *
+ * @param claims the adoptions, oldest first
+ * @param disputes the tenures during which two clusters have run with the same ID
+ */
+public record TierOwners(String marker, List<Tenure> claims, List<Tenure> disputes) {
+
+    private static final Pattern KEY = Pattern.compile("(claim|dispute)-(\\d{15})-([^/]+)");
+    private static final int MAX_SIGN_BYTES = 512;
+
+    /** A cluster, from its last adoption or else from its start. The first cluster of a tier starts at 0. */
+    public record Tenure(long sinceMillis, String clusterId) {
+
+        public static Tenure of(ClusterInfo cluster) {
+            return new Tenure(
+                    Math.max(
+                            cluster.restore().adoptedMillis(), cluster.restore().startedMillis()),
+                    cluster.clusterId());
+        }
+
+        /** Returns a name that sorts by time. */
+        public String name() {
+            return String.format(Locale.ROOT, "%015d-%s", sinceMillis, clusterId);
+        }
+    }
+
+    /** Reads the owners with one listing. Blocks. */
+    public static TierOwners read(ObjectStore store, String marker) {
+        List<Tenure> claims = new ArrayList<>();
+        List<Tenure> disputes = new ArrayList<>();
+        for (String key : store.list(folder(marker), "", ObjectStore.UNLIMITED)) {
+            Matcher name = KEY.matcher(key.substring(folder(marker).length()));
+            if (name.matches()) {
+                (name.group(1).equals("claim") ? claims : disputes)
+                        .add(new Tenure(Long.parseLong(name.group(2)), name.group(3)));
+            }
+        }
+        return new TierOwners(marker, List.copyOf(claims), List.copyOf(disputes));
+    }
+
+    /** Reads the owners of the tier that a cluster has last used in a store. Blocks. */
+    public static TierOwners usedBy(ObjectStore store, String clusterId) {
+        String sign = text(store, lastSeenKey(clusterId));
+        return read(store, sign.contains(" ") ? sign.substring(0, sign.indexOf(' ')) : clusterId + "/");
+    }
+
+    public String claimKey(Tenure tenure) {
+        return folder(marker) + "claim-" + tenure.name();
+    }
+
+    public String disputeKey(Tenure tenure) {
+        return folder(marker) + "dispute-" + tenure.name();
+    }
+
+    /** Returns the IDs of all clusters that have owned the tier, oldest first. */
+    public List<String> lineage() {
+        return Stream.concat(Stream.of(founder(marker)), claims.stream().map(Tenure::clusterId))
+                .distinct()
+                .toList();
+    }
+
+    public TierStanding standing(Tenure tenure) {
+        Tenure last = claims.isEmpty() ? tenure : claims.get(claims.size() - 1);
+        if (last.name().compareTo(tenure.name()) > 0) {
+            return new TierStanding(TierStanding.State.SUPERSEDED, last.clusterId());
+        }
+        return disputes.contains(tenure)
+                ? new TierStanding(TierStanding.State.DISPUTED, tenure.clusterId())
+                : TierStanding.SOLE;
+    }
+
+    /**
+     * Returns whether a cluster reads a substitute of a missing object. No row vouches for a substitute, so a cluster accepts none for its
+     * own objects unless another one may have replaced them.
+     */
+    public boolean acceptsSubstitute(String clusterId, ObjectRow object) {
+        List<String> owners = Stream.concat(
+                        Stream.of(founder(marker)), claims.stream().map(Tenure::clusterId))
+                .toList();
+        return !object.getClusterId().equals(clusterId)
+                || owners.indexOf(clusterId) < owners.size() - 1
+                || disputes.stream().anyMatch(dispute -> dispute.clusterId().equals(clusterId));
+    }
+
+    /** Returns the key of the object in which a running cluster keeps writing the marker, a space, and the time. */
+    public static String lastSeenKey(String clusterId) {
+        return clusterId + "/last-seen";
+    }
+
+    /** Returns when each cluster last used the tier with this marker, including those that were only rehearsals. Blocks. */
+    public static Map<String, Long> lastSeen(ObjectStore store, String marker) {
+        Pattern expected = Pattern.compile(Pattern.quote(marker) + " ([0-9]{1,18})");
+        Map<String, Long> seen = new TreeMap<>();
+        for (String cluster : store.folders("")) {
+            Matcher sign = expected.matcher(text(store, lastSeenKey(cluster)));
+            if (sign.matches()) {
+                seen.put(cluster, Long.parseLong(sign.group(1)));
+            }
+        }
+        return seen;
+    }
+
+    /** Returns the text of a small object, which is empty if it does not exist. Blocks. */
+    public static String text(ObjectStore store, String key) {
+        try (InputStream in = store.read(key, 0, MAX_SIGN_BYTES).orElse(InputStream.nullInputStream())) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new ObjectStoreException("cannot read the object " + key + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static String folder(String marker) {
+        return founder(marker) + "/owners/";
+    }
+
+    private static String founder(String marker) {
+        return marker.substring(0, Math.max(0, marker.indexOf('/')));
+    }
+}

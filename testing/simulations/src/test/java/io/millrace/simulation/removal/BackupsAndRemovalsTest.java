@@ -1,0 +1,212 @@
+package io.millrace.simulation.removal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.common.file.FileTree;
+import io.millrace.common.metadata.RunningBackups;
+import io.millrace.common.removal.RemovalRules;
+import io.millrace.controller.command.MetadataCommands;
+import io.millrace.controller.command.TierCommands;
+import io.millrace.node.replica.GroupResult;
+import io.millrace.node.replica.ReplicaHolds;
+import io.millrace.node.replica.ShardView;
+import io.millrace.proto.storage.v1.BackupAnnouncement;
+import io.millrace.proto.storage.v1.BackupHold;
+import io.millrace.proto.storage.v1.BackupPhase;
+import io.millrace.testkit.SimulatedEnvironment;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Backups against deletions and erasures in a simulated cluster, one case at a time. */
+class BackupsAndRemovalsTest {
+    private static final String KEY = "<erased>";
+
+    @TempDir
+    Path directory;
+
+    private final SimulatedEnvironment env = new SimulatedEnvironment(1);
+    private SimulatedCluster cluster;
+    private Ledger ledger;
+    private SimulatedBackups backups;
+    private Ledger.Partition partition;
+    private SimulatedGroup group;
+
+    @BeforeEach
+    void start() throws IOException {
+        cluster = new SimulatedCluster(env, RemovalRules.STANDARD, directory, directory.resolve("tier"));
+        ledger = new Ledger(cluster);
+        backups = new SimulatedBackups(cluster, ledger, directory);
+        partition = ledger.partitions.get(0);
+        group = cluster.group(ledger.shard(partition).group());
+        IntStream.range(0, 30).forEach(i -> ledger.write(partition, false, KEY, "<kept>"));
+        pass(60);
+        assertThat(ledger.view(partition).offsets().local()).isEqualTo(60);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void aDeletionDuringABackupTakesEffectAfterIt() throws IOException {
+        backups.meanwhile = this::deleteFourMore;
+        SimulatedBackups.Taken taken = backups.take(false);
+
+        assertThat(ledger.view(partition).offsets().first()).isEqualTo(20);
+        backups.rehearse(taken, cluster.tier);
+    }
+
+    @Test
+    void aFullDiskBreaksTheHoldAndFailsTheBackup() throws IOException {
+        cluster.diskFill = 0.86;
+        backups.meanwhile = () -> pass(5);
+        assertThat(backups.take(false).backup().files())
+                .as("a backup that keeps nothing back")
+                .isNotEmpty();
+
+        backups.meanwhile = this::deleteFourMore;
+        assertThatThrownBy(() -> backups.take(false)).hasMessageContaining("data.slow-at-percent");
+        assertThat(directory.resolve("backups").toFile().list()).hasSize(1);
+    }
+
+    @Test
+    void theHoldOfAnAbandonedBackupSurvivesACrashAndThenExpires() throws IOException {
+        backups.announce(BackupAnnouncement.newBuilder()
+                .setId(7)
+                .setPhase(BackupPhase.BACKUP_PHASE_BEGINNING)
+                .build());
+        long placed = group.commit(ReplicaHolds.command(7, BackupHold.Step.PLACE, 0))
+                .position()
+                .index();
+        group.replica().flush();
+        cluster.start(group.leader());
+
+        pass(RunningBackups.TIMEOUT.toSeconds() - 5);
+        assertThat(cluster.read(Ledger.TIERED, 0)).hasSize(60);
+        assertThat(cluster.server(group.leader()).activeMetrics()).contains("millrace_backup_held_groups");
+        pass(10);
+        assertThat(cluster.read(Ledger.TIERED, 0)).isEmpty();
+
+        group.commit(ReplicaHolds.command(7, BackupHold.Step.PLACE, 0));
+        assertThat(group.commit(ReplicaHolds.command(7, BackupHold.Step.CHECK, placed))
+                        .result())
+                .as("a hold that a late message has placed again")
+                .isInstanceOf(GroupResult.Refused.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEarlierBackupSurvivesAnErasureOfStoredAndExpiredObjects(boolean withTier) throws IOException {
+        SimulatedBackups.Taken taken = backups.take(withTier);
+        ledger.deleteRecords(partition, group, 30);
+        pass(10);
+        erasure().finish();
+
+        backups.rehearse(taken, cluster.tier);
+        assertThat(cluster.objectsWith(KEY)).isEmpty();
+    }
+
+    @Test
+    void aRestoreThatLacksRecordsFailsUnlessTheLossIsAccepted() throws IOException {
+        SimulatedBackups.Taken named = backups.take(false);
+        pass(1);
+        SimulatedBackups.Taken copied = backups.take(true);
+        String lost = cluster.objectsWith(KEY).get(0);
+        cluster.bucket.delete(lost);
+
+        assertThatThrownBy(() -> backups.restore(named, cluster.tier, false))
+                .isInstanceOf(CommandFailure.class)
+                .hasMessageContainingAll(lost, "--accept-missing-records");
+        assertThat(directory.resolve("rehearsal")).doesNotExist();
+        backups.restore(named, cluster.tier, true);
+        assertThat(directory.resolve("rehearsal/n1/groups")).isNotEmptyDirectory();
+
+        FileTree.delete(directory.resolve("rehearsal"));
+        backups.rehearse(copied, cluster.tier);
+    }
+
+    @Test
+    void anErasureWaitsForAnOpenTransaction() {
+        ledger.write(partition, true, KEY);
+        Erasure erasure = erasure();
+        long end = cluster.now() + 60_000;
+        env.runUntil("a minute has passed", () -> erasure.poll() || cluster.now() > end);
+        assertThat(erasure.activities)
+                .anyMatch(text -> text.startsWith("Waiting for an open transaction"))
+                .noneMatch(text -> text.startsWith("Failed"));
+
+        ledger.endTransaction(true);
+        erasure.finish();
+        assertThat(cluster.read(Ledger.TIERED, 0)).hasSize(30);
+    }
+
+    @Test
+    void anErasureReachesTheObjectsOfADeletedStreamWithTheSameName() throws IOException {
+        SimulatedBackups.Taken taken = backups.take(false);
+        cluster.commit(MetadataCommands.deleteStream(Ledger.TIERED, true));
+        cluster.runProcesses();
+        cluster.createTopic(Ledger.TIERED, 2, Map.of());
+        assertThat(cluster.read(Ledger.TIERED, 0)).isEmpty();
+        erasure().finish();
+
+        assertThat(cluster.objectsWith(KEY)).isEmpty();
+        backups.rehearse(taken, cluster.tier);
+    }
+
+    @Test
+    void aRestoredClusterNamesAndThenErasesWhatTheLostOneUploadedLater() throws IOException {
+        SimulatedBackups.Taken taken = backups.take(false);
+        ledger.write(partition, false, "<late>", "<only copy>");
+        pass(60);
+        backups.restore(taken, cluster.tier, false);
+        cluster.close();
+        cluster = new SimulatedCluster(env, RemovalRules.STANDARD, directory.resolve("rehearsal"), cluster.tier);
+        String late = cluster.objectsWith("<late>").get(0);
+
+        assertThatThrownBy(new Erasure(cluster, ledger, Ledger.TIERED, "<late>")::finish)
+                .hasMessageContainingAll(late, "millrace tier adopt");
+        cluster.commit(TierCommands.takeOver());
+        new Erasure(cluster, ledger, Ledger.TIERED, "<late>").finish();
+        assertThat(cluster.objectsWith("<late>")).isEmpty();
+        assertThat(cluster.objectsWith("<only copy>")).hasSize(1);
+    }
+
+    @Test
+    void retentionThatMakesNoProgressSaysSo() {
+        SimulatedServer server = cluster.server(group.leader());
+        cluster.controllersRespond = false;
+        pass(90);
+        assertThat(server.problems()).singleElement().asString().startsWith("Retention keeps failing. No controller");
+        assertThat(server.activeMetrics()).contains("millrace_job_stalls");
+
+        cluster.controllersRespond = true;
+        pass(10);
+        assertThat(server.problems()).isEmpty();
+    }
+
+    private void deleteFourMore() {
+        ShardView shard = ledger.view(partition);
+        ledger.deleteRecords(partition, group, Math.max(shard.offsets().first(), shard.deferredTrim()) + 4);
+        pass(5);
+    }
+
+    private Erasure erasure() {
+        return new Erasure(cluster, ledger, Ledger.TIERED, KEY);
+    }
+
+    private void pass(long seconds) {
+        env.runFor(Duration.ofSeconds(seconds));
+    }
+}

@@ -1,0 +1,208 @@
+package io.millrace.simulation.removal;
+
+import io.millrace.backup.Backup;
+import io.millrace.backup.BackupJob;
+import io.millrace.backup.BackupManifest;
+import io.millrace.backup.BackupSource;
+import io.millrace.backup.Narrator;
+import io.millrace.backup.RestoreJob;
+import io.millrace.backup.place.PlaceOptions;
+import io.millrace.cli.terminal.ProgressDisplay;
+import io.millrace.common.env.Environment;
+import io.millrace.common.env.RandomSource;
+import io.millrace.common.env.TimeSource;
+import io.millrace.common.env.Timers;
+import io.millrace.common.file.FileTree;
+import io.millrace.common.hash.MessageDigests;
+import io.millrace.common.id.GroupId;
+import io.millrace.common.log.Checkpoint;
+import io.millrace.common.log.Committed;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.removal.RemovalRules;
+import io.millrace.controller.MetadataStateMachine;
+import io.millrace.controller.codec.MetadataSnapshot;
+import io.millrace.controller.command.BackupCommands;
+import io.millrace.node.replica.GroupResult;
+import io.millrace.objectstore.Place;
+import io.millrace.proto.internal.v1.ProposeResponse;
+import io.millrace.proto.storage.v1.BackupAnnouncement;
+import io.millrace.proto.storage.v1.GroupCommand;
+import io.millrace.raft.checkpoint.CheckpointCopy;
+import io.millrace.raft.checkpoint.CheckpointCopy.Copied;
+import io.millrace.raft.checkpoint.CheckpointCopy.CopiedFile;
+import io.millrace.raft.checkpoint.CheckpointCopy.Earlier;
+import io.millrace.server.config.ConfigLoader;
+import io.millrace.server.config.ServerConfig;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Runs the real backup and restore against a {@link SimulatedCluster}, which goes on working between their calls. */
+final class SimulatedBackups implements BackupSource, Narrator, Environment {
+    /** Runs between the copies. */
+    Runnable meanwhile = () -> {};
+
+    private final SimulatedCluster cluster;
+    private final Ledger ledger;
+    private final Path directory;
+    private Ledger.Moment cut;
+
+    /** A backup, and the moment at which it copied the metadata that a restore goes back to. */
+    record Taken(Backup backup, Ledger.Moment cut) {
+
+        boolean isPromisedAt(long millis) {
+            BackupManifest.Tier tier = backup.manifest().tier();
+            return tier.copied() || millis < Instant.parse(tier.keptUntil()).toEpochMilli();
+        }
+    }
+
+    SimulatedBackups(SimulatedCluster cluster, Ledger ledger, Path directory) {
+        this.cluster = cluster;
+        this.ledger = ledger;
+        this.directory = directory;
+    }
+
+    Taken take(boolean withTier) throws IOException {
+        Optional<Place> tier = Optional.of(Place.parse(cluster.tier.toString())).filter(place -> withTier);
+        Backup backup = new BackupJob(
+                        "test",
+                        this,
+                        new PlaceOptions().open(directory.resolve("backups").toString()),
+                        tier,
+                        this)
+                .run();
+        return new Taken(backup, cut);
+    }
+
+    /** Restores a backup beside the cluster, and accounts for every record. */
+    void rehearse(Taken taken, Path tier) throws IOException {
+        Path target = directory.resolve("rehearsal");
+        restore(taken, tier, false);
+        try (SimulatedCluster restored = new SimulatedCluster(cluster.env, RemovalRules.STANDARD, target, tier)) {
+            ledger.check(restored, taken.cut(), "a restore");
+        }
+        FileTree.delete(target);
+    }
+
+    void restore(Taken taken, Path tier, boolean acceptsLoss) throws IOException {
+        ServerConfig config = ConfigLoader.of(Map.of(
+                "node.id",
+                "n1",
+                "data.dir",
+                directory.resolve("rehearsal/n1").toString(),
+                "tier.place",
+                tier.toString(),
+                "cluster.replication-factor",
+                "1",
+                "cluster.controllers",
+                "n1@127.0.0.1:7400:7401"));
+        new RestoreJob(config, taken.backup(), new TreeMap<>(), this).run(acceptsLoss);
+    }
+
+    /** The lease renews itself on a thread of its own, which must not enter the simulation. */
+    private boolean isRenewal() {
+        return Thread.currentThread().getName().startsWith("millrace-backup-lease");
+    }
+
+    @Override
+    public boolean announce(BackupAnnouncement announcement) {
+        if (isRenewal()) {
+            throw new IllegalStateException("Virtual time needs no renewal.");
+        }
+        cluster.commit(BackupCommands.announce(announcement));
+        return cluster.image().cluster().backups().contains(announcement.getId());
+    }
+
+    @Override
+    public ProposeResponse propose(MetadataImage image, GroupId group, GroupCommand command) {
+        Committed<GroupResult> committed = cluster.group(group).commit(command);
+        return ProposeResponse.newBuilder()
+                .setIndex(committed.position().index())
+                .setErrorCode(
+                        committed.result() instanceof GroupResult.Refused refused
+                                ? refused.code().name()
+                                : "")
+                .build();
+    }
+
+    @Override
+    public Copied copyMetadata(Path target) throws IOException {
+        if (target.endsWith("metadata-cut")) {
+            cut = ledger.now();
+        }
+        MetadataSnapshot snapshot = cluster.snapshot(ledger.now().firstUndecided());
+        Copied copied = new Copied(
+                snapshot.position(), List.of(write(target, MetadataStateMachine.FILE, snapshot.encode())), 0);
+        meanwhile.run();
+        return copied;
+    }
+
+    @Override
+    public Copied copyGroup(
+            MetadataImage image, GroupId group, Path target, Earlier earlier, CheckpointCopy.Progress progress)
+            throws IOException {
+        meanwhile.run();
+        try (Checkpoint checkpoint = cluster.group(group).replica().checkpoint()) {
+            List<CopiedFile> files = new ArrayList<>();
+            for (Checkpoint.File file : checkpoint.files()) {
+                try (InputStream in = checkpoint.read(file.name(), 0)) {
+                    files.add(write(target, file.name(), in.readAllBytes()));
+                }
+            }
+            return new Copied(checkpoint.position(), files, 0);
+        }
+    }
+
+    private static CopiedFile write(Path directory, String name, byte[] bytes) throws IOException {
+        Files.createDirectories(directory.resolve(name).getParent());
+        Files.write(directory.resolve(name), bytes);
+        return new CopiedFile(
+                name,
+                bytes.length,
+                HexFormat.of().formatHex(MessageDigests.sha256().digest(bytes)));
+    }
+
+    @Override
+    public void repair(MetadataImage image, GroupId group) {
+        throw new AssertionError("The checkpoint of " + group + " is corrupt.");
+    }
+
+    @Override
+    public Environment environment() {
+        return this;
+    }
+
+    @Override
+    public void say(String line) {}
+
+    @Override
+    public void result(String line) {}
+
+    @Override
+    public ProgressDisplay bytes(String label) {
+        return ProgressDisplay.NONE;
+    }
+
+    @Override
+    public TimeSource time() {
+        return cluster.env.time();
+    }
+
+    @Override
+    public Timers timers() {
+        return cluster.system.timers();
+    }
+
+    @Override
+    public RandomSource random(String component) {
+        return cluster.random;
+    }
+}

@@ -1,0 +1,33 @@
+package io.millrace.backup;
+
+import io.millrace.common.id.GroupId;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.proto.internal.v1.ProposeResponse;
+import io.millrace.proto.storage.v1.BackupAnnouncement;
+import io.millrace.proto.storage.v1.GroupCommand;
+import io.millrace.raft.checkpoint.CheckpointCopy;
+import io.millrace.raft.checkpoint.CheckpointCopy.Copied;
+import io.millrace.raft.checkpoint.CheckpointCopy.Earlier;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** The running cluster of which a backup is taken. Calls block, and throw {@link CommandFailure} if no leader serves them. Thread-safe. */
+public interface BackupSource {
+
+    /** Tells the controllers how far a backup is, and returns whether they list it. Below feature level 7, they never do. */
+    boolean announce(BackupAnnouncement announcement) throws IOException;
+
+    /** Commits a command in a data group. */
+    ProposeResponse propose(MetadataImage image, GroupId group, GroupCommand command) throws IOException;
+
+    /** Copies a checkpoint of the metadata, which has everything that was acknowledged before the call. */
+    Copied copyMetadata(Path directory) throws IOException;
+
+    /** Copies such a checkpoint of a data group. */
+    Copied copyGroup(
+            MetadataImage image, GroupId group, Path directory, Earlier earlier, CheckpointCopy.Progress progress)
+            throws IOException;
+
+    /** Has the replicas of a group repair their corrupt blocks from each other. */
+    void repair(MetadataImage image, GroupId group);
+}
