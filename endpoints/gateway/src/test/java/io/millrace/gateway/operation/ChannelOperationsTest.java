@@ -11,15 +11,21 @@ import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.auth.Callers;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.limits.CallRates;
 import io.millrace.proto.api.v1.AdminServiceGrpc.AdminServiceImplBase;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.DeliveryStatus;
 import io.millrace.proto.api.v1.DescribeLimitsRequest;
 import io.millrace.proto.api.v1.DescribeLimitsResponse;
+import io.millrace.proto.api.v1.GetSchemaVersionRequest;
 import io.millrace.proto.api.v1.ObjectCompression;
 import io.millrace.proto.api.v1.ObjectDestination;
 import io.millrace.proto.api.v1.RecordFormat;
+import io.millrace.proto.api.v1.RegistryServiceGrpc;
+import io.millrace.proto.api.v1.SchemaVersion;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StartingPosition;
 import io.millrace.testkit.SimulatedEnvironment;
@@ -64,6 +70,19 @@ class ChannelOperationsTest {
     void start() throws IOException {
         String name = InProcessServerBuilder.generateName();
         server = InProcessServerBuilder.forName(name)
+                .addService(new RegistryServiceGrpc.RegistryServiceImplBase() {
+                    @Override
+                    public void getSchemaVersion(
+                            GetSchemaVersionRequest request, StreamObserver<SchemaVersion> caller) {
+                        if (request.getSubject().equals("registered")) {
+                            caller.onNext(SchemaVersion.getDefaultInstance());
+                            caller.onCompleted();
+                        } else {
+                            caller.onError(GrpcErrors.toStatus(
+                                    new MillraceException(ErrorCode.RESOURCE_NOT_FOUND, "no subject")));
+                        }
+                    }
+                })
                 .directExecutor()
                 .addService(deliveries)
                 .addService(new AdminServiceImplBase() {
@@ -251,5 +270,8 @@ class ChannelOperationsTest {
         call("UpdateChannel", update.formatted("S3TablesDestinationConfiguration"));
         assertThat(deliveries.byName.get("c").getSpec().getHttp().getFreshnessSeconds())
                 .isEqualTo(600);
+        assertThat(spec.hasDecoding()).isFalse();
+        call("CreateChannel", input.toString().replace("default/order", "default/registered"));
+        assertThat(deliveries.byName.get("c").getSpec().hasDecoding()).isTrue();
     }
 }

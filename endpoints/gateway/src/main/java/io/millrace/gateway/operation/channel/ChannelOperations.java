@@ -13,6 +13,7 @@ import io.millrace.gateway.operation.resource.ListPosition;
 import io.millrace.gateway.operation.resource.StreamRef;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.CreateDeliveryRequest;
+import io.millrace.proto.api.v1.Decoding;
 import io.millrace.proto.api.v1.DeleteDeliveryRequest;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliveryKind;
@@ -20,8 +21,10 @@ import io.millrace.proto.api.v1.DeliveryServiceGrpc;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.DescribeDeliveryRequest;
 import io.millrace.proto.api.v1.DescribeLimitsRequest;
+import io.millrace.proto.api.v1.GetSchemaVersionRequest;
 import io.millrace.proto.api.v1.ListDeliveriesRequest;
 import io.millrace.proto.api.v1.ListDeliveriesResponse;
+import io.millrace.proto.api.v1.RegistryServiceGrpc;
 import io.millrace.proto.api.v1.UpdateDeliveryRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -63,8 +66,30 @@ public final class ChannelOperations {
                 .putAllTags(input.map("Tags"))
                 .build();
         return checkFreshness(input, context)
-                .thenCompose(fits -> backend.call(context, DeliveryServiceGrpc.getCreateDeliveryMethod(), request))
+                .thenCompose(fits -> create(request, context))
                 .thenApply(delivery -> ChannelTrees.described(delivery, context));
+    }
+
+    /** A schema that is not a column list may be a subject of the registry, which implies decoding. */
+    private CompletionStage<Delivery> create(CreateDeliveryRequest request, RequestContext context) {
+        String schema = request.getSpec().getSchemaName();
+        CompletableFuture<Boolean> isSubject = schema.isEmpty()
+                ? CompletableFuture.completedFuture(false)
+                : backend.call(
+                                context,
+                                RegistryServiceGrpc.getGetSchemaVersionMethod(),
+                                GetSchemaVersionRequest.newBuilder()
+                                        .setSubject(schema)
+                                        .build())
+                        .handle((version, failure) -> failure == null);
+        return isSubject.thenCompose(decodes -> backend.call(
+                context,
+                DeliveryServiceGrpc.getCreateDeliveryMethod(),
+                decodes
+                        ? request.toBuilder()
+                                .setSpec(request.getSpec().toBuilder().setDecoding(Decoding.getDefaultInstance()))
+                                .build()
+                        : request));
     }
 
     private CompletionStage<?> checkFreshness(Input input, RequestContext context) {
