@@ -84,6 +84,14 @@ record Exchange(Request request, List<String> variables, Calls calls) {
         return Boolean.parseBoolean(parameter(name));
     }
 
+    /** Returns whether the client may be an older Java client of Confluent, which fails on members that it does not know. */
+    boolean rejectsUnknownMembers() {
+        return request.headers().apply("user-agent").orElse("").startsWith("Java/")
+                && request.headers()
+                        .apply("confluent-accept-unknown-properties")
+                        .isEmpty();
+    }
+
     /** Returns whether Protobuf schemas are wanted as descriptors. */
     boolean serialized() {
         String format = parameter("format");

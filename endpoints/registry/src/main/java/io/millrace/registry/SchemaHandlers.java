@@ -26,7 +26,7 @@ final class SchemaHandlers {
     private SchemaHandlers() {}
 
     static Answer byId(Exchange exchange) {
-        return Responses.json(SchemaMessages.json(schema(exchange, id(exchange))));
+        return Responses.json(SchemaMessages.forClient(exchange, SchemaMessages.json(schema(exchange, id(exchange)))));
     }
 
     static Answer textById(Exchange exchange) {
@@ -103,7 +103,7 @@ final class SchemaHandlers {
                         ErrorCode.LIMIT_EXCEEDED,
                         "The list has more than 8 MiB. Use subjectPrefix, or offset and limit.");
             }
-            version.map(SchemaMessages::json).ifPresent(listed::add);
+            version.map(SchemaMessages::json).ifPresent(json -> listed.add(SchemaMessages.forClient(exchange, json)));
         }
         return Responses.json(listed);
     }

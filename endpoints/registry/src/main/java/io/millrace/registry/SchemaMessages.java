@@ -97,4 +97,15 @@ final class SchemaMessages {
         json.setAll(json(version.getSchema()));
         return version.getDeleted() ? json.put("deleted", true) : json;
     }
+
+    /** Removes the members of a schema or version that the client would reject. */
+    static ObjectNode forClient(Exchange exchange, ObjectNode json) {
+        if (exchange.rejectsUnknownMembers()) {
+            json.remove(json.has("subject") ? List.of("guid", "deleted") : List.of("guid", "id"));
+            if (json.path("schemaType").asText().equals("AVRO")) {
+                json.remove("schemaType");
+            }
+        }
+        return json;
+    }
 }

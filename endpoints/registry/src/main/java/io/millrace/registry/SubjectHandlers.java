@@ -17,6 +17,7 @@ import io.millrace.proto.api.v1.VersionSummary;
 import io.millrace.web.WebServer.Answer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /** Serves {@code /subjects} and {@code /compatibility}. */
@@ -70,7 +71,7 @@ final class SubjectHandlers {
     }
 
     static Answer version(Exchange exchange) {
-        return Responses.json(SchemaMessages.json(named(exchange)));
+        return Responses.json(SchemaMessages.forClient(exchange, SchemaMessages.json(named(exchange))));
     }
 
     static Answer text(Exchange exchange) {
@@ -108,6 +109,9 @@ final class SubjectHandlers {
                         .setId(SchemaMessages.number(body, "id"))
                         .setVersion(SchemaMessages.number(body, "version"))
                         .build());
+        if (exchange.rejectsUnknownMembers()) {
+            return Responses.json(Map.of("id", version.getSchema().getId()));
+        }
         ObjectNode response = SchemaMessages.json(
                 serialized ? version(exchange, version.getSubject(), version.getVersion()) : version);
         // Confluent's Python client caches this text, and its deserializer reads nothing but descriptors.
@@ -120,15 +124,17 @@ final class SubjectHandlers {
     }
 
     static Answer find(Exchange exchange) {
-        return Responses.json(SchemaMessages.json(exchange.call(
-                RegistryServiceBlockingStub::findSchemaVersion,
-                FindSchemaVersionRequest.newBuilder()
-                        .setSubject(exchange.subject())
-                        .setSource(SchemaMessages.source(exchange.body()))
-                        .setNormalize(exchange.flag("normalize"))
-                        .setIncludeDeleted(exchange.flag("deleted"))
-                        .setSerialized(exchange.serialized())
-                        .build())));
+        return Responses.json(SchemaMessages.forClient(
+                exchange,
+                SchemaMessages.json(exchange.call(
+                        RegistryServiceBlockingStub::findSchemaVersion,
+                        FindSchemaVersionRequest.newBuilder()
+                                .setSubject(exchange.subject())
+                                .setSource(SchemaMessages.source(exchange.body()))
+                                .setNormalize(exchange.flag("normalize"))
+                                .setIncludeDeleted(exchange.flag("deleted"))
+                                .setSerialized(exchange.serialized())
+                                .build()))));
     }
 
     static Answer check(Exchange exchange) {
