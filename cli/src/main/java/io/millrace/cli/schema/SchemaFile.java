@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -21,6 +22,10 @@ final class SchemaFile {
     private static final Pattern REFERENCE = Pattern.compile("(.+)=(.+?)(?::([0-9]{1,9}))?");
     private static final Pattern PROTOBUF =
             Pattern.compile("(?m)^[ \\t]*+(syntax\\s*+=|edition\\s*+=|message\\s++\\w++\\s*+\\{[^}=]*+=)");
+
+    private static final Pattern AVRO = Pattern.compile("[\"']type[\"']\\s*+:\\s*+[\"'](record|enum)[\"']");
+    private static final Pattern JSON_SCHEMA = Pattern.compile(
+            "[\"'](\\$schema[\"']\\s*+:|properties[\"']\\s*+:\\s*+\\{|type[\"']\\s*+:\\s*+[\"']object[\"'])");
 
     enum Format {
         AVRO,
@@ -70,6 +75,8 @@ final class SchemaFile {
         try {
             JsonNode json = new ObjectMapper().readTree(text);
             if (json.has("$schema")
+                    || Stream.of("oneOf", "anyOf", "allOf")
+                            .anyMatch(keyword -> json.path(keyword).path(0).isObject())
                     || json.path("properties").isObject()
                     || json.path("type").asText().equals("object")) {
                 return Format.JSON;
@@ -80,7 +87,13 @@ final class SchemaFile {
                     ? Format.AVRO
                     : Format.COLUMNS;
         } catch (JsonProcessingException notJson) {
-            return PROTOBUF.matcher(text).find() ? Format.PROTOBUF : Format.COLUMNS;
+            // The parser of the intended format says where the mistake is.
+            if (PROTOBUF.matcher(text).find()) {
+                return Format.PROTOBUF;
+            }
+            return AVRO.matcher(text).find()
+                    ? Format.AVRO
+                    : JSON_SCHEMA.matcher(text).find() ? Format.JSON : Format.COLUMNS;
         }
     }
 

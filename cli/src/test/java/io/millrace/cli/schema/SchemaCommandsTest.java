@@ -57,6 +57,9 @@ class SchemaCommandsTest {
             a.json     | [["id","bigint"],["message","string"]]            | COLUMNS
             -          | message text, syntax text                         | COLUMNS
             -          | message body {a text}                             | COLUMNS
+            a.json     | {"type": "object", "properties": {},}             | JSON
+            -          | {"type": "record", "name": "R", "fields": [],}    | AVRO
+            -          | {"id": "bigint",}                                 | COLUMNS
             """)
     void theFormatIsDetected(String file, String text, SchemaFile.Format format) {
         assertThat(SchemaFile.detect(file, text)).isEqualTo(format);

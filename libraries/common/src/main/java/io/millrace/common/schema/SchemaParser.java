@@ -60,7 +60,7 @@ final class SchemaParser {
     private int at;
 
     SchemaParser(String text) {
-        this(text, 1);
+        this(text.replace("\r\n", "\n").replace('\r', '\n'), 1);
     }
 
     /** @param firstLine where the text stands in the one that people see */

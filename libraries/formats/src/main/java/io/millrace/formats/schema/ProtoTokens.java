@@ -17,7 +17,7 @@ final class ProtoTokens {
     private String next = "";
 
     ProtoTokens(String text) {
-        this.text = text;
+        this.text = text.replace("\r\n", "\n").replace('\r', '\n');
         advance();
     }
 
