@@ -182,7 +182,7 @@ class RegistryApiTest {
                 () -> configure(config("").setMode(RegistryMode.REGISTRY_MODE_IMPORT)));
         configure(config("s").setMode(RegistryMode.REGISTRY_MODE_IMPORT));
         assertThat(imported("s", record("a"), 70, 3)).isEqualTo(imported("s", record("a"), 70, 3));
-        String flawed = record("B").replace("\"default\":0", "\"default\":null");
+        String flawed = record("B").replace("\"default\":0", "\"default\":true");
         assertThat(imported("s", flawed, 60, 5).getVersion()).isEqualTo(5);
         assertThat(imported("s", record("d"), Integer.MAX_VALUE, 1).getVersion())
                 .isEqualTo(1);

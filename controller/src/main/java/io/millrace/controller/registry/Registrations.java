@@ -10,6 +10,8 @@ import io.millrace.controller.registry.SchemaCompiler.Candidate;
 import io.millrace.controller.registry.state.RegistryState;
 import io.millrace.formats.compatibility.Compatibility;
 import io.millrace.formats.compatibility.Side;
+import io.millrace.formats.schema.ParsedSchema;
+import io.millrace.formats.schema.ProtobufSchema;
 import io.millrace.proto.api.v1.CheckSchemaRequest;
 import io.millrace.proto.api.v1.CheckSchemaResponse;
 import io.millrace.proto.api.v1.CompatibilityLevel;
@@ -23,9 +25,11 @@ import io.millrace.proto.storage.v1.StoredSchema;
 import io.millrace.proto.storage.v1.StoredVersion;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Decides whether a schema is new to a subject, whether it is compatible, and which ID it gets. Not thread-safe. */
@@ -127,14 +131,35 @@ final class Registrations {
     }
 
     /** Returns the versions of a subject that have a schema, latest first. */
-    private static Stream<StoredVersion> matches(
-            RegistryState state, String subject, Candidate candidate, boolean normalize) {
+    private Stream<StoredVersion> matches(RegistryState state, String subject, Candidate candidate, boolean normalize) {
         StoredSchema wanted = candidate.stored();
-        return state.versions(subject).descendingMap().values().stream().filter(version -> {
-            StoredSchema schema = state.schemaOf(version);
-            return schema.getGuid().equals(wanted.getGuid())
-                    || (normalize && schema.getNormalizedGuid().equals(wanted.getNormalizedGuid()));
-        });
+        Collection<StoredVersion> versions =
+                state.versions(subject).descendingMap().values();
+        List<StoredVersion> equal = versions.stream()
+                .filter(version -> {
+                    StoredSchema schema = state.schemaOf(version);
+                    return schema.getGuid().equals(wanted.getGuid())
+                            || (normalize && schema.getNormalizedGuid().equals(wanted.getNormalizedGuid()));
+                })
+                .toList();
+        Optional<String> compiled = equal.isEmpty() ? compiledText(candidate.parsed()) : Optional.empty();
+        if (compiled.isEmpty()) {
+            return equal.stream();
+        }
+        // A serializer sends the descriptor of a file whose text was registered, with its options in another form.
+        long start = time.monotonicNanos();
+        return versions.stream()
+                .takeWhile(version -> time.monotonicNanos() - start <= MAX_CHECK_TIME.toNanos())
+                .filter(version -> {
+                    StoredSchema schema = state.schemaOf(version);
+                    compiler.trim();
+                    return Set.copyOf(schema.getReferencesList()).equals(Set.copyOf(wanted.getReferencesList()))
+                            && compiled.equals(compiledText(compiler.parsed(state, schema)));
+                });
+    }
+
+    private static Optional<String> compiledText(ParsedSchema schema) {
+        return schema instanceof ProtobufSchema protobuf ? protobuf.compiledText() : Optional.empty();
     }
 
     private static int versionNumber(RegistryState state, RegisterSchemaRequest request, boolean importing) {

@@ -96,7 +96,13 @@ public final class RegistryApi extends RegistryServiceGrpc.RegistryServiceImplBa
                 throw RegistryError.OPERATION_NOT_PERMITTED.exception("The name " + subject
                         + " belongs to a column list. Use another subject, or delete the column list first.");
             }
-            return registrations.register(now, request);
+            Decision<SchemaVersion> decision = registrations.register(now, request);
+            // Earlier servers cannot parse such a schema. A stored text is canonical, and begins with its edition.
+            if (decision.records().stream()
+                    .anyMatch(record -> record.getSchema().getText().startsWith("edition = \"2024\""))) {
+                backend.image().cluster().require(FeatureLevels.PROTOBUF_2024, "schemas of Protobuf's edition 2024");
+            }
+            return decision;
         });
     }
 

@@ -347,4 +347,35 @@ class SchemaRegistryIT {
             return client.output();
         }
     }
+
+    @Test
+    void anOlderJavaClientGetsOnlyTheMembersThatItKnows() {
+        RegistryHttp older = http.with("User-Agent", "Java/11.0.2");
+        JsonNode registered = older.ok("POST /subjects/known/versions", STRING);
+        assertThat(registered.fieldNames()).toIterable().containsExactly("id");
+        assertThat(older.ok("GET /schemas/ids/" + registered.get("id")).fieldNames())
+                .toIterable()
+                .containsExactly("schema");
+        assertThat(older.ok("POST /subjects/known", STRING).fieldNames())
+                .toIterable()
+                .containsExactly("subject", "version", "id", "schema");
+        assertThat(older.with("Confluent-Accept-Unknown-Properties", "true")
+                        .ok("GET /subjects/known/versions/1")
+                        .has("guid"))
+                .isTrue();
+    }
+
+    @Test
+    void customOptionsAreComparedByTheirValues() {
+        String file = "syntax='proto3'; import 'confluent/meta.proto'; message M { string a = 1 [%s]; }";
+        JsonNode registered = http.ok(
+                "POST /subjects/options/versions",
+                schema(
+                        "PROTOBUF",
+                        file.formatted("(confluent.field_meta).tags = 't', (confluent.field_meta).doc = 'd'")));
+        String other = file.formatted("(confluent.field_meta) = {doc: 'd' tags: ['t']}");
+        assertThat(http.ok("POST /subjects/options", schema("PROTOBUF", other))).isEqualTo(registered);
+        assertThat(http.error("POST /subjects/options", schema("PROTOBUF", other.replace("'d'", "'e'"))))
+                .isEqualTo(40403);
+    }
 }

@@ -203,6 +203,12 @@ public final class FeatureLevels {
     /** Roles give AWS clients temporary credentials. */
     public static final int ROLES = 8;
 
+    /** Deliveries name their Protobuf message, give Debezium's times their types, and write Parquet files of any width. */
+    public static final int TYPED_TABLES = 8;
+
+    /** The registry stores schemas of Protobuf's edition 2024. */
+    public static final int PROTOBUF_2024 = 8;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 8;
 

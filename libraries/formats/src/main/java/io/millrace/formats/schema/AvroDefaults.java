@@ -13,7 +13,8 @@ final class AvroDefaults {
     void check(Schema record) {
         for (Schema.Field field : record.getFields()) {
             JsonNode value = AvroSchema.defaultOf(field);
-            if (value != null && !fits(field.schema(), value, 0)) {
+            // Many existing schemas have the default null for a type without it, which Confluent accepts.
+            if (value != null && !value.isNull() && !fits(field.schema(), value, 0)) {
                 throw new InvalidSchemaException("The default " + value + " of the field '" + record.getName() + "."
                         + field.name() + "' does not have the field's type, "
                         + field.schema().getName() + ".");

@@ -23,6 +23,14 @@ public final class AvroSchema implements ParsedSchema {
                     key -> FIRST_KEYS.contains(key) ? FIRST_KEYS.indexOf(key) : FIRST_KEYS.size())
             .thenComparing(Comparator.naturalOrder());
 
+    /** Debezium derives namespaces from the names of topics, which may have hyphens. */
+    private static final NameValidator NAMES = new NameValidator() {
+        @Override
+        public Result validate(@Nullable String name) {
+            return UTF_VALIDATOR.validate(name == null ? null : name.replace('-', '_'));
+        }
+    };
+
     private final Schema schema;
     private final String text;
 
@@ -45,7 +53,7 @@ public final class AvroSchema implements ParsedSchema {
             throw new InvalidSchemaException("Avro has no type '" + rootType + "', and no reference defines it.");
         }
         // Avro's own check of defaults can take exponential time.
-        Schema schema = new Schema.Parser(strict ? NameValidator.UTF_VALIDATOR : NameValidator.NO_VALIDATION)
+        Schema schema = new Schema.Parser(strict ? NAMES : NameValidator.NO_VALIDATION)
                 .setValidateDefaults(false)
                 .addTypes(known.values())
                 .parse(text);

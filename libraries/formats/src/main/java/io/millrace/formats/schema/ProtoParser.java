@@ -12,19 +12,21 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.MethodDescriptorProto;
 import com.google.protobuf.DescriptorProtos.OneofDescriptorProto;
 import com.google.protobuf.DescriptorProtos.ServiceDescriptorProto;
+import com.google.protobuf.DescriptorProtos.SymbolVisibility;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Parses a {@code .proto} file of proto2, proto3 or edition 2023 in one pass. Type names stay as they were written. */
+/** Parses a {@code .proto} file of proto2, proto3, or edition 2023 or 2024 in one pass. Type names stay as they were written. */
 final class ProtoParser {
 
     static final int MAX_FIELD_NUMBER = (1 << 29) - 1;
@@ -60,17 +62,9 @@ final class ProtoParser {
                 file.setPackage(in.qualifiedName());
                 in.expect(";");
             } else if (in.accept("import")) {
-                if (in.accept("public")) {
-                    file.addPublicDependency(file.getDependencyCount());
-                } else {
-                    in.accept("weak");
-                }
-                file.addDependencyBytes(in.string());
-                in.expect(";");
-            } else if (in.accept("message")) {
-                file.addMessageType(message(in.identifier(), 1));
-            } else if (in.accept("enum")) {
-                file.addEnumType(enumeration());
+                importFile();
+            } else if (atType()) {
+                type(file::addMessageType, file::addEnumType, 1);
             } else if (in.accept("service")) {
                 file.addService(service());
             } else if (in.accept("extend")) {
@@ -80,6 +74,45 @@ final class ProtoParser {
             }
         }
         return file.build();
+    }
+
+    private void importFile() {
+        if (file.getEdition() == Edition.EDITION_2024 && in.accept("option")) {
+            file.addOptionDependencyBytes(in.string());
+        } else {
+            if (in.accept("public")) {
+                file.addPublicDependency(file.getDependencyCount());
+            } else {
+                in.accept("weak");
+            }
+            file.addDependencyBytes(in.string());
+        }
+        in.expect(";");
+    }
+
+    private boolean atType() {
+        return Set.of("message", "enum").contains(in.peek()) || atVisibility();
+    }
+
+    private boolean atVisibility() {
+        return file.getEdition() == Edition.EDITION_2024
+                && Set.of("export", "local").contains(in.peek());
+    }
+
+    private void type(Consumer<DescriptorProto> messages, Consumer<EnumDescriptorProto> enums, int depth) {
+        Optional<SymbolVisibility> visibility = atVisibility()
+                ? Optional.of(SymbolVisibility.valueOf("VISIBILITY_" + in.take().toUpperCase(Locale.ROOT)))
+                : Optional.empty();
+        if (in.accept("enum")) {
+            EnumDescriptorProto.Builder type = enumeration().toBuilder();
+            visibility.ifPresent(type::setVisibility);
+            enums.accept(type.build());
+        } else {
+            in.expect("message");
+            DescriptorProto.Builder type = message(in.identifier(), depth).toBuilder();
+            visibility.ifPresent(type::setVisibility);
+            messages.accept(type.build());
+        }
     }
 
     private void syntax() {
@@ -93,9 +126,10 @@ final class ProtoParser {
             case "syntax proto2" -> {}
             case "syntax proto3" -> file.setSyntax(version);
             case "edition 2023" -> file.setSyntax("editions").setEdition(Edition.EDITION_2023);
+            case "edition 2024" -> file.setSyntax("editions").setEdition(Edition.EDITION_2024);
             default ->
-                throw in.error(
-                        "the " + keyword + " '" + version + "' is not supported; use proto2, proto3 or edition 2023");
+                throw in.error("the " + keyword + " '" + version
+                        + "' is not supported; use proto2, proto3, or edition 2023 or 2024");
         }
         in.expect(";");
     }
@@ -107,10 +141,8 @@ final class ProtoParser {
         DescriptorProto.Builder message = DescriptorProto.newBuilder().setName(name);
         in.expect("{");
         while (!in.accept("}")) {
-            if (in.accept("message")) {
-                message.addNestedType(message(in.identifier(), depth + 1));
-            } else if (in.accept("enum")) {
-                message.addEnumType(enumeration());
+            if (atType()) {
+                type(message::addNestedType, message::addEnumType, depth + 1);
             } else if (in.accept("extend")) {
                 extend(message::addExtension, message::addNestedType, depth);
             } else if (in.accept("oneof")) {

@@ -7,6 +7,7 @@ import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Label;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.MethodDescriptorProto;
 import com.google.protobuf.DescriptorProtos.ServiceDescriptorProto;
+import com.google.protobuf.DescriptorProtos.SymbolVisibility;
 import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.Message;
 import java.util.ArrayDeque;
@@ -69,6 +70,8 @@ final class ProtoPrinter {
         }
         blankLine();
         inOrder(imports, Comparator.naturalOrder()).forEach(this::line);
+        inOrder(file.getOptionDependencyList(), Comparator.<String>naturalOrder())
+                .forEach(path -> line("import option " + ProtoOptions.quoted(path) + ";"));
         blankLine();
         options(file.getOptions());
         Scope scope = new Scope(packagePrefix, file.getMessageTypeList());
@@ -124,7 +127,7 @@ final class ProtoPrinter {
             for (DescriptorProto type = rest.poll();
                     type != null && !inline.containsKey(prefix + type.getName());
                     type = rest.poll()) {
-                message("message " + type.getName(), prefix + type.getName(), type);
+                message(modifier(type.getVisibility()) + "message " + type.getName(), prefix + type.getName(), type);
             }
         }
     }
@@ -162,6 +165,14 @@ final class ProtoPrinter {
         scope.printRest();
         message.getEnumTypeList().forEach(this::enumeration);
         close();
+    }
+
+    private static String modifier(SymbolVisibility visibility) {
+        return switch (visibility) {
+            case VISIBILITY_UNSET -> "";
+            case VISIBILITY_LOCAL -> "local ";
+            case VISIBILITY_EXPORT -> "export ";
+        };
     }
 
     private static boolean inOneof(FieldDescriptorProto field) {
@@ -224,7 +235,7 @@ final class ProtoPrinter {
     }
 
     private void enumeration(EnumDescriptorProto type) {
-        open("enum " + type.getName());
+        open(modifier(type.getVisibility()) + "enum " + type.getName());
         options(type.getOptions());
         type.getReservedRangeList()
                 .forEach(r -> line("reserved " + range(r.getStart(), r.getEnd(), Integer.MAX_VALUE)));

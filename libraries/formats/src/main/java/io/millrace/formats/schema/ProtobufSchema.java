@@ -4,7 +4,6 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
-import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
@@ -16,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** A Protobuf file. Its canonical text has no comments, and is the same for a file and for its compiled descriptor. */
+/** A Protobuf file. Its canonical text has no comments. Apart from custom options, it is the same for a file and for its descriptor. */
 public final class ProtobufSchema implements ParsedSchema {
 
     private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]++={0,2}");
@@ -47,21 +46,7 @@ public final class ProtobufSchema implements ParsedSchema {
                     "The schema is neither the text of a .proto file nor a file descriptor in Base64.");
         }
         FileDescriptor file = ProtoLinker.link(parsed, imports(parsed, references));
-        ExtensionRegistry extensions = ExtensionRegistry.newInstance();
-        register(file.getExtensions(), file.getMessageTypes(), extensions);
-        file.getDependencies().forEach(other -> register(other.getExtensions(), other.getMessageTypes(), extensions));
-        return ProtoPrinter.print(file.toProto(), extensions, false);
-    }
-
-    private static void register(List<FieldDescriptor> fields, List<Descriptor> types, ExtensionRegistry extensions) {
-        for (FieldDescriptor field : fields) {
-            if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-                extensions.add(field, DynamicMessage.getDefaultInstance(field.getMessageType()));
-            } else {
-                extensions.add(field);
-            }
-        }
-        types.forEach(type -> register(type.getExtensions(), type.getNestedTypes(), extensions));
+        return ProtoPrinter.print(file.toProto(), new CustomOptions(file).extensions(), false);
     }
 
     private static List<FileDescriptor> imports(FileDescriptorProto file, Map<String, ProtobufSchema> references) {
@@ -103,12 +88,26 @@ public final class ProtobufSchema implements ParsedSchema {
 
     /** The message that records have unless they say otherwise: the first one that is not part of another. */
     public Optional<Descriptor> mainMessage() {
+        return outerMessages().stream().findFirst();
+    }
+
+    /** Returns the messages that are not part of another, or all of them if they contain each other. */
+    public List<Descriptor> outerMessages() {
         Set<Descriptor> parts = new HashSet<>();
         file.getMessageTypes().forEach(type -> collectParts(type, type, parts));
-        return file.getMessageTypes().stream()
+        List<Descriptor> outer = file.getMessageTypes().stream()
                 .filter(type -> !parts.contains(type))
-                .findFirst()
-                .or(() -> file.getMessageTypes().stream().findFirst());
+                .toList();
+        return outer.isEmpty() ? file.getMessageTypes() : outer;
+    }
+
+    /** Returns a text that does not depend on how custom options are spelled, or empty if the file has none. */
+    public Optional<String> compiledText() {
+        CustomOptions options = new CustomOptions(file);
+        FileDescriptorProto compiled = (FileDescriptorProto) options.interpreted(file.toProto());
+        return compiled.equals(file.toProto())
+                ? Optional.empty()
+                : Optional.of(ProtoPrinter.print(compiled, options.extensions(), false));
     }
 
     private static void collectParts(Descriptor outermost, Descriptor type, Set<Descriptor> parts) {
