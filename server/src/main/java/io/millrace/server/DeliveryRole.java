@@ -8,7 +8,6 @@ import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.delivery.DeliveryArns;
 import io.millrace.common.delivery.EndpointKeys;
 import io.millrace.common.delivery.SealedUrls;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.function.FunctionSecrets;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.grpc.GrpcErrors;
@@ -82,7 +81,7 @@ final class DeliveryRole implements AutoCloseable {
                                 .map(urls::opened)
                                 .toList(),
                         report -> report(channels, config.advertisedEndpoint(), signed(report)),
-                        () -> image.get().cluster().allows(FeatureLevels.FIREHOSE_LAYOUT),
+                        level -> image.get().cluster().allows(level),
                         () -> image.get().cluster().restore()),
                 this::client,
                 context.environment(),

@@ -2,7 +2,6 @@ package io.millrace.cli.delivery;
 
 import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.ConnectionOptions;
-import io.millrace.cli.format.DecodeOptions;
 import io.millrace.cli.input.DurationConverter;
 import io.millrace.cli.input.Start;
 import io.millrace.cli.option.OutputOption;
@@ -131,7 +130,7 @@ public final class DeliveryCommand {
         private final RemoteOptions remote = new RemoteOptions();
 
         @Mixin
-        private final DecodeOptions decoding = new DecodeOptions();
+        private final DeliveryDecodeOptions decoding = new DeliveryDecodeOptions();
 
         private NewDelivery delivery(StartPosition from, InputStream in) throws IOException {
             if (freshness.toSeconds() < 1) {
@@ -319,7 +318,7 @@ public final class DeliveryCommand {
         private final RemoteOptions remote = new RemoteOptions();
 
         @Mixin
-        private final DecodeOptions decoding = new DecodeOptions();
+        private final DeliveryDecodeOptions decoding = new DeliveryDecodeOptions();
 
         private ObjectDestination of(ObjectDestination present) {
             return new ObjectDestination(

@@ -46,13 +46,14 @@ public final class RegistryOptions {
                 return new RecordDecoding(
                         url.orElse(present.registryUrl()),
                         user.orElse(present.user()),
-                        password.orElse(present.password()));
+                        password.orElse(present.password()),
+                        present.message());
             }
             if (user.isPresent() || password.isPresent()) {
                 throw CommandFailure.usage(
                         "--registry-user and --registry-password-file belong to --registry URL; add that option too");
             }
-            return RecordDecoding.BUILT_IN;
+            return RecordDecoding.BUILT_IN.withMessage(present.message());
         };
     }
 

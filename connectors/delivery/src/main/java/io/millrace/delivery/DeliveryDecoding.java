@@ -1,13 +1,13 @@
 package io.millrace.delivery;
 
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.schema.Column;
-import io.millrace.common.schema.ColumnType;
-import io.millrace.common.schema.Schema;
 import io.millrace.delivery.format.Decoder.NotYetException;
 import io.millrace.delivery.format.SchemaDecoder;
 import io.millrace.delivery.shard.Target;
 import io.millrace.formats.column.SubjectColumns;
+import io.millrace.formats.record.BadRecordException;
 import io.millrace.formats.registry.Registry;
 import io.millrace.formats.registry.RegistryUnavailableException;
 import io.millrace.formats.registry.SchemaLoader;
@@ -16,11 +16,12 @@ import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.SchemaSpec;
 import io.millrace.workers.Stall;
 import io.millrace.workers.WatchedRegistry;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,28 +30,35 @@ import org.slf4j.LoggerFactory;
 /**
  * The registry of one version of a delivery, and the columns that its subject gives it. Nothing polls the subject. Before a worker uses
  * a schema for the first time, it asks for the latest version, and if that has changed, its records wait until the engine has replaced
- * it. A record therefore never meets columns that are older than its own schema. Thread-safe.
+ * it. A record therefore never meets columns that are older than its own schema. In the same way, a record of an earlier version waits
+ * until the delivery has columns for the fields that were removed or renamed since. Thread-safe.
  */
 final class DeliveryDecoding {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryDecoding.class);
 
-    /** Marks the deletes in a table to which Debezium's events are only appended. */
-    private static final Column OPERATION = new Column("op", ColumnType.Plain.TEXT);
+    /** What a worker depends on: the ID of the subject's version, and the columns. */
+    record Revision(int schemaId, List<Column> columns) {
+        static final Revision NONE = new Revision(0, List.of());
 
-    private record Version(SchemaLoader.Loaded schema, SchemaSpec columns) {}
+        static Revision of(SubjectTable table) {
+            return new Revision(table.version().id(), table.columns().columns());
+        }
+    }
 
     private final Delivery delivery;
     private final WatchedRegistry registry;
     private final TimeSource time;
+    private final BooleanSupplier allowsWideFiles;
     private final AtomicBoolean fetching = new AtomicBoolean();
 
-    private volatile @Nullable Version current;
+    private volatile @Nullable SubjectTable current;
 
     /** Why the subject gives no columns. */
     private volatile @Nullable Stall unusable;
 
-    DeliveryDecoding(Delivery delivery, WatchedRegistry registry, TimeSource time) {
+    DeliveryDecoding(Delivery delivery, WatchedRegistry registry, TimeSource time, BooleanSupplier allowsWideFiles) {
+        this.allowsWideFiles = allowsWideFiles;
         this.delivery = delivery;
         this.registry = registry;
         this.time = time;
@@ -69,14 +77,11 @@ final class DeliveryDecoding {
                 && delivery.getSchema().equals(other.getSchema());
     }
 
-    /**
-     * Returns the ID of the schema that defines the columns, or zero if no subject does. Returns empty while that is unknown, and
-     * fetches it in the background.
-     */
-    Optional<Integer> schemaId(Executor background) {
-        Version known = current;
+    /** Returns the present revision. Returns empty while that is unknown, and fetches it in the background. */
+    Optional<Revision> revision(Executor background) {
+        SubjectTable known = current;
         if (known != null || !followsSubject(delivery)) {
-            return Optional.of(known == null ? 0 : known.schema().id());
+            return Optional.of(known == null ? Revision.NONE : Revision.of(known));
         }
         if (fetching.compareAndSet(false, true)) {
             background.execute(() -> {
@@ -102,51 +107,107 @@ final class DeliveryDecoding {
      * @throws NotYetException if the registry is unavailable, or the subject gives no columns
      */
     Target target(Function<Delivery, Target> targets) {
+        SubjectColumns.Times times = SubjectTable.times(delivery.getSpec());
         if (!followsSubject(delivery)) {
-            return decoding(targets.apply(delivery), Optional.empty(), () -> {});
+            return decoding(
+                    targets.apply(delivery),
+                    SchemaDecoder.Reader.fixed(
+                            Optional.empty(), delivery.getSpec().getDecoding().getMessage(), times));
         }
-        Version known = current;
-        Version version = known == null ? refresh() : known;
-        Delivery.Builder withColumns = delivery.toBuilder().setSchema(version.columns());
-        return decoding(targets.apply(withColumns.build()), Optional.of(version.schema()), () -> {
-            if (refresh().schema().id() != version.schema().id()) {
-                throw new NotYetException("the subject has a new version, whose columns the delivery is adopting");
-            }
-        });
+        SubjectTable known = current;
+        SubjectTable table = known == null ? refresh() : known;
+        SchemaSpec.Builder columns =
+                SchemaSpec.newBuilder().setColumns(table.columns().toString());
+        return decoding(
+                targets.apply(delivery.toBuilder()
+                        .setSchema(columns)
+                        .setColumnsFromSubject(true)
+                        .build()),
+                new SchemaDecoder.Reader(
+                        Optional.of(table.version()),
+                        table.message(),
+                        times,
+                        writer -> admit(writer, table),
+                        new PlainJsonWatch(time, () -> requireCurrent(table))));
     }
 
-    private Target decoding(Target target, Optional<SchemaLoader.Loaded> reader, Runnable beforeNewSchema) {
-        SchemaDecoder decoder = new SchemaDecoder(registry, time, reader, beforeNewSchema, isKeyed());
+    /** Does work outside a worker, and repeats it whenever one of its records has changed the columns. */
+    <T> T withTarget(Function<Delivery, Target> targets, Function<Target, T> work) {
+        while (true) {
+            SubjectTable before = current;
+            try {
+                return work.apply(target(targets));
+            } catch (NotYetException e) {
+                if (Objects.equals(before, current)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private Target decoding(Target target, SchemaDecoder.Reader reader) {
+        SchemaDecoder decoder = new SchemaDecoder(registry, time, reader, SubjectTable.isKeyed(delivery.getSpec()));
         return target.decoding(decoder.step(), decoder);
     }
 
-    private boolean isKeyed() {
-        return delivery.getSpec().getHttp().getPostgres().getKeyColumnsCount() > 0;
+    private void requireCurrent(SubjectTable table) {
+        if (!Revision.of(refresh()).equals(Revision.of(table))) {
+            throw new NotYetException("the delivery is adopting the columns of another version of its subject");
+        }
     }
 
-    private synchronized Version refresh() {
+    /** Only the subject's own versions add columns, so that a stray record cannot change a table. */
+    private synchronized void admit(SchemaLoader.Loaded writer, SubjectTable table) throws BadRecordException {
+        Stall before = unusable;
+        requireCurrent(table);
+        Optional<SubjectTable> wider = table.withFieldsOf(writer.schema());
+        boolean isOtherRecord = table.isOtherRecord(writer.schema());
+        if (wider.isEmpty() && !isOtherRecord) {
+            return;
+        }
         String subject = delivery.getSpec().getSchemaName();
-        Version known = current;
+        if (registry.isVersion(subject, writer.id())) {
+            unusable = before; // If the columns cannot be adopted, the stall keeps its age.
+            wider.ifPresent(this::adopt);
+            requireCurrent(table);
+        } else if (isOtherRecord) {
+            throw new BadRecordException(
+                    "its schema " + writer.id() + " is another type of record than that of the subject " + subject
+                            + "; deliver it with its own subject");
+        }
+    }
+
+    private void adopt(SubjectTable table) {
+        if (delivery.getSpec().hasObject() && table.columns().isOversized() && !allowsWideFiles.getAsBoolean()) {
+            throw failed("Parquet files with the " + table.columns().columns().size()
+                    + " columns of the subject need feature level " + FeatureLevels.TYPED_TABLES
+                    + "; finalize the upgrade");
+        }
+        current = table;
+    }
+
+    private synchronized SubjectTable refresh() {
+        String subject = delivery.getSpec().getSchemaName();
+        SubjectTable known = current;
         try {
             Optional<Registry.Entry> latest = registry.latest(subject);
             // A delivery whose subject is deleted keeps its columns for as long as it runs.
             if (known == null
                     || (latest.isPresent()
-                            && latest.get().id() != known.schema().id())) {
+                            && latest.get().id() != known.version().id())) {
                 SchemaLoader.Loaded schema = SchemaLoader.load(
                         registry,
                         latest.orElseThrow(() -> failed("there is no schema " + subject + "; let a producer register"
                                 + " it, or create it with `millrace schema put`")));
-                known = new Version(schema, columns(schema));
-                current = known;
+                known = SubjectTable.of(delivery.getSpec(), schema, registry);
+                adopt(known);
             }
             unusable = null;
             return known;
         } catch (RegistryUnavailableException e) {
             throw new NotYetException(e.getMessage());
         } catch (IllegalArgumentException | InvalidSchemaException e) {
-            throw failed("the subject " + subject + " gives no columns: " + e.getMessage()
-                    + ". Use a delivery with --decode and a column list instead");
+            throw failed("the subject " + subject + " gives no columns: " + e.getMessage());
         }
     }
 
@@ -154,20 +215,6 @@ final class DeliveryDecoding {
         Stall before = unusable;
         unusable = new Stall(Stall.Cause.REGISTRY, before == null ? time.wallMillis() : before.sinceMillis(), reason);
         return new NotYetException(reason);
-    }
-
-    private SchemaSpec columns(SchemaLoader.Loaded schema) {
-        List<Column> fields = SubjectColumns.of(schema.schema());
-        Optional<List<Column>> row = SubjectColumns.rowOfEvent(fields);
-        List<Column> columns = new ArrayList<>(row.orElse(fields));
-        if (row.isPresent()
-                && !isKeyed()
-                && columns.stream().noneMatch(it -> Column.key(it.name()).equals("op"))) {
-            columns.add(OPERATION);
-        }
-        return SchemaSpec.newBuilder()
-                .setColumns(Schema.parse(new Schema(columns).toString()).toString())
-                .build();
     }
 
     /** Returns why records wait for the registry or the subject, or empty if none does. */

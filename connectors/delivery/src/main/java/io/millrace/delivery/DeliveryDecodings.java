@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -24,21 +25,30 @@ final class DeliveryDecodings implements AutoCloseable {
     private final Function<Delivery, Decoding> opened;
     private final Registries registries;
     private final TimeSource time;
+    private final BooleanSupplier allowsWideFiles;
     private final Map<String, DeliveryDecoding> byName = new ConcurrentHashMap<>();
 
-    DeliveryDecodings(DeliveryEngine.Settings settings, Supplier<MillraceClient> client, Environment environment) {
+    DeliveryDecodings(
+            DeliveryEngine.Settings settings,
+            Supplier<MillraceClient> client,
+            Environment environment,
+            BooleanSupplier allowsWideFiles) {
+        this.allowsWideFiles = allowsWideFiles;
         opened = settings.decoding();
         registries = new Registries(
                 settings.hosts(), new ClusterRegistry(() -> client.get().registry()), environment);
         time = environment.time();
     }
 
-    /** See {@link DeliveryDecoding#schemaId}. */
-    Optional<Integer> schemaId(Delivery delivery, Executor background) {
+    /** See {@link DeliveryDecoding#revision}. */
+    Optional<DeliveryDecoding.Revision> revision(Delivery delivery, Executor background) {
         try {
-            return delivery.getSpec().hasDecoding() ? of(delivery).schemaId(background) : Optional.of(0);
+            return delivery.getSpec().hasDecoding()
+                    ? of(delivery).revision(background)
+                    : Optional.of(DeliveryDecoding.Revision.NONE);
         } catch (IllegalArgumentException unknownSealingKey) {
-            return Optional.of(0); // The worker's start fails with the same reason, and reports it.
+            return Optional.of(
+                    DeliveryDecoding.Revision.NONE); // The worker's start fails with the same reason, and reports it.
         }
     }
 
@@ -47,9 +57,16 @@ final class DeliveryDecodings implements AutoCloseable {
         return delivery.getSpec().hasDecoding() ? of(delivery).target(targets) : targets.apply(delivery);
     }
 
+    /** See {@link DeliveryDecoding#withTarget}. */
+    <T> T withTarget(Delivery delivery, Function<Delivery, Target> targets, Function<Target, T> work) {
+        return delivery.getSpec().hasDecoding()
+                ? of(delivery).withTarget(targets, work)
+                : work.apply(targets.apply(delivery));
+    }
+
     private DeliveryDecoding of(Delivery delivery) {
         Supplier<DeliveryDecoding> fresh =
-                () -> new DeliveryDecoding(delivery, registries.open(opened.apply(delivery)), time);
+                () -> new DeliveryDecoding(delivery, registries.open(opened.apply(delivery)), time, allowsWideFiles);
         return delivery.getStatus() == DeliveryStatus.DELIVERY_ACTIVE
                 ? byName.compute(
                         delivery.getName(),

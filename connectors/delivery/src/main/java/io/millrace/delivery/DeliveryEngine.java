@@ -8,6 +8,7 @@ import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.delivery.destination.CatalogSettings;
 import io.millrace.delivery.destination.TableSink;
@@ -52,9 +53,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.apache.hc.client5.http.SystemDefaultDnsResolver;
 import org.slf4j.Logger;
@@ -109,17 +110,17 @@ public final class DeliveryEngine implements AutoCloseable {
      *
      * @param deliveries returns all defined deliveries, as this server currently knows them
      * @param reports sends a delivery's status to the controllers; throws MillraceException if none accepts it
-     * @param storesFailures whether the feature level allows leases to record that a file could not be finished
+     * @param allows whether the cluster has reached a feature level
      * @param restore returns the restore that created the cluster
      */
     public record Cluster(
             Supplier<List<Delivery>> deliveries,
             Consumer<ReportDeliveryRequest> reports,
-            BooleanSupplier storesFailures,
+            IntPredicate allows,
             Supplier<RestoreInfo> restore) {}
 
     /** A worker is replaced when any of these changes. */
-    private record Revision(String id, long version, SchemaSpec schema, int subjectSchemaId) {}
+    private record Revision(String id, long version, SchemaSpec schema, DeliveryDecoding.Revision subject) {}
 
     private final Settings settings;
     private final Cluster cluster;
@@ -170,7 +171,8 @@ public final class DeliveryEngine implements AutoCloseable {
                 EndpointCaller.LONGEST_FUNCTION,
                 CALLERS);
         functions = new FunctionCalls(settings.functions(), functionCaller);
-        decodings = new DeliveryDecodings(settings, client, environment);
+        decodings = new DeliveryDecodings(
+                settings, client, environment, () -> cluster.allows().test(FeatureLevels.TYPED_TABLES));
         writers = WorkerThreads.pool("millrace-delivery-writer-", WRITERS);
         callers = WorkerThreads.pool("millrace-delivery-caller-", CALLERS);
         DeliveryMemory memory = new DeliveryMemory(settings.memory(), writers);
@@ -187,7 +189,7 @@ public final class DeliveryEngine implements AutoCloseable {
                 callers,
                 environment,
                 series,
-                cluster.storesFailures(),
+                () -> cluster.allows().test(FeatureLevels.FIREHOSE_LAYOUT),
                 settings.catalog());
         workers = new WorkerRunner("Delivery", environment.time(), DeliveryEngine::reason);
         StallReports stalls = new StallReports(cluster.reports(), series, environment.time());
@@ -214,15 +216,15 @@ public final class DeliveryEngine implements AutoCloseable {
                 case DELIVERY_CREATING, DELIVERY_UPDATING -> unchecked.add(delivery);
                 case DELIVERY_ACTIVE ->
                     decodings
-                            .schemaId(delivery, callers)
-                            .ifPresent(schemaId -> active.put(
+                            .revision(delivery, callers)
+                            .ifPresent(subject -> active.put(
                                     delivery.getName(),
                                     new WorkerRunner.Definition(
                                             new Revision(
                                                     delivery.getId(),
                                                     delivery.getVersion(),
                                                     delivery.getSchema(),
-                                                    schemaId),
+                                                    subject),
                                             () -> start(delivery))));
                 default -> {
                     // Paused, failed and deleted deliveries have no worker.
@@ -248,10 +250,14 @@ public final class DeliveryEngine implements AutoCloseable {
     }
 
     private Target target(Delivery delivery) {
+        return decodings.target(delivery, this::targetWithoutDecoding);
+    }
+
+    private Target targetWithoutDecoding(Delivery delivery) {
         if (SealedUrls.isSealed(delivery.getSpec())) {
             throw new IllegalArgumentException(SealedUrls.UNKNOWN_KEY);
         }
-        return decodings.target(delivery, it -> DeliveryTargets.of(it, settings.arn(), settings.accessKey()));
+        return DeliveryTargets.of(delivery, settings.arn(), settings.accessKey());
     }
 
     private static String reason(Throwable e) {
@@ -327,8 +333,10 @@ public final class DeliveryEngine implements AutoCloseable {
                             .findFirst()
                             .orElseThrow(() -> new IllegalArgumentException("there is no delivery " + name));
                     String stream = delivery.getSpec().getStreamName();
-                    Target target = target(delivery);
-                    return new ErrorRetry(parts, target, stream).next(stream, after);
+                    return decodings.withTarget(
+                            delivery,
+                            this::targetWithoutDecoding,
+                            target -> new ErrorRetry(parts, target, stream).next(stream, after));
                 },
                 callers);
     }

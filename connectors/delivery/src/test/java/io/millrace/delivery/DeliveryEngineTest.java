@@ -97,7 +97,7 @@ class DeliveryEngineTest {
                         new DeliveryEngine.Cluster(
                                 () -> deliveries,
                                 report -> reports.put(report.getName(), report),
-                                () -> true,
+                                level -> true,
                                 () -> RestoreInfo.NONE),
                         () -> client,
                         environment,
@@ -146,7 +146,7 @@ class DeliveryEngineTest {
                         new DeliveryEngine.Cluster(
                                 () -> deliveries,
                                 report -> reports.put(report.getName(), report),
-                                () -> true,
+                                level -> true,
                                 () -> RestoreInfo.NONE),
                         () -> {
                             throw new MillraceException(ErrorCode.UNAVAILABLE, "no server answers");

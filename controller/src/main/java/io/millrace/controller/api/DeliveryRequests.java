@@ -76,6 +76,9 @@ final class DeliveryRequests {
         }
         DeliverySpec given = storable(request.getSpec(), cluster)
                 .setFirehoseLayout(cluster.allows(FeatureLevels.FIREHOSE_LAYOUT))
+                .setTypedTables(cluster.allows(FeatureLevels.TYPED_TABLES)
+                        && (request.getSpec().hasDecoding()
+                                || request.getSpec().getHttp().hasIceberg()))
                 .build();
         DeliverySpec spec = keys.sealed(id, checked(request.getName(), given, cluster), Optional.empty());
         checkQueries(spec, DeliverySpec.getDefaultInstance());
@@ -146,6 +149,7 @@ final class DeliveryRequests {
                 request.getName(),
                 storable(EndpointUrls.restored(request.getSpec(), before), cluster)
                         .setFirehoseLayout(before.getFirehoseLayout())
+                        .setTypedTables(before.getTypedTables())
                         .build(),
                 cluster);
         checkQueries(spec, before);

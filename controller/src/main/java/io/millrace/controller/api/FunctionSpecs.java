@@ -163,6 +163,11 @@ final class FunctionSpecs {
         }
         checkFilters(spec.getFiltersList(), STREAM_FIELDS, "data", image);
         if (spec.hasDecoding()) {
+            if (!spec.getDecoding().getMessage().isEmpty()) {
+                throw new MillraceException(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "Only a delivery can name a Protobuf message; leave decoding.message empty.");
+            }
             Decodings.check(spec.getDecoding(), image.cluster());
         }
         checkDestination(spec, image);

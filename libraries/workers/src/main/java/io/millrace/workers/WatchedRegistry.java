@@ -47,13 +47,18 @@ public final class WatchedRegistry implements Registry {
         return watched(() -> registry.latest(subject));
     }
 
-    private Optional<Entry> watched(Supplier<Optional<Entry>> request) {
+    @Override
+    public boolean isVersion(String subject, int id) {
+        return watched(() -> registry.isVersion(subject, id));
+    }
+
+    private <T> T watched(Supplier<T> request) {
         try {
-            Optional<Entry> entry = request.get();
+            T response = request.get();
             synchronized (this) {
                 stall = null;
             }
-            return entry;
+            return response;
         } catch (RegistryUnavailableException e) {
             failed(String.valueOf(e.getMessage()));
             throw e;

@@ -1,8 +1,8 @@
 package io.millrace.flink.table;
 
+import io.millrace.common.schema.ColumnType;
 import io.millrace.common.schema.RecordMetadata;
 import io.millrace.flink.Failures;
-import io.millrace.flink.json.Envelopes;
 import io.millrace.flink.json.JsonRowReader;
 import io.millrace.flink.json.JsonRowWriter;
 import io.millrace.flink.json.JsonTimes;
@@ -10,6 +10,7 @@ import io.millrace.flink.json.RowChange;
 import io.millrace.flink.json.RowChange.Kind;
 import io.millrace.flink.source.RecordDecoder;
 import io.millrace.flink.source.StreamRecord;
+import io.millrace.formats.value.RecordKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -23,6 +24,7 @@ import org.apache.flink.table.data.GenericRowData;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.data.utils.ProjectedRowData;
+import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.types.RowKind;
 import org.jspecify.annotations.Nullable;
@@ -67,8 +69,9 @@ final class ChangeDecoder implements RecordDecoder<RowData> {
 
     @Override
     public void decode(StreamRecord record, List<RowData> rows) throws IOException {
-        for (RowChange change :
-                record.data().length == 0 ? List.of(RowChange.TOMBSTONE) : converters.rows.read(record.data())) {
+        for (RowChange change : DecodedRecord.isEmpty(record)
+                ? List.of(RowChange.TOMBSTONE)
+                : DecodedRecord.changes(record, converters.rows)) {
             if (payload.format() == Format.DEBEZIUM && change.kind() == Kind.TOMBSTONE) {
                 continue; // It follows the event that has deleted the row.
             }
@@ -89,9 +92,9 @@ final class ChangeDecoder implements RecordDecoder<RowData> {
         }
     }
 
-    private Optional<String> recordKey(StreamRecord record) throws IOException {
+    private Optional<String> recordKey(StreamRecord record) {
         byte[] key = record.key();
-        Optional<String> object = key == null ? Optional.empty() : Envelopes.objectKey(key);
+        Optional<String> object = key == null ? Optional.empty() : RecordKeys.identity(key);
         return object.isPresent() || key == null || payload.format() == Format.DEBEZIUM
                 ? object
                 : Optional.of(new String(key, StandardCharsets.ISO_8859_1));
@@ -121,12 +124,12 @@ final class ChangeDecoder implements RecordDecoder<RowData> {
         if (key == null) {
             throw new IOException("it deletes a row but has no key");
         }
+        boolean isInteger = payload.keyType().getTypeAt(0).is(LogicalTypeFamily.INTEGER_NUMERIC);
         String column = payload.keyType().getFieldNames().get(0);
         try {
             RowData values = converters
                     .keys
-                    .read(Envelopes.keyAsPayload(key, column))
-                    .get(0)
+                    .read(RecordKeys.members(key, column, isInteger ? ColumnType.Plain.INTEGER : ColumnType.Plain.TEXT))
                     .after();
             return text(Objects.requireNonNull(values));
         } catch (IOException e) {

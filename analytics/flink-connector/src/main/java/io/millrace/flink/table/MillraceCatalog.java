@@ -116,8 +116,11 @@ public final class MillraceCatalog extends GenericInMemoryCatalog {
             Map<String, String> options = new HashMap<>(connection);
             options.put(MillraceOptions.SUBJECT.key(), subject);
             options.put(MillraceOptions.SCHEMA_ID.key(), Integer.toString(entry.id()));
-            return StreamTables.of(
-                    stream, columns(SchemaLoader.load(registry, entry).schema()), options);
+            ParsedSchema schema = SchemaLoader.load(registry, entry).schema();
+            Optional<String> message =
+                    SubjectColumns.messages(registry, subject, schema).stream().findFirst();
+            message.ifPresent(name -> options.put(MillraceOptions.MESSAGE.key(), name));
+            return StreamTables.of(stream, columns(schema, message.orElse("")), options);
         });
     }
 
@@ -134,9 +137,9 @@ public final class MillraceCatalog extends GenericInMemoryCatalog {
     }
 
     /** Without columns, the table has the JSON of each record as a string. */
-    private static Optional<List<Column>> columns(ParsedSchema schema) {
+    private static Optional<List<Column>> columns(ParsedSchema schema, String message) {
         try {
-            List<Column> fields = SubjectColumns.of(schema);
+            List<Column> fields = SubjectColumns.of(schema, schema, message, SubjectColumns.Times.TYPED);
             return SubjectColumns.rowOfEvent(fields).or(() -> Optional.of(fields));
         } catch (IllegalArgumentException noTable) {
             return Optional.empty();

@@ -70,7 +70,8 @@ final class RowDecoder implements RecordDecoder<RowData> {
             return;
         }
         if (json != null) {
-            for (RowChange change : record.isTombstone() ? List.of(RowChange.TOMBSTONE) : json.read(record.data())) {
+            for (RowChange change :
+                    record.isTombstone() ? List.of(RowChange.TOMBSTONE) : DecodedRecord.changes(record, json)) {
                 rows.add(appended(change));
             }
         } else {
@@ -82,6 +83,11 @@ final class RowDecoder implements RecordDecoder<RowData> {
         for (int i = 0; i < rows.size(); i++) {
             Metadata.fill((GenericRowData) rows.get(i), payload.columns().getFieldCount(), metadata, record);
         }
+    }
+
+    /** Returns whether the format reads the text of a decoded record, and not its typed value. */
+    boolean needsJson() {
+        return payload.format() != Format.JSON;
     }
 
     private RowData appended(RowChange change) throws IOException {

@@ -3,6 +3,7 @@ package io.millrace.flink.table;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.client.Header;
 import io.millrace.client.MillraceClient;
+import io.millrace.flink.MillraceOptions;
 import io.millrace.flink.source.RecordDecoder;
 import io.millrace.flink.source.StreamRecord;
 import io.millrace.formats.record.BadRecordException;
@@ -10,7 +11,6 @@ import io.millrace.formats.record.PlainJson;
 import io.millrace.formats.registry.Registry;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.flink.api.common.serialization.DeserializationSchema;
@@ -18,7 +18,7 @@ import org.apache.flink.api.common.typeinfo.TypeInformation;
 import org.apache.flink.table.data.RowData;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the records of a table with a subject to JSON, and passes them to the decoder of the table's format. */
+/** Decodes the records of a table with a subject, and passes them to the decoder of the table's format. */
 final class SubjectDecoder implements RecordDecoder<RowData> {
 
     private static final long serialVersionUID = 1L;
@@ -50,7 +50,13 @@ final class SubjectDecoder implements RecordDecoder<RowData> {
             opened = new Opened(
                     client,
                     new io.millrace.formats.record.RecordDecoder(
-                            registry, time, subject.load(registry).schema(), () -> {}),
+                            registry,
+                            time,
+                            subject.load(registry).schema(),
+                            subject.options()
+                                    .getOptional(MillraceOptions.MESSAGE)
+                                    .orElse(""),
+                            writer -> {}),
                     new io.millrace.formats.record.RecordDecoder(registry, time));
         } catch (RuntimeException e) {
             client.close();
@@ -65,13 +71,20 @@ final class SubjectDecoder implements RecordDecoder<RowData> {
                 .map(header -> new Header(header.getKey(), header.getValue()))
                 .toList();
         try {
-            byte[] data =
-                    record.isTombstone() ? record.data() : decoders.values().json(record.data(), headers);
+            boolean needsJson = format instanceof RowDecoder decoder && decoder.needsJson();
+            JsonNode value = record.isTombstone() || needsJson
+                    ? null
+                    : decoders.values().value(record.data(), headers).orElse(null);
+            byte[] data = record.isTombstone() || value != null
+                    ? record.data()
+                    : decoders.values().json(record.data(), headers);
             byte[] key = decodesKeys ? record.key() : null;
             Optional<JsonNode> decodedKey =
                     key == null ? Optional.empty() : decoders.keys().key(key, headers);
             format.decode(
-                    new AsJson(record, data, decodedKey.isPresent() ? PlainJson.bytes(decodedKey.get()) : null), rows);
+                    new DecodedRecord(
+                            record, data, value, decodedKey.isPresent() ? PlainJson.bytes(decodedKey.get()) : null),
+                    rows);
         } catch (BadRecordException e) {
             throw new IOException(e.getMessage());
         }
@@ -87,54 +100,5 @@ final class SubjectDecoder implements RecordDecoder<RowData> {
     @Override
     public TypeInformation<RowData> getProducedType() {
         return format.getProducedType();
-    }
-
-    @SuppressWarnings("ArrayRecordComponent") // Records are never compared.
-    private record AsJson(StreamRecord record, byte[] data, byte @Nullable [] decodedKey) implements StreamRecord {
-
-        @Override
-        public byte @Nullable [] key() {
-            return decodedKey == null ? record.key() : decodedKey;
-        }
-
-        @Override
-        public String partitionKey() {
-            return record.partitionKey();
-        }
-
-        @Override
-        public String shardId() {
-            return record.shardId();
-        }
-
-        @Override
-        public String sequenceNumber() {
-            return record.sequenceNumber();
-        }
-
-        @Override
-        public long arrivalMillis() {
-            return record.arrivalMillis();
-        }
-
-        @Override
-        public boolean isTombstone() {
-            return record.isTombstone();
-        }
-
-        @Override
-        public Map<String, byte @Nullable []> headers() {
-            return record.headers();
-        }
-
-        @Override
-        public long timestampMillis() {
-            return record.timestampMillis();
-        }
-
-        @Override
-        public long offset() {
-            return record.offset();
-        }
     }
 }

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.common.schema.ColumnType;
 import io.millrace.common.schema.EpochUnit;
 import io.millrace.flink.json.RowChange.Kind;
+import io.millrace.formats.value.RecordKeys;
 import java.io.IOException;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -109,10 +111,13 @@ class EnvelopesTest {
 
     @Test
     void keysAreComparedWithoutTheirEnvelopes() throws IOException {
-        assertThat(Envelopes.objectKey(bytes("{'schema':{'type':'struct'},'payload':{'id': 1}}")))
+        assertThat(RecordKeys.identity(bytes("{'schema':{'type':'struct'},'payload':{'id': 1}}")))
                 .contains("{\"id\":1}");
-        assertThat(Envelopes.objectKey(bytes("7"))).isEmpty();
-        assertThat(Envelopes.keyAsPayload(bytes("7 up"), "id")).isEqualTo(bytes("{'id':'7 up'}"));
+        assertThat(RecordKeys.identity(bytes("7"))).isEmpty();
+        assertThat(RecordKeys.members(bytes("7 up"), "id", ColumnType.Plain.TEXT)
+                        .path("id")
+                        .asText())
+                .isEqualTo("7 up");
     }
 
     @Test
@@ -129,5 +134,13 @@ class EnvelopesTest {
         assertThat(row("t ARRAY<TIMESTAMP(3)>", "{'t':['2026-01-01 12:00','2026-07-01 12:00 UTC',0]}", berlin))
                 .isEqualTo(
                         "{'t':['2026-01-01T12:00:00+01:00','2026-07-01T14:00:00+02:00','1970-01-01T01:00:00+01:00']}");
+    }
+
+    @Test
+    void aTimeBeyondADayDoesNotWrapAround() throws IOException {
+        String json = "{'schema':{" + struct("{'field':'v','name':'io.debezium.time.MicroTime'}")
+                + "},'payload':{'v':108000000000}}";
+        assertThat(row("v STRING", json)).isEqualTo("{'v':'30:00:00'}");
+        assertThatThrownBy(() -> row("v TIME(3)", json)).hasMessageContaining("is not a time of day");
     }
 }

@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.common.schema.Schema;
-import io.millrace.delivery.format.UnprocessableException;
-import io.millrace.delivery.parquet.RowValues;
+import io.millrace.formats.value.Conversions;
+import io.millrace.formats.value.JsonTrees;
+import io.millrace.formats.value.MisfitException;
+import io.millrace.formats.value.RowConversion;
+import io.millrace.formats.value.ValueBudget;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
@@ -92,19 +94,22 @@ class JsonRowReaderTest {
                 "map<integer,text>|MAP<BIGINT,STRING>"
             })
     void acceptsAndConvertsWhatDeliveriesDo(String schemaType, String flinkType) throws Exception {
-        RowValues delivery = new RowValues(Schema.parse("v " + schemaType));
+        RowConversion delivery =
+                Conversions.FINITE.row(Schema.parse("v " + schemaType).columns());
         RowType type = row(flinkType);
         for (String value : VALUES) {
             byte[] payload = ("{\"other\":{\"v\":[1]},\"V\":" + value + "}").getBytes(UTF_8);
-            List<JsonNode> expected;
+            List<Object> expected;
             try {
-                expected = delivery.of(payload);
-            } catch (UnprocessableException rejected) {
+                expected = delivery.convert(JsonTrees.single(payload), new ValueBudget());
+            } catch (MisfitException rejected) {
                 assertThatThrownBy(() -> read(type, payload), value).isInstanceOf(IOException.class);
                 continue;
             }
-            assertThat(delivery.of(new JsonRowWriter(type, ZoneOffset.UTC)
-                            .write(read(type, payload).get(0))))
+            assertThat(delivery.convert(
+                            JsonTrees.single(new JsonRowWriter(type, ZoneOffset.UTC)
+                                    .write(read(type, payload).get(0))),
+                            new ValueBudget()))
                     .as(value)
                     .isEqualTo(expected);
         }
@@ -131,7 +136,7 @@ class JsonRowReaderTest {
                         "{\"w\":1}",
                         "members such as 'w'",
                         "[1]",
-                        "a list is not a JSON object",
+                        "not a JSON object",
                         "{\"v\":[",
                         "not JSON",
                         "{\"x\":" + "[".repeat(9999),

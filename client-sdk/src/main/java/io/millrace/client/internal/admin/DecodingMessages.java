@@ -12,6 +12,7 @@ final class DecodingMessages {
     static Decoding message(RecordDecoding decoding) {
         return Decoding.newBuilder()
                 .setRegistryUrl(decoding.registryUrl())
+                .setMessage(decoding.message())
                 .setUser(decoding.user())
                 .setPassword(decoding.password())
                 .build();
@@ -19,7 +20,8 @@ final class DecodingMessages {
 
     static Optional<RecordDecoding> of(boolean isSet, Decoding message) {
         return isSet
-                ? Optional.of(new RecordDecoding(message.getRegistryUrl(), message.getUser(), message.getPassword()))
+                ? Optional.of(new RecordDecoding(
+                        message.getRegistryUrl(), message.getUser(), message.getPassword(), message.getMessage()))
                 : Optional.empty();
     }
 }

@@ -60,7 +60,7 @@ public final class Routes {
             throw new IllegalArgumentException("schema " + name + " no longer exists; create it again with `millrace"
                     + " schema put " + name + " FILE`");
         }
-        return Schema.parse(delivery.getSchema().getColumns());
+        return Schema.parseOfAnySize(delivery.getSchema().getColumns());
     }
 
     /** Returns a backup, which holds the original records even if the delivery converts them to Parquet. */

@@ -2,6 +2,8 @@ package io.millrace.delivery.format;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.client.ConsumerRecord;
+import io.millrace.formats.record.BadRecordException;
+import io.millrace.formats.record.PlainJson;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out the step that converts records with a schema to JSON. Thread-safe. */
@@ -26,6 +28,11 @@ public interface Decoder {
      * @throws NotYetException if the record must be offered again
      */
     Decoded decode(ConsumerRecord record, RecordStep step) throws UnprocessableException;
+
+    /** Returns the JSON of a value that further steps process before it becomes a row. */
+    default byte[] jsonForColumns(JsonNode value) throws BadRecordException {
+        return PlainJson.bytes(value);
+    }
 
     /** Indicates that the registry is unavailable, or that the delivery needs other columns first. The record is not at fault. */
     final class NotYetException extends RuntimeException {

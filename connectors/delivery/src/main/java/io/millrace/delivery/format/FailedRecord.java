@@ -112,7 +112,11 @@ public record FailedRecord(ConsumerRecord record, int number, Stage stage) {
                 RecordStep.late(steps).isEmpty()
                         ? finished(format, arn)
                         : new RecordContents(List.of(WaitingRecords.piece(record, number, record.data())), false);
-            case FINISHED -> finished(format, arn);
+            // A database's error output has decoded records as they were stored, so that they keep their types.
+            case FINISHED ->
+                RecordStep.decodes(steps) && format instanceof PayloadFormat.OfTrees && number == 0
+                        ? RecordContents.of(record, steps.subList(0, 1), format, arn, decoder)
+                        : finished(format, arn);
         };
     }
 

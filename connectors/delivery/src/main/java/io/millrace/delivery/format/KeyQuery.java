@@ -1,5 +1,6 @@
 package io.millrace.delivery.format;
 
+import io.millrace.formats.value.JsonEncoding;
 import io.millrace.query.Query;
 import io.millrace.query.QueryException;
 import java.util.Map;

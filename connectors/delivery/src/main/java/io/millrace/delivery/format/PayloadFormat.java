@@ -29,7 +29,12 @@ public interface PayloadFormat {
     /** A format that can take a decoded record without its JSON text. */
     interface OfTrees extends PayloadFormat {
 
-        /** Returns what the record's only value adds to an object. The value may be modified. */
-        List<byte[]> pieces(JsonNode value, ConsumerRecord record) throws UnprocessableException;
+        /**
+         * Returns what the record's only value adds to an object. The value may be modified.
+         *
+         * @param record the record with its decoded key
+         * @param stored the record as the stream has it, for the error output
+         */
+        List<byte[]> pieces(JsonNode value, ConsumerRecord record, ConsumerRecord stored) throws UnprocessableException;
     }
 }

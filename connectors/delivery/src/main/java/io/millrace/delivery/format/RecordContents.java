@@ -31,7 +31,7 @@ public record RecordContents(List<byte[]> pieces, boolean isDeadLetter) {
         try {
             return new RecordContents(
                     RecordStep.decodes(steps)
-                            ? pieces(decoder.decode(record, steps.get(0)), steps.subList(1, steps.size()), format)
+                            ? decodedPieces(record, steps, format, decoder)
                             : pieces(record.data(), record, steps, format),
                     false);
         } catch (UnprocessableException problem) {
@@ -43,17 +43,24 @@ public record RecordContents(List<byte[]> pieces, boolean isDeadLetter) {
         }
     }
 
-    private static List<byte[]> pieces(Decoder.Decoded decoded, List<RecordStep> steps, PayloadFormat format)
+    private static List<byte[]> decodedPieces(
+            ConsumerRecord stored, List<RecordStep> all, PayloadFormat format, Decoder decoder)
             throws UnprocessableException {
+        Decoder.Decoded decoded = decoder.decode(stored, all.get(0));
+        List<RecordStep> steps = all.subList(1, all.size());
         JsonNode value = decoded.value();
         if (value == null) {
             return pieces(decoded.record().data(), decoded.record(), steps, format);
         }
         if (steps.isEmpty() && format instanceof PayloadFormat.OfTrees trees) {
-            return trees.pieces(value, decoded.record());
+            return trees.pieces(value, decoded.record(), stored);
         }
         try {
-            return pieces(PlainJson.bytes(value), decoded.record(), steps, format);
+            return pieces(
+                    format instanceof PayloadFormat.OfTrees ? decoder.jsonForColumns(value) : PlainJson.bytes(value),
+                    decoded.record(),
+                    steps,
+                    format);
         } catch (BadRecordException e) {
             throw SchemaDecoder.undecodable(e);
         }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.RecordDetails;
 import io.millrace.common.env.TimeSource;
+import io.millrace.formats.column.SubjectColumns;
 import io.millrace.formats.record.BadRecordException;
 import io.millrace.formats.record.PlainJson;
 import io.millrace.formats.record.RecordDecoder;
@@ -14,12 +15,14 @@ import io.millrace.formats.schema.ParsedSchema;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /** Decodes the records of one worker with the schemas of a registry. */
 public final class SchemaDecoder implements Decoder {
 
     private final Registry registry;
     private final TimeSource time;
+    private final Reader reader;
     private final boolean decodesKeys;
     private final RecordStep ownStep;
     private final RecordDecoder own;
@@ -31,23 +34,39 @@ public final class SchemaDecoder implements Decoder {
     private final Map<String, RecordDecoder> earlier = new ConcurrentHashMap<>();
 
     /**
-     * Creates a decoder.
+     * How a delivery reads its records.
      *
-     * @param reader the version that defines the delivery's columns, if a subject does
-     * @param beforeNewSchema throws {@link NotYetException} if the subject has a later version
+     * @param version the version that defines the delivery's columns, if a subject does
+     * @param message the only Protobuf message that records may have, or an empty string for any
+     * @param beforeNewSchema throws {@link NotYetException} if the delivery needs other columns first
+     * @param beforePlainJson the same for each record without a schema
      */
-    public SchemaDecoder(
-            Registry registry,
-            TimeSource time,
-            Optional<SchemaLoader.Loaded> reader,
-            Runnable beforeNewSchema,
-            boolean decodesKeys) {
+    public record Reader(
+            Optional<SchemaLoader.Loaded> version,
+            String message,
+            SubjectColumns.Times times,
+            RecordDecoder.SchemaCheck beforeNewSchema,
+            Consumer<ConsumerRecord> beforePlainJson) {
+
+        /** Returns a reader whose columns do not change. */
+        public static Reader fixed(Optional<SchemaLoader.Loaded> version, String message, SubjectColumns.Times times) {
+            return new Reader(version, message, times, writer -> {}, record -> {});
+        }
+    }
+
+    public SchemaDecoder(Registry registry, TimeSource time, Reader reader, boolean decodesKeys) {
+        this.reader = reader;
         this.registry = registry;
         this.time = time;
         this.decodesKeys = decodesKeys;
-        ownStep = RecordStep.decode(reader.map(it -> Integer.toString(it.id())).orElse(""));
+        ownStep = RecordStep.decode(
+                reader.version().map(it -> Integer.toString(it.id())).orElse(""));
         own = new RecordDecoder(
-                registry, time, reader.map(SchemaLoader.Loaded::schema).orElse(null), beforeNewSchema);
+                registry,
+                time,
+                reader.version().map(SchemaLoader.Loaded::schema).orElse(null),
+                reader.message(),
+                reader.beforeNewSchema());
         plain = new RecordDecoder(registry, time);
     }
 
@@ -66,6 +85,7 @@ public final class SchemaDecoder implements Decoder {
                     decoder(step).value(record.data(), record.headers()).orElse(null);
             if (value == null) {
                 var unused = RecordDecoder.requireJsonObject(record.data());
+                reader.beforePlainJson().accept(record);
             }
             return new Decoded(withPlainDetails(record), value);
         } catch (BadRecordException e) {
@@ -73,6 +93,11 @@ public final class SchemaDecoder implements Decoder {
         } catch (RegistryUnavailableException e) {
             throw new NotYetException(e.getMessage());
         }
+    }
+
+    @Override
+    public byte[] jsonForColumns(JsonNode value) throws BadRecordException {
+        return reader.times() == SubjectColumns.Times.TYPED ? PlainJson.bytesWithUnits(value) : PlainJson.bytes(value);
     }
 
     static UnprocessableException undecodable(BadRecordException e) {
@@ -87,10 +112,10 @@ public final class SchemaDecoder implements Decoder {
     }
 
     private RecordDecoder forVersion(String id) {
-        ParsedSchema reader = registry.byId(Integer.parseInt(id))
+        ParsedSchema version = registry.byId(Integer.parseInt(id))
                 .map(entry -> SchemaLoader.load(registry, entry).schema())
                 .orElse(null);
-        return new RecordDecoder(registry, time, reader, () -> {});
+        return new RecordDecoder(registry, time, version, reader.message(), writer -> {});
     }
 
     /** A later step may put the JSON into the error output, and a retry must not take it for binary data. */
@@ -104,7 +129,7 @@ public final class SchemaDecoder implements Decoder {
                 decodesKeys && key != null ? plain.key(key, details.headers()) : Optional.empty();
         return RecordOrigin.with(
                 record,
-                decodedKey.isPresent() ? PlainJson.bytes(decodedKey.get()) : key,
+                decodedKey.isPresent() ? jsonForColumns(decodedKey.get()) : key,
                 header -> !header.name().equals(RecordDecoder.VALUE_HEADER)
                         && !(decodedKey.isPresent() && header.name().equals(RecordDecoder.KEY_HEADER)));
     }

@@ -1,6 +1,7 @@
 package io.millrace.delivery.format;
 
 import io.millrace.common.error.QuotedText;
+import io.millrace.formats.value.MisfitException;
 import java.nio.charset.StandardCharsets;
 
 /** A record is not what its delivery needs. */
@@ -50,5 +51,11 @@ public final class UnprocessableException extends Exception {
     /** For programs. */
     public String code() {
         return code;
+    }
+
+    /** Returns the failure of a record that is not JSON, or cannot become a row. */
+    public static UnprocessableException of(MisfitException e) {
+        String problem = String.valueOf(e.getMessage());
+        return e.isMalformed() ? new UnprocessableException(problem) : misfit(problem);
     }
 }

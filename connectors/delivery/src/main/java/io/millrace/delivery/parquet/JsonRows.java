@@ -5,15 +5,15 @@ import io.millrace.client.ConsumerRecord;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.format.UnprocessableException;
-import io.millrace.delivery.row.Change;
-import io.millrace.delivery.row.Envelopes;
-import io.millrace.delivery.row.JsonTrees;
+import io.millrace.delivery.row.ChangeRule;
 import io.millrace.delivery.row.RowMapper;
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.ByteBuffer;
+import io.millrace.formats.value.Change;
+import io.millrace.formats.value.Conversions;
+import io.millrace.formats.value.Envelopes;
+import io.millrace.formats.value.JsonTrees;
+import io.millrace.formats.value.MisfitException;
+import io.millrace.formats.value.RowConversion;
+import io.millrace.formats.value.ValueBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,14 +27,20 @@ public final class JsonRows implements PayloadFormat.OfTrees {
     /** Of one payload. An empty object takes a byte for each column, so rows can be hundreds of times as large as their JSON. */
     static final int MAX_ROW_BYTES = 32 << 20;
 
-    /** What the JVM needs to keep a row, apart from its bytes. */
-    private static final int ROW_OVERHEAD = 24;
-
     private final ObjectCell columns;
     private final Envelopes envelopes;
     private final RowMapper mapper;
 
+    private final RowConversion conversion;
+    private final ChangeRule rule;
+
     public JsonRows(Schema schema) {
+        this(schema, ChangeRule.NONE);
+    }
+
+    JsonRows(Schema schema, ChangeRule rule) {
+        this.rule = rule;
+        conversion = Conversions.FINITE.row(schema.columns());
         columns = new ObjectCell(schema.columns());
         envelopes = new Envelopes(schema);
         mapper = new RowMapper(schema);
@@ -50,82 +56,36 @@ public final class JsonRows implements PayloadFormat.OfTrees {
     public List<byte[]> pieces(byte[] payload, ConsumerRecord record, int number) throws UnprocessableException {
         List<byte[]> rows = new ArrayList<>(1);
         RowBuffer buffer = new RowBuffer();
-        if (Envelopes.isTombstone(payload, record)) {
-            add(Envelopes.TOMBSTONE, record, buffer, rows);
-        } else {
-            JsonTrees.each(payload, value -> add(envelopes.open(value), record, buffer, rows));
+        try {
+            if (RowMapper.isTombstone(payload, record)) {
+                add(Envelopes.TOMBSTONE, record, buffer, rows);
+            } else {
+                JsonTrees.each(payload, value -> add(envelopes.open(value), record, buffer, rows));
+            }
+        } catch (MisfitException e) {
+            throw UnprocessableException.of(e);
         }
         return rows;
     }
 
     @Override
-    public List<byte[]> pieces(JsonNode value, ConsumerRecord record) throws UnprocessableException {
+    public List<byte[]> pieces(JsonNode value, ConsumerRecord record, ConsumerRecord stored)
+            throws UnprocessableException {
         List<byte[]> rows = new ArrayList<>(1);
-        add(envelopes.open(value), record, new RowBuffer(), rows);
+        try {
+            add(envelopes.open(value), record, new RowBuffer(), rows);
+        } catch (MisfitException e) {
+            throw UnprocessableException.of(e);
+        }
         return rows;
     }
 
-    private void add(Change change, ConsumerRecord record, RowBuffer buffer, List<byte[]> rows)
-            throws UnprocessableException {
-        Optional<JsonNode[]> values = mapper.appended(change, record);
+    private void add(Change change, ConsumerRecord record, RowBuffer buffer, List<byte[]> rows) throws MisfitException {
+        Optional<JsonNode[]> values = mapper.appended(rule.apply(change, record), record);
         if (values.isEmpty()) {
             return;
         }
-        try {
-            DataOutputStream row = new DataOutputStream(buffer);
-            row.writeInt(0);
-            columns.takeMembers(values.get(), row);
-            byte[] whole = buffer.finishRow();
-            ByteBuffer.wrap(whole).putInt(whole.length - Integer.BYTES);
-            rows.add(whole);
-        } catch (IOException tooLarge) {
-            throw UnprocessableException.misfit(tooLarge.getMessage() + "; send smaller records");
-        } catch (MisfitException e) {
-            throw UnprocessableException.misfit(e.problem());
-        }
-    }
-
-    private static final class TooLargeException extends IOException {
-
-        private static final long serialVersionUID = 1L;
-
-        TooLargeException(String reason) {
-            super(reason);
-        }
-    }
-
-    /** Holds one row at a time, and counts all rows of a payload. */
-    private static final class RowBuffer extends OutputStream {
-
-        private static final int DEFAULT_CAPACITY = 256;
-
-        private final ByteArrayOutputStream row = new ByteArrayOutputStream(DEFAULT_CAPACITY);
-        private long total;
-
-        @Override
-        public void write(int b) throws IOException {
-            count(1);
-            row.write(b);
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int length) throws IOException {
-            count(length);
-            row.write(bytes, offset, length);
-        }
-
-        byte[] finishRow() throws IOException {
-            count(ROW_OVERHEAD);
-            byte[] bytes = row.toByteArray();
-            row.reset();
-            return bytes;
-        }
-
-        private void count(int bytes) throws TooLargeException {
-            total += bytes;
-            if (total > MAX_ROW_BYTES) {
-                throw new TooLargeException("the rows of the payload take more than " + (MAX_ROW_BYTES >> 20) + " MiB");
-            }
-        }
+        columns.take(conversion.convert(values.get(), new ValueBudget()), buffer);
+        rows.add(buffer.finishRow());
     }
 }

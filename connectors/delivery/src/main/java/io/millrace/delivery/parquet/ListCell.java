@@ -1,11 +1,8 @@
 package io.millrace.delivery.parquet;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import java.io.DataOutputStream;
-import java.io.IOException;
+import io.millrace.formats.value.MisfitException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.apache.parquet.io.api.RecordConsumer;
 import org.apache.parquet.schema.Type;
 import org.apache.parquet.schema.Types;
@@ -21,35 +18,11 @@ record ListCell(Cell element) implements Cell {
     private static final String ELEMENT = "element";
 
     @Override
-    public void take(JsonNode value, DataOutputStream row) throws MisfitException, IOException {
-        requireList(value);
-        row.writeInt(value.size());
-        for (int i = 0; i < value.size(); i++) {
-            try {
-                Cell.takeOptional(element, value.get(i), row);
-            } catch (MisfitException e) {
-                throw e.within("[" + i + "]");
-            }
-        }
-    }
-
-    @Override
-    public JsonNode convert(JsonNode value, ValueBudget budget) throws MisfitException {
-        requireList(value);
-        ArrayNode list = JsonNodeFactory.instance.arrayNode(value.size());
-        for (int i = 0; i < value.size(); i++) {
-            try {
-                list.add(Cell.convertOptional(element, value.get(i), budget));
-            } catch (MisfitException e) {
-                throw e.within("[" + i + "]");
-            }
-        }
-        return list;
-    }
-
-    private static void requireList(JsonNode value) throws MisfitException {
-        if (!value.isArray()) {
-            throw new MisfitException(value, "is no list");
+    public void take(Object value, RowBuffer row) throws MisfitException {
+        List<?> list = (List<?>) value;
+        row.room(Integer.BYTES).putInt(list.size());
+        for (Object each : list) {
+            Cell.takeOptional(element, each, row);
         }
     }
 

@@ -1,18 +1,8 @@
 package io.millrace.delivery.parquet;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
-import io.millrace.common.error.QuotedText;
-import io.millrace.delivery.row.JsonTrees;
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
+import io.millrace.formats.value.MisfitException;
 import java.nio.ByteBuffer;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import org.apache.parquet.io.api.RecordConsumer;
 import org.apache.parquet.schema.PrimitiveType;
 import org.apache.parquet.schema.Type;
@@ -29,53 +19,14 @@ record MapCell(Cell keys, Cell values) implements Cell {
     private static final String ENTRY = "key_value";
     private static final String KEY = "key";
     private static final String VALUE = "value";
-    private static final String REPEATED_KEY = "is the same key as an earlier one";
-    private static final int MAX_QUOTED_KEY = 60;
 
     @Override
-    public void take(JsonNode value, DataOutputStream row) throws MisfitException, IOException {
-        requireObject(value);
-        row.writeInt(value.size());
-        Set<ByteBuffer> seen = new HashSet<>();
-        for (Map.Entry<String, JsonNode> member : value.properties()) {
-            try {
-                JsonNode name = TextNode.valueOf(member.getKey());
-                ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-                keys.take(name, new DataOutputStream(bytes));
-                byte[] key = bytes.toByteArray();
-                // "1" and "01" are the same number, and readers reject a whole file in which a map has a key twice.
-                if (!seen.add(ByteBuffer.wrap(key))) {
-                    throw new MisfitException(name, REPEATED_KEY);
-                }
-                row.write(key);
-                Cell.takeOptional(values, member.getValue(), row);
-            } catch (MisfitException e) {
-                throw e.within("[" + QuotedText.shortened(member.getKey(), MAX_QUOTED_KEY) + "]");
-            }
-        }
-    }
-
-    @Override
-    public JsonNode convert(JsonNode value, ValueBudget budget) throws MisfitException {
-        requireObject(value);
-        ObjectNode map = JsonNodeFactory.instance.objectNode();
-        for (Map.Entry<String, JsonNode> member : value.properties()) {
-            try {
-                JsonNode name = TextNode.valueOf(member.getKey());
-                String key = JsonTrees.text(keys.convert(name, budget));
-                if (map.replace(key, Cell.convertOptional(values, member.getValue(), budget)) != null) {
-                    throw new MisfitException(name, REPEATED_KEY);
-                }
-            } catch (MisfitException e) {
-                throw e.within("[" + QuotedText.shortened(member.getKey(), MAX_QUOTED_KEY) + "]");
-            }
-        }
-        return map;
-    }
-
-    private static void requireObject(JsonNode value) throws MisfitException {
-        if (!value.isObject()) {
-            throw new MisfitException(value, "is not an object");
+    public void take(Object value, RowBuffer row) throws MisfitException {
+        Map<?, ?> map = (Map<?, ?>) value;
+        row.room(Integer.BYTES).putInt(map.size());
+        for (Map.Entry<?, ?> entry : map.entrySet()) {
+            keys.take(entry.getKey(), row);
+            Cell.takeOptional(values, entry.getValue(), row);
         }
     }
 

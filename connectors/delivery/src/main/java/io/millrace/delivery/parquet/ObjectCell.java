@@ -1,12 +1,7 @@
 package io.millrace.delivery.parquet;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.common.schema.Column;
-import io.millrace.delivery.row.Members;
-import java.io.DataOutputStream;
-import java.io.IOException;
+import io.millrace.formats.value.MisfitException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -15,59 +10,23 @@ import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.Type;
 import org.apache.parquet.schema.Types;
 
-/** Objects, and whole rows. Members that have no column are left out; columns without a member are empty. */
+/** Objects, and whole rows.  */
 final class ObjectCell implements Cell {
 
     private final List<Column> columns;
     private final List<Cell> cells;
-    private final Members members;
 
     ObjectCell(List<Column> columns) {
         this.columns = columns;
         cells = columns.stream().map(column -> Cell.of(column.type())).toList();
-        members = new Members(columns);
     }
 
     @Override
-    public void take(JsonNode value, DataOutputStream row) throws MisfitException, IOException {
-        takeMembers(members(value), row);
-    }
-
-    /** Appends a value or a missing node for each column. */
-    void takeMembers(JsonNode[] values, DataOutputStream row) throws MisfitException, IOException {
-        for (int i = 0; i < values.length; i++) {
-            try {
-                Cell.takeOptional(cells.get(i), values[i], row);
-            } catch (MisfitException e) {
-                throw e.within(columns.get(i).name());
-            }
+    public void take(Object value, RowBuffer row) throws MisfitException {
+        List<?> members = (List<?>) value;
+        for (int i = 0; i < members.size(); i++) {
+            Cell.takeOptional(cells.get(i), members.get(i), row);
         }
-    }
-
-    @Override
-    public JsonNode convert(JsonNode value, ValueBudget budget) throws MisfitException {
-        JsonNode[] values = members(value);
-        ObjectNode object = JsonNodeFactory.instance.objectNode();
-        for (int i = 0; i < values.length; i++) {
-            budget.addMember(columns.get(i).name(), value);
-            object.set(columns.get(i).name(), convertMember(i, values[i], budget));
-        }
-        return object;
-    }
-
-    JsonNode convertMember(int column, JsonNode value, ValueBudget budget) throws MisfitException {
-        try {
-            return Cell.convertOptional(cells.get(column), value, budget);
-        } catch (MisfitException e) {
-            throw e.within(columns.get(column).name());
-        }
-    }
-
-    JsonNode[] members(JsonNode value) throws MisfitException {
-        if (!value.isObject()) {
-            throw new MisfitException(value, "is no object");
-        }
-        return members.of(value);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.delivery.parquet;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.Header;
 import io.millrace.common.schema.Column;
@@ -9,6 +10,7 @@ import io.millrace.common.schema.Schema;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.format.UnprocessableException;
+import io.millrace.delivery.row.ChangeRule;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * Converts payloads to the rows of a table that prescribes the types and field IDs of its files. A row may begin with the
  * metadata of its record. Thread-safe.
  */
-public final class TableRows implements PayloadFormat {
+public final class TableRows implements PayloadFormat.OfTrees {
 
     /** The column with a record's metadata. */
     public static final Column METADATA = new Column(
@@ -66,8 +68,8 @@ public final class TableRows implements PayloadFormat {
      * @param schema the columns that payloads fill
      * @param typeInTable adds the table's field IDs and constraints to the type of a file
      */
-    public TableRows(Schema schema, boolean hasMetadata, UnaryOperator<MessageType> typeInTable) {
-        data = new JsonRows(schema);
+    public TableRows(Schema schema, boolean hasMetadata, ChangeRule rule, UnaryOperator<MessageType> typeInTable) {
+        data = new JsonRows(schema, rule);
         this.hasMetadata = hasMetadata;
         columns = new ObjectCell(
                 Stream.concat(hasMetadata ? Stream.of(METADATA) : Stream.empty(), schema.columns().stream())
@@ -96,7 +98,16 @@ public final class TableRows implements PayloadFormat {
 
     @Override
     public List<byte[]> pieces(byte[] payload, ConsumerRecord record, int number) throws UnprocessableException {
-        List<byte[]> converted = data.pieces(payload, record, number);
+        return completed(data.pieces(payload, record, number), record);
+    }
+
+    @Override
+    public List<byte[]> pieces(JsonNode value, ConsumerRecord record, ConsumerRecord stored)
+            throws UnprocessableException {
+        return completed(data.pieces(value, record, stored), record);
+    }
+
+    private List<byte[]> completed(List<byte[]> converted, ConsumerRecord record) throws UnprocessableException {
         List<byte[]> rows = new ArrayList<>(converted.size());
         ByteBuffer metadata = hasMetadata ? metadata(record) : ByteBuffer.allocate(0);
         // Every row repeats the key and the headers, so a record with many rows can grow a lot.

@@ -11,11 +11,12 @@ import io.millrace.client.ConsumerRecord;
 import io.millrace.client.Header;
 import io.millrace.common.schema.Column;
 import io.millrace.common.schema.ColumnType;
-import io.millrace.delivery.format.UnprocessableException;
+import io.millrace.common.schema.EpochUnit;
+import io.millrace.common.schema.TimeType;
+import io.millrace.formats.value.MisfitException;
+import io.millrace.formats.value.TimeValue;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.Arrays;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The values of columns that hold a record's metadata. */
@@ -23,7 +24,7 @@ final class MetadataValues {
 
     private MetadataValues() {}
 
-    static JsonNode of(Column column, ConsumerRecord record) throws UnprocessableException {
+    static JsonNode of(Column column, ConsumerRecord record) throws MisfitException {
         return switch (column.metadata().orElseThrow()) {
             case PARTITION_KEY -> textOrNull(record.partitionKey());
             case KEY -> key(column, record.key());
@@ -41,19 +42,18 @@ final class MetadataValues {
         return text.isEmpty() ? NullNode.getInstance() : TextNode.valueOf(text);
     }
 
-    private static JsonNode key(Column column, byte @Nullable [] key) throws UnprocessableException {
+    private static JsonNode key(Column column, byte @Nullable [] key) throws MisfitException {
         JsonNode value = bytes(column.type(), key);
         // Different keys must not become the same text.
         if (value.isTextual() && !Arrays.equals(key, value.textValue().getBytes(StandardCharsets.UTF_8))) {
-            throw UnprocessableException.misfit(
+            throw new MisfitException(
                     "column '" + column.name() + "': the record's key is not UTF-8; use the type binary");
         }
         return value;
     }
 
     private static JsonNode time(long millis) {
-        Instant instant = Instant.ofEpochMilli(millis);
-        return new KnownTime(instant.toString(), millis, Optional.of(instant));
+        return new TimeValue(new TimeType(TimeType.Kind.TIMESTAMP, EpochUnit.MILLIS), millis);
     }
 
     private static JsonNode headers(ColumnType valueType, ConsumerRecord record) {

@@ -6,7 +6,9 @@ import io.millrace.common.error.QuotedText;
 import io.millrace.common.schema.Column;
 import io.millrace.common.schema.ColumnType;
 import io.millrace.common.schema.Schema;
-import io.millrace.delivery.format.UnprocessableException;
+import io.millrace.formats.value.Change;
+import io.millrace.formats.value.Members;
+import io.millrace.formats.value.MisfitException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +28,9 @@ public final class RowMapper {
 
     public RowMapper(Schema schema) {
         columns = schema.columns();
-        members = new Members(columns);
+        members = new Members(
+                columns.stream().map(Column::name).toList(),
+                column -> schema.columns().get(column).metadata().isEmpty());
         metadataColumns = IntStream.range(0, columns.size())
                 .filter(i -> columns.get(i).metadata().isPresent())
                 .toArray();
@@ -34,15 +38,20 @@ public final class RowMapper {
                 .anyMatch(it -> it.metadata().isEmpty() && Column.key(it.name()).equals("op"));
     }
 
+    /** Returns whether a record has a null value, and no function has given it a payload. */
+    public static boolean isTombstone(byte[] payload, ConsumerRecord record) {
+        return payload.length == 0 && record.value() == null;
+    }
+
     /**
      * Returns the row for a file or table that only grows. There, a delete is a row whose column {@code op} says so.
      *
      * @return empty for the tombstone that follows such a delete
      */
-    public Optional<JsonNode[]> appended(Change change, ConsumerRecord record) throws UnprocessableException {
+    public Optional<JsonNode[]> appended(Change change, ConsumerRecord record) throws MisfitException {
         if (change.kind() != Change.Kind.WRITE
                 && !(hasOperationColumn && !change.row().has("op"))) {
-            throw UnprocessableException.misfit(
+            throw new MisfitException(
                     (change.kind() == Change.Kind.DELETE ? "the record is a delete" : "the record has a null value")
                             + ", but this delivery only adds rows; add the column 'op text' to the schema to keep a log"
                             + " of Debezium's changes, or use --primary-key to delete rows in PostgreSQL");
@@ -53,9 +62,9 @@ public final class RowMapper {
     /**
      * Returns the values of a change's row. A Debezium event's own members fill the columns that its row does not.
      *
-     * @throws UnprocessableException if the record fills no column
+     * @throws MisfitException if the record fills no column
      */
-    public JsonNode[] row(Change change, ConsumerRecord record) throws UnprocessableException {
+    public JsonNode[] row(Change change, ConsumerRecord record) throws MisfitException {
         JsonNode[] values = values(change.row(), record);
         int filled = filled(values);
         if (change.event().isObject()) {
@@ -76,7 +85,7 @@ public final class RowMapper {
     }
 
     /** Returns the members of an object and the metadata of its record. */
-    public JsonNode[] values(JsonNode object, ConsumerRecord record) throws UnprocessableException {
+    public JsonNode[] values(JsonNode object, ConsumerRecord record) throws MisfitException {
         JsonNode[] values = members.of(object);
         for (int column : metadataColumns) {
             values[column] = MetadataValues.of(columns.get(column), record);
@@ -93,10 +102,10 @@ public final class RowMapper {
     }
 
     /** Databases hold dates of birth and end dates in the year 9999, for which the size of a number suggests a wrong unit. */
-    private void requireUnits(JsonNode[] values) throws UnprocessableException {
+    private void requireUnits(JsonNode[] values) throws MisfitException {
         for (int i = 0; i < values.length; i++) {
             if (needsUnit(columns.get(i).type(), values[i])) {
-                throw UnprocessableException.misfit("column '" + columns.get(i).name()
+                throw new MisfitException("column '" + columns.get(i).name()
                         + "': the Debezium event has a number but no schema that gives its unit; name the unit, as in"
                         + " timestamp(micros), or set value.converter.schemas.enable=true");
             }
@@ -114,12 +123,12 @@ public final class RowMapper {
         return type == ColumnType.Plain.TIMESTAMP && value.isNumber();
     }
 
-    private static UnprocessableException fillsNoColumn(JsonNode row) {
+    private static MisfitException fillsNoColumn(JsonNode row) {
         String names = row.properties().stream()
                 .limit(MAX_QUOTED_NAMES)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.joining(", "));
-        return UnprocessableException.misfit(
+        return new MisfitException(
                 row.isEmpty()
                         ? "the record fills no column, because its object is empty"
                         : "the record fills no column; the schema needs a column for one of its members, such as "

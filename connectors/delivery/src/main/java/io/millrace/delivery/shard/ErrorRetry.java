@@ -223,7 +223,7 @@ public final class ErrorRetry {
             range.add(new Entry(
                     record.record(),
                     record.contents(
-                            plan.steps(),
+                            whole.steps(),
                             payloads,
                             parts.target().arn(),
                             parts.target().decoder())));

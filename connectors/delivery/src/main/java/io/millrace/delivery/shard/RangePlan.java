@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * @param requestId of the request that the records are posted in; then {@code key} is where they go if they cannot be delivered. Null: there is none
  * @param options settings of the recipient, or null; stored as {@code index}, because a search index was the first to have any
  * @param backup object that has the records as they came in. Null: there is none
- * @param columns schema of the Parquet file that the records are rows of; then {@code compression} is that of its pages. Null: they are no rows
+ * @param columns schema of the Parquet file that the records are rows of; then {@code compression} is that of its pages. Null: they are no rows.
+ *     Empty in the log if they are too many
  * @param finishFailures how often a file of the range could not be finished; stored from feature level 6
  */
 record RangePlan(
@@ -86,6 +87,25 @@ record RangePlan(
         return with(records, List.of(), requestId, finishFailures);
     }
 
+    /** Returns the plan with other columns, and with the step that decodes records for them. */
+    RangePlan withColumns(String text, List<RecordStep> all) {
+        return new RangePlan(
+                bucket,
+                key,
+                deadLetterKey,
+                bucketOwner,
+                storageClass,
+                format,
+                compression,
+                records,
+                all,
+                requestId,
+                options,
+                backup,
+                text,
+                finishFailures);
+    }
+
     RangePlan withFinishFailure() {
         return with(records, steps, requestId, finishFailures + 1);
     }
@@ -123,14 +143,14 @@ record RangePlan(
 
     /** What is made of payloads. */
     PayloadFormat payloads() {
-        return columns == null ? format : new JsonRows(Schema.parse(columns));
+        return columns == null ? format : new JsonRows(Schema.parseOfAnySize(columns));
     }
 
     /** The gathered records of an object in the form in which they are written. */
     ObjectBytes finished(ObjectBytes records, String name) {
         return columns == null
                 ? compression.compress(records, name)
-                : ParquetFile.of(records, Schema.parse(columns), compression);
+                : ParquetFile.of(records, Schema.parseOfAnySize(columns), compression);
     }
 
     /** The same for dead letters, which are always lines of text. */
@@ -141,11 +161,19 @@ record RangePlan(
     /** With columns it is compressed, for there can be hundreds. */
     byte[] toBytes() {
         try {
-            byte[] json = JSON.writeValueAsBytes(this);
+            byte[] json = JSON.writeValueAsBytes(omitsColumns() ? withColumns("", steps) : this);
             return columns == null ? json : compressed(json);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("texts and numbers are JSON", e);
         }
+    }
+
+    /** The columns of a subject may not fit a lease. See {@link Target#completed}. */
+    private boolean omitsColumns() {
+        return columns != null
+                && !columns.isEmpty()
+                && RecordStep.decodes(steps)
+                && Schema.parseOfAnySize(columns).isOversized();
     }
 
     private static byte[] compressed(byte[] json) {

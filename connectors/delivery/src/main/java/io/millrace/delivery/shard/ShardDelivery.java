@@ -112,9 +112,11 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
      * Starts delivering a shard.
      *
      * @param shard the stream and shard id, for messages
-     * @param prepared the range that the previous holder began to write
+     * @param stored the range that the previous holder began to write
      */
-    ShardDelivery(String shard, Parts parts, Lease lease, Optional<Prepared> prepared) {
+    ShardDelivery(String shard, Parts parts, Lease lease, Optional<Prepared> stored) {
+        Optional<Prepared> prepared =
+                stored.map(range -> new Prepared(range.end(), parts.target().completed(range.plan())));
         this.shard = shard;
         this.parts = parts;
         this.lease = lease;

@@ -69,6 +69,22 @@ public record Target(String name, String id, String arn, List<RecordStep> steps,
         return output().recipient().flatMap(Recipient::payloads).orElseGet(plan::payloads);
     }
 
+    /** Gives a stored plan without its columns the present ones. Its file then replaces the interrupted one, with the same records. */
+    RangePlan completed(RangePlan stored) {
+        if (!"".equals(stored.columns())) {
+            return stored;
+        }
+        Schema columns = output().schema()
+                .filter(it -> RecordStep.decodes(steps))
+                .orElseThrow(
+                        () -> new IllegalStateException(
+                                "an interrupted Parquet file needs the columns of a subject; give the delivery its schema and --decode again"));
+        return stored.withColumns(
+                columns.toString(),
+                Stream.concat(Stream.of(steps.get(0)), stored.steps().stream().skip(1))
+                        .toList());
+    }
+
     /** How objects with undelivered records are compressed. */
     Compression errorCompression() {
         return output().schema().isPresent() ? Compression.NONE : route.compression();

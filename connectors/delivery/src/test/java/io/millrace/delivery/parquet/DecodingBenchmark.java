@@ -61,7 +61,11 @@ public final class DecodingBenchmark {
                         new RestRegistry.Response(200, "{\"schema\":\"" + AVRO.replace("\"", "\\\"") + "\"}"));
         Schema columns = new Schema(SubjectColumns.of(schema));
         try (SystemEnvironment environment = new SystemEnvironment()) {
-            SchemaDecoder decoder = new SchemaDecoder(registry, environment.time(), Optional.empty(), () -> {}, false);
+            SchemaDecoder decoder = new SchemaDecoder(
+                    registry,
+                    environment.time(),
+                    SchemaDecoder.Reader.fixed(Optional.empty(), "", SubjectColumns.Times.TYPED),
+                    false);
             for (int round = 1; round <= 10; round++) {
                 System.out.printf(
                         "JSON %,9.0f rows/s, Avro %,9.0f rows/s%n",

@@ -109,7 +109,7 @@ class ParquetFileTest {
                 "{\"price\":1000} | INVALID_SCHEMA | column 'price': 1000 has more than 3 digits before the decimal point",
                 "{\"at\":\"noon\"} | INVALID_SCHEMA | column 'at': \"noon\" is not a time",
                 "{\"items\":[{\"n\":1},{\"n\":\"x\"}]} | INVALID_SCHEMA | column 'items[1].n': \"x\" is not a number",
-                "{\"items\":{}} | INVALID_SCHEMA | column 'items': {} is no list",
+                "{\"items\":{}} | INVALID_SCHEMA | column 'items': {} is not a list",
                 "[{\"id\":1}] | INVALID_SCHEMA | the payload is not a JSON object",
                 "{\"id\":1 | DESERIALIZATION_ERROR | the payload is not JSON",
                 "GET / | DESERIALIZATION_ERROR | the payload is not JSON",

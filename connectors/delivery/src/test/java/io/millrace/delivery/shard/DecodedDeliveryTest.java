@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.client.ConsumerRecord;
+import io.millrace.common.schema.Schema;
+import io.millrace.delivery.destination.Output;
+import io.millrace.delivery.destination.Route;
 import io.millrace.delivery.format.Decoder;
 import io.millrace.delivery.format.RecordContents;
 import io.millrace.delivery.format.RecordFormat;
@@ -12,6 +15,7 @@ import io.millrace.delivery.format.RecordStep;
 import io.millrace.delivery.format.SchemaDecoder;
 import io.millrace.delivery.parquet.ReadParquet;
 import io.millrace.delivery.shard.TestShard.Steps;
+import io.millrace.formats.column.SubjectColumns;
 import io.millrace.formats.registry.Registry;
 import io.millrace.formats.registry.RegistryUnavailableException;
 import io.millrace.formats.registry.SchemaLoader;
@@ -23,7 +27,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Ranges of records that have a schema. */
@@ -72,8 +79,10 @@ class DecodedDeliveryTest {
         SchemaDecoder decoder = new SchemaDecoder(
                 registry,
                 environment.time(),
-                registry.byId(version).map(entry -> SchemaLoader.load(registry, entry)),
-                () -> {},
+                SchemaDecoder.Reader.fixed(
+                        registry.byId(version).map(entry -> SchemaLoader.load(registry, entry)),
+                        "",
+                        SubjectColumns.Times.TYPED),
                 false);
         return TestShard.parquetTarget(fields.get(version - 1) + " integer").decoding(decoder.step(), decoder);
     }
@@ -132,7 +141,11 @@ class DecodedDeliveryTest {
 
     @Test
     void laterStepsSeeJson() {
-        SchemaDecoder decoder = new SchemaDecoder(registry, environment.time(), Optional.empty(), () -> {}, false);
+        SchemaDecoder decoder = new SchemaDecoder(
+                registry,
+                environment.time(),
+                SchemaDecoder.Reader.fixed(Optional.empty(), "", SubjectColumns.Times.TYPED),
+                false);
         List<RecordStep> steps = List.of(decoder.step(), new RecordStep(RecordStep.Kind.APPEND_DELIMITER, ";"));
 
         RecordContents contents = RecordContents.of(record(5, 2), steps, RecordFormat.BYTES, "arn", decoder);
@@ -142,11 +155,15 @@ class DecodedDeliveryTest {
 
     /** Writes a range of version 1, and loses its checkpoint. */
     private void interrupt(ConsumerRecord... records) {
+        interrupt(parquet(1), records);
+    }
+
+    private void interrupt(Target target, ConsumerRecord... records) {
         shard.records.addAll(List.of(records));
         int objects = records.length;
         ShardDelivery before = shard.hold(
                 environment,
-                parquet(1),
+                target,
                 () -> {
                     if (shard.store.files.size() == objects) {
                         throw new Killed();
@@ -166,5 +183,34 @@ class DecodedDeliveryTest {
 
     private static final class Killed extends Error {
         private static final long serialVersionUID = 1;
+    }
+
+    @Test
+    void anInterruptedFileWithTooManyColumnsForItsLeaseIsWrittenOnce() throws IOException {
+        Random random = new Random(1);
+        String wide = Stream.generate(() -> "c" + random.nextLong() + " text")
+                .limit(600)
+                .collect(Collectors.joining(", "));
+        Target narrow = parquet(1);
+        Route route = narrow.route();
+        Target target = new Target(
+                narrow.name(),
+                narrow.id(),
+                narrow.arn(),
+                narrow.steps(),
+                new Route(
+                        new Output.Parquet(Schema.parseOfAnySize("n integer, " + wide)),
+                        route.bucket(),
+                        route.names(),
+                        route.traits(),
+                        route.compression(),
+                        route.freshness(),
+                        route.size(),
+                        route.backup()),
+                narrow.decoder());
+        assertThat(target.plan(record(1, 1)).toBytes()).hasSizeLessThan(1000);
+        interrupt(target, record(1, 1));
+        resume(target);
+        assertThat(rows()).containsExactly("n: 1");
     }
 }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.delivery.format.RecordOrigin;
+import io.millrace.delivery.format.TestRecords;
 import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.testkit.SimulatedEnvironment;
 import io.millrace.workers.http.EndpointAnswer;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -434,5 +436,88 @@ class IcebergDeliveryTest {
         deliver("{'id': 1}");
         assertThat(lake.values("id")).containsExactly("1");
         assertThat(seen).as("hosts, although the catalog names another").containsExactly("catalog.example");
+    }
+
+    @Test
+    void columnsThatAnotherEngineRenamesOrDropsAreNotAddedAgain() {
+        lake = new TestLake("amt integer, ssn text, items [{sku text, pin text}]");
+        start();
+        writer.close();
+        lake.table()
+                .updateSchema()
+                .renameColumn("amt", "amount")
+                .deleteColumn("ssn")
+                .renameColumn("items.sku", "code")
+                .deleteColumn("items.pin")
+                .commit();
+        start();
+        deliver("{'amt': 5, 'ssn': 'secret', 'items': [{'sku': 'a', 'pin': 'secret'}]}");
+        assertThat(lake.metadata().schemas()).hasSize(2);
+        assertThat(lake.rows().get(0).toString())
+                .contains("amount: 5", "code: a")
+                .doesNotContain("secret");
+    }
+
+    @Test
+    void aColumnThatCannotFollowItsSubjectIsNamedAndCanBeReplaced() {
+        start();
+        writer.close();
+        lake.columns("id double");
+        lake.delivery.setColumnsFromSubject(true);
+        assertThatThrownBy(this::start).hasMessageContaining("'id' of type long cannot hold the subject's double");
+        lake.table().updateSchema().renameColumn("id", "old_id").commit();
+        lake.table().updateSchema().addColumn("id", Types.DoubleType.get()).commit();
+        start();
+        deliver("{'id': 1.5}");
+        assertThat(lake.values("id")).containsExactly("1.5");
+    }
+
+    @Test
+    void aColumnThatCannotBeWrittenRejectsOnlyTheRecordsThatFillIt() {
+        lake = new TestLake("");
+        createTable(optional(1, "id", Types.LongType.get()), optional(2, "ref", Types.UUIDType.get()));
+        start();
+        deliver("{'id': 1, 'ref': null}", "{'id': 2, 'REF': 'x'}");
+        assertThat(lake.values("id")).containsExactly("1");
+        assertThat(errorMessages()).singleElement().asString().contains("column 'ref'");
+    }
+
+    @Test
+    void firehoseTimestampsAreMicroseconds() {
+        lake = new TestLake("");
+        lake.delivery.getSpecBuilder().getDeliveryStreamBuilder().setDirectPut(true);
+        createTable(optional(1, "at", Types.TimestampType.withZone()));
+        start();
+        deliver("{'at': 31536000000000}");
+        assertThat(lake.values("at")).containsExactly("31536000000000");
+    }
+
+    @Test
+    void aTombstoneIsADeleteUnlessItFollowsOne() {
+        lake = new TestLake("id int, op text");
+        start();
+        Stream.of(
+                        TestRecords.kafka(1, "{'id':1}", "{'before':{'id':1},'op':'d'}"),
+                        TestRecords.kafka(2, "{'id':1}", null),
+                        TestRecords.kafka(3, "{'id':2}", null))
+                .forEach(shard::take);
+        deliver();
+        assertThat(lake.values("id")).containsExactly("1", "2");
+        assertThat(lake.values("op")).containsOnly("d");
+    }
+
+    @Test
+    void onlyOwnUnusedManifestsAreDeleted() {
+        start();
+        lake.table().updateProperties().set("millrace.max-snapshots", "1").commit();
+        deliver("{'id': 1}");
+        String own = lake.metadata().currentSnapshot().manifestListLocation().substring(TestLake.BUCKET.length());
+        assertThat(own).matches(".*/metadata/snap-\\d+-\\d+-[0-9a-f-]{36}\\.avro");
+        String foreign = own.replaceFirst("[0-9a-f-]{36}\\.", new UUID(0, 0) + ".");
+        lake.objects.put(foreign, new byte[0]);
+        environment.runFor(Duration.ofHours(2));
+        deliver("{'id': 2}");
+        environment.runFor(Duration.ofHours(2));
+        assertThat(lake.objects.keySet()).contains(foreign).doesNotContain(own).containsAll(lake.usedKeys());
     }
 }

@@ -14,6 +14,7 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.hash.MessageDigests;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.testkit.SeedSearch;
 import io.millrace.testkit.Seeds;
@@ -31,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -58,6 +60,11 @@ class IcebergSimTest {
     private static final int SEEDS = Seeds.count("iceberg.seeds", 2, 8);
     private static final int STEPS = 500;
     private static final int SERVERS = 3;
+    /** The hash of the delivery's ID, with which the UUIDs of its manifests begin. */
+    private static final String OWN_MANIFESTS =
+            HexFormat.of().formatHex(MessageDigests.sha256().digest("d-1".getBytes(StandardCharsets.UTF_8)), 0, 4)
+                    + "-";
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
     enum Bug {
@@ -443,7 +450,8 @@ class IcebergSimTest {
             settle();
             servers.get(0).parts.sink().deleteOrphans();
             assertThat(lake.objects.keySet()).as("files in use").containsAll(lake.usedKeys());
-            assertThat(lake.objects.keySet().stream().filter(key -> key.contains("/millrace-d-1/")))
+            assertThat(lake.objects.keySet().stream()
+                            .filter(key -> key.contains("/millrace-d-1/") || key.contains(OWN_MANIFESTS)))
                     .as("the delivery's files")
                     .isSubsetOf(lake.usedKeys());
             check();

@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
 public final class Decodings {
 
     private static final Pattern URL = Pattern.compile("https?://[^/@?#\\s]{1,300}(?:/[\\w./~-]{0,700})?");
+    private static final Pattern MESSAGE = Pattern.compile("\\w[\\w.]{0,999}");
     private static final Pattern USER = Pattern.compile("[ -9;-~]{0,256}");
     private static final Pattern PASSWORD = Pattern.compile("[ -~]{0,4096}");
 
@@ -30,6 +31,12 @@ public final class Decodings {
     /** Throws a MillraceException that names the bad value, if there is one. */
     public static void check(Decoding decoding, ClusterInfo cluster) {
         cluster.require(FeatureLevels.DECODING, "the decoding of records");
+        if (!decoding.getMessage().isEmpty()) {
+            cluster.require(FeatureLevels.TYPED_TABLES, "the choice of a Protobuf message");
+            if (!MESSAGE.matcher(decoding.getMessage()).matches()) {
+                throw invalid("decoding.message", decoding.getMessage(), "be a name like Order or shop.Order");
+            }
+        }
         String url = decoding.getRegistryUrl();
         if (url.isEmpty() ? !(decoding.getUser() + decoding.getPassword()).isEmpty() : !isUrl(url)) {
             throw invalid(

@@ -21,42 +21,35 @@ public final class ConnectTypes {
     /** What Debezium writes in place of a large value that an update has left unchanged. */
     public static final String UNAVAILABLE_VALUE = "__debezium_unavailable_value";
 
-    private static final Map<String, EpochUnit> SINCE_EPOCH = Map.of(
-            "org.apache.kafka.connect.data.Date", EpochUnit.DAYS,
-            "org.apache.kafka.connect.data.Timestamp", EpochUnit.MILLIS,
-            "io.debezium.time.Date", EpochUnit.DAYS,
-            "io.debezium.time.Timestamp", EpochUnit.MILLIS,
-            "io.debezium.time.MicroTimestamp", EpochUnit.MICROS,
-            "io.debezium.time.NanoTimestamp", EpochUnit.NANOS);
+    /** A point in time in ISO 8601. */
+    public static final String ZONED_TIMESTAMP = "io.debezium.time.ZonedTimestamp";
 
-    private static final Map<String, EpochUnit> SINCE_MIDNIGHT = Map.of(
-            "org.apache.kafka.connect.data.Time", EpochUnit.MILLIS,
-            "io.debezium.time.Time", EpochUnit.MILLIS,
-            "io.debezium.time.MicroTime", EpochUnit.MICROS,
-            "io.debezium.time.NanoTime", EpochUnit.NANOS);
-
-    private static final Map<String, EpochUnit> DURATIONS = Map.of(
-            "io.debezium.time.MicroDuration", EpochUnit.MICROS,
-            "io.debezium.time.NanoDuration", EpochUnit.NANOS);
+    private static final Map<String, TimeType> TIMES = Map.ofEntries(
+            entry("org.apache.kafka.connect.data.Date", TimeType.Kind.DATE, EpochUnit.DAYS),
+            entry("org.apache.kafka.connect.data.Timestamp", TimeType.Kind.TIMESTAMP, EpochUnit.MILLIS),
+            entry("org.apache.kafka.connect.data.Time", TimeType.Kind.TIME, EpochUnit.MILLIS),
+            entry("io.debezium.time.Date", TimeType.Kind.DATE, EpochUnit.DAYS),
+            entry("io.debezium.time.Timestamp", TimeType.Kind.DATABASE_TIMESTAMP, EpochUnit.MILLIS),
+            entry("io.debezium.time.MicroTimestamp", TimeType.Kind.DATABASE_TIMESTAMP, EpochUnit.MICROS),
+            entry("io.debezium.time.NanoTimestamp", TimeType.Kind.DATABASE_TIMESTAMP, EpochUnit.NANOS),
+            entry("io.debezium.time.Time", TimeType.Kind.TIME, EpochUnit.MILLIS),
+            entry("io.debezium.time.MicroTime", TimeType.Kind.TIME, EpochUnit.MICROS),
+            entry("io.debezium.time.NanoTime", TimeType.Kind.TIME, EpochUnit.NANOS),
+            entry("io.debezium.time.MicroDuration", TimeType.Kind.DURATION, EpochUnit.MICROS),
+            entry("io.debezium.time.NanoDuration", TimeType.Kind.DURATION, EpochUnit.NANOS));
 
     /** Arithmetic with larger numbers would take too long. */
     private static final int MAX_DECIMAL_SIZE = 1000;
 
     private ConnectTypes() {}
 
-    /** Returns the unit of a date or timestamp, or empty if the type is neither. */
-    public static Optional<EpochUnit> epochUnit(String name) {
-        return Optional.ofNullable(SINCE_EPOCH.get(name));
+    private static Map.Entry<String, TimeType> entry(String name, TimeType.Kind kind, EpochUnit unit) {
+        return Map.entry(name, new TimeType(kind, unit));
     }
 
-    /** Returns the unit of a time of day, which is counted from midnight, or empty if the type is none. */
-    public static Optional<EpochUnit> timeOfDayUnit(String name) {
-        return Optional.ofNullable(SINCE_MIDNIGHT.get(name));
-    }
-
-    /** Returns the unit of a duration, or empty if the type is none. */
-    public static Optional<EpochUnit> durationUnit(String name) {
-        return Optional.ofNullable(DURATIONS.get(name));
+    /** Returns what the numbers of a type count, or empty if it is not a numeric time. */
+    public static Optional<TimeType> time(String name) {
+        return Optional.ofNullable(TIMES.get(name));
     }
 
     /** Decodes a decimal. Returns empty if the text is not Base64, or if its length or the scale exceeds 1,000. */

@@ -3,6 +3,7 @@ package io.millrace.common.schema;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
@@ -48,6 +49,22 @@ public enum EpochUnit {
         return Optional.of(Instant.ofEpochSecond(
                 whole.longValueExact(),
                 exact.subtract(whole).movePointRight(NANO_DIGITS).longValue()));
+    }
+
+    /** Returns the same unit in {@code java.time}. */
+    public ChronoUnit toChronoUnit() {
+        return switch (this) {
+            case DAYS -> ChronoUnit.DAYS;
+            case SECONDS -> ChronoUnit.SECONDS;
+            case MILLIS -> ChronoUnit.MILLIS;
+            case MICROS -> ChronoUnit.MICROS;
+            case NANOS -> ChronoUnit.NANOS;
+        };
+    }
+
+    /** Returns whether a time is in the years 4713 BC to 9999, which every destination can hold. */
+    public static boolean isInRange(long epochSecond) {
+        return epochSecond >= MIN_SECONDS.longValue() && epochSecond < END_SECONDS.longValue();
     }
 
     /** Returns the name that schemas use. */

@@ -2,6 +2,7 @@ package io.millrace.common.schema;
 
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -44,6 +45,10 @@ public final class Moments {
 
     private static final String UTC_SHAPE = "0000-00-00T00:00:00.000000000";
 
+    /** Where the numbers of {@link #UTC_SHAPE} end. */
+    private static final int[] PART_ENDS = {4, 7, 10, 13, 16, 19, 29};
+
+    private static final int MAX_YEAR = 9999;
     private static final int MAX_TEXT_LENGTH = 100;
     private static final int NANO_DIGITS = 9;
     private static final int LAST_SECOND = 59;
@@ -70,17 +75,21 @@ public final class Moments {
             return Optional.empty();
         }
         int[] parts = new int[7];
-        int part = 0;
-        for (int i = 0; i < UTC_SHAPE.length(); i++) {
-            char expected = UTC_SHAPE.charAt(i);
-            char c = i < last ? text.charAt(i) : expected;
-            if (expected == '0' && c >= '0' && c <= '9') {
-                parts[part] = parts[part] * 10 + (c - '0');
-            } else if (c == expected) {
-                part++;
-            } else {
+        int at = 0;
+        for (int part = 0; part < parts.length; part++) {
+            int number = 0;
+            for (; at < PART_ENDS[part]; at++) {
+                int digit = at < last ? text.charAt(at) - '0' : 0;
+                if (digit < 0 || digit > 9) {
+                    return Optional.empty();
+                }
+                number = number * 10 + digit;
+            }
+            if (at < last && text.charAt(at) != UTC_SHAPE.charAt(at)) {
                 return Optional.empty();
             }
+            parts[part] = number;
+            at++;
         }
         try {
             return Optional.of(LocalDateTime.of(parts[0], parts[1], parts[2], parts[3], parts[4], parts[5], parts[6])
@@ -102,8 +111,31 @@ public final class Moments {
     /** Returns the same text as {@link Instant#toString}, several times as fast. */
     public static String format(Instant time) {
         LocalDateTime utc = LocalDateTime.ofEpochSecond(time.getEpochSecond(), time.getNano(), ZoneOffset.UTC);
-        boolean omitsSeconds = utc.getSecond() == 0 && utc.getNano() == 0;
-        return utc + (omitsSeconds ? ":00Z" : "Z");
+        if (utc.getYear() < 0 || utc.getYear() > MAX_YEAR) {
+            return time.toString();
+        }
+        byte[] text = (UTC_SHAPE + "Z").getBytes(StandardCharsets.ISO_8859_1);
+        int[] parts = {
+            utc.getYear(),
+            utc.getMonthValue(),
+            utc.getDayOfMonth(),
+            utc.getHour(),
+            utc.getMinute(),
+            utc.getSecond(),
+            utc.getNano()
+        };
+        for (int part = 0; part < parts.length; part++) {
+            int at = PART_ENDS[part];
+            for (int rest = parts[part]; rest > 0; rest /= 10) {
+                text[--at] = (byte) ('0' + rest % 10);
+            }
+        }
+        int end = utc.getNano() == 0 ? UTC_SHAPE.indexOf('.') : UTC_SHAPE.length();
+        for (int rest = utc.getNano(); rest != 0 && rest % 1000 == 0; rest /= 1000) {
+            end -= THOUSAND;
+        }
+        text[end] = 'Z';
+        return new String(text, 0, end + 1, StandardCharsets.ISO_8859_1);
     }
 
     /** The day that a text names, whatever its time and zone are; empty: it names none. */

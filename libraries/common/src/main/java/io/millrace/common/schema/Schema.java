@@ -39,7 +39,7 @@ public record Schema(List<Column> columns) {
      * @throws IllegalArgumentException with the line and what is wrong there
      */
     public static Schema parse(String text) {
-        Schema schema = new SchemaParser(text).schema();
+        Schema schema = parseOfAnySize(text);
         int bytes = schema.compressedBytes();
         if (bytes > MAX_BYTES) {
             throw new IllegalArgumentException(
@@ -47,6 +47,16 @@ public record Schema(List<Column> columns) {
                             + "; remove some, or keep an object with many members as text");
         }
         return schema;
+    }
+
+    /** Reads columns that need not fit {@link #MAX_BYTES}, such as those of a subject. */
+    public static Schema parseOfAnySize(String text) {
+        return new SchemaParser(text).schema();
+    }
+
+    /** Returns whether the columns exceed {@link #MAX_BYTES}. */
+    public boolean isOversized() {
+        return compressedBytes() > MAX_BYTES;
     }
 
     /** The same columns, with numbers of 64 bits in place of narrower ones. */

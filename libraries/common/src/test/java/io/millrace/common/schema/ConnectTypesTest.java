@@ -18,7 +18,7 @@ class ConnectTypesTest {
         "org.apache.kafka.connect.data.Date, -365, 1969-01-01T00:00:00Z"
     })
     void theNameOfATypeGivesItsUnit(String name, BigDecimal count, Instant expected) {
-        assertThat(ConnectTypes.epochUnit(name).orElseThrow().instant(count)).contains(expected);
+        assertThat(ConnectTypes.time(name).orElseThrow().unit().instant(count)).contains(expected);
     }
 
     @Test

@@ -57,7 +57,7 @@ class MomentsTest {
     @Test
     void timesAreFormattedAsByInstant() {
         for (String text :
-                "2026-05-17T10:05:00Z 2026-05-17T10:05:00.120Z 1969-12-31T23:59:59.000001Z -0043-03-15T00:00:07Z"
+                "0001-01-01T00:00:00.000000010Z 2026-05-17T10:05:00Z 2026-05-17T10:05:00.120Z 1969-12-31T23:59:59.000001Z -0043-03-15T00:00:07Z"
                         .split(" ", -1)) {
             assertThat(Moments.format(Instant.parse(text))).isEqualTo(text);
         }

@@ -6,34 +6,95 @@ import io.millrace.common.schema.ColumnType;
 import io.millrace.common.schema.ColumnType.Plain;
 import io.millrace.common.schema.ConnectTypes;
 import io.millrace.common.schema.EpochUnit;
+import io.millrace.common.schema.TimeType;
 import io.millrace.formats.schema.JsonSchema.Target;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** The column types of JSON Schemas. */
-record JsonColumns(Nesting nesting) {
+record JsonColumns(Nesting nesting, SubjectColumns.Times times) {
 
     private static final int MAX_PARTS = 100;
 
-    ColumnType type(Target schema) {
-        nesting.count();
-        List<Target> parts = parts(schema);
-        Map<String, Target> properties = new LinkedHashMap<>();
+    /** Returns the type of a whole record, which has columns even if only its alternatives have properties. */
+    ColumnType row(Target schema) {
+        ColumnType type = type(schema);
+        return type == Plain.TEXT ? nesting.inside(schema.node(), () -> object(parts(schema))) : type;
+    }
+
+    /** An object has the properties that always apply, followed by those of its alternatives. */
+    private ColumnType object(List<Target> parts) {
+        List<Column> always = new ArrayList<>();
+        properties(parts)
+                .forEach((name, types) -> always.add(
+                        new Column(name, types.stream().reduce(Nesting::merged).orElseThrow())));
+        List<Column> sometimes = new ArrayList<>();
+        properties(branches(parts)).forEach((name, types) -> sometimes.add(new Column(name, either(types))));
+        return always.isEmpty()
+                ? Nesting.group(sometimes)
+                : Nesting.merged(Nesting.group(always), Nesting.group(sometimes));
+    }
+
+    /** Returns the type that holds a property in each alternative. Objects get the members of all of them. */
+    private static ColumnType either(List<ColumnType> types) {
+        Map<String, List<ColumnType>> members = new LinkedHashMap<>();
+        for (ColumnType type : types) {
+            if (!(type instanceof ColumnType.Group group)) {
+                return Nesting.common(types);
+            }
+            group.members()
+                    .forEach(member -> members.computeIfAbsent(member.name(), name -> new ArrayList<>())
+                            .add(member.type()));
+        }
+        return Nesting.group(members.entrySet().stream()
+                .map(member -> new Column(member.getKey(), either(member.getValue())))
+                .toList());
+    }
+
+    private Map<String, List<ColumnType>> properties(List<Target> parts) {
+        Map<String, List<ColumnType>> properties = new LinkedHashMap<>();
         for (Target part : parts) {
             part.node()
                     .path("properties")
-                    .forEachEntry((name, node) -> properties.putIfAbsent(name, new Target(part.document(), node)));
+                    .forEachEntry((name, node) -> properties
+                            .computeIfAbsent(name, unused -> new ArrayList<>())
+                            .add(type(new Target(part.document(), node))));
         }
-        if (!properties.isEmpty()) {
-            return nesting.inside(
-                    owner(parts, "properties").node(),
-                    () -> Nesting.group(properties.entrySet().stream()
-                            .map(property -> new Column(property.getKey(), type(property.getValue())))
-                            .toList()));
+        return properties;
+    }
+
+    /** The schemas that apply to only some values of an object. */
+    private List<Target> branches(List<Target> parts) {
+        List<Target> all = new ArrayList<>(parts);
+        Set<JsonNode> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        parts.forEach(part -> seen.add(part.node()));
+        for (int i = 0; i < all.size(); i++) {
+            Target part = all.get(i);
+            Stream.concat(
+                            Stream.of("oneOf", "anyOf", "dependentSchemas", "dependencies")
+                                    .flatMap(
+                                            keyword -> part.node().path(keyword).valueStream()),
+                            Stream.of("then", "else").map(part.node()::path))
+                    .filter(JsonNode::isObject)
+                    .flatMap(node -> parts(new Target(part.document(), node)).stream())
+                    .filter(branch -> seen.add(branch.node()))
+                    .forEach(all::add);
+        }
+        return all.subList(parts.size(), all.size());
+    }
+
+    private ColumnType type(Target schema) {
+        nesting.count();
+        List<Target> parts = parts(schema);
+        if (parts.stream().anyMatch(part -> !part.node().path("properties").isEmpty())) {
+            return nesting.inside(owner(parts, "properties").node(), () -> object(parts));
         }
         JsonNode declared = owner(parts, "type").node().path("type");
         List<String> names = (declared.isArray() ? declared.valueStream() : Stream.of(declared))
@@ -81,12 +142,14 @@ record JsonColumns(Nesting nesting) {
     }
 
     private ColumnType named(String name, List<Target> parts) {
+        String title = owner(parts, "title").node().path("title").asText();
         return switch (name) {
             case "boolean" -> Plain.BOOLEAN;
             case "number" -> Plain.DOUBLE;
             case "integer" ->
-                ConnectTypes.epochUnit(
-                                owner(parts, "title").node().path("title").asText())
+                ConnectTypes.time(title)
+                        .filter(TimeType::isSinceEpoch)
+                        .map(TimeType::unit)
                         .<ColumnType>map(unit ->
                                 new ColumnType.NumericTime(unit == EpochUnit.DAYS ? Plain.DATE : Plain.TIMESTAMP, unit))
                         .orElse(Plain.INTEGER);
@@ -94,7 +157,10 @@ record JsonColumns(Nesting nesting) {
                 switch (owner(parts, "format").node().path("format").asText()) {
                     case "date-time" -> Plain.TIMESTAMP;
                     case "date" -> Plain.DATE;
-                    default -> Plain.TEXT;
+                    default ->
+                        times == SubjectColumns.Times.TYPED && title.equals(ConnectTypes.ZONED_TIMESTAMP)
+                                ? Plain.TIMESTAMP
+                                : Plain.TEXT;
                 };
             case "array" -> container(parts, "items", ColumnType.Sequence::new);
             case "object" ->

@@ -2,9 +2,12 @@ package io.millrace.formats.column;
 
 import io.millrace.common.schema.Column;
 import io.millrace.common.schema.ColumnType;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -38,6 +41,26 @@ final class Nesting {
 
     static ColumnType group(List<Column> members) {
         return members.isEmpty() ? ColumnType.Plain.TEXT : new ColumnType.Group(members);
+    }
+
+    /** Returns a type with the members that only another one has, at any depth. Where they differ otherwise, the first one counts. */
+    static ColumnType merged(ColumnType type, ColumnType other) {
+        if (type instanceof ColumnType.Group group && other instanceof ColumnType.Group more) {
+            Map<String, Column> added = new LinkedHashMap<>();
+            more.members().forEach(member -> added.put(Column.key(member.name()), member));
+            List<Column> members = new ArrayList<>();
+            for (Column member : group.members()) {
+                Column same = added.remove(Column.key(member.name()));
+                members.add(same == null ? member : new Column(member.name(), merged(member.type(), same.type())));
+            }
+            members.addAll(added.values());
+            return new ColumnType.Group(members);
+        } else if (type instanceof ColumnType.Sequence list && other instanceof ColumnType.Sequence more) {
+            return new ColumnType.Sequence(merged(list.element(), more.element()));
+        } else if (type instanceof ColumnType.Mapping map && other instanceof ColumnType.Mapping more) {
+            return new ColumnType.Mapping(map.key(), merged(map.value(), more.value()));
+        }
+        return type;
     }
 
     /** The type that holds each of several alternatives. */

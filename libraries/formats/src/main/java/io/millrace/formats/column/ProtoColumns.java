@@ -7,6 +7,7 @@ import io.millrace.common.schema.Column;
 import io.millrace.common.schema.ColumnType;
 import io.millrace.common.schema.ColumnType.Plain;
 import io.millrace.formats.schema.ProtoMeaning;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,26 +17,33 @@ record ProtoColumns(Nesting nesting) {
 
     private static final int UINT64_DIGITS = 20;
 
-    ColumnType type(Descriptor message) {
+    /** Fields have the names that a reader's version of the message gives them. */
+    ColumnType type(Descriptor message, Descriptor reader) {
         return nesting.inside(
                 message,
                 () -> Nesting.group(message.getFields().stream()
-                        .map(field -> new Column(field.getName(), type(field)))
+                        .map(field -> {
+                            FieldDescriptor later =
+                                    Objects.requireNonNullElse(reader.findFieldByNumber(field.getNumber()), field);
+                            return new Column(later.getName(), type(field, later));
+                        })
                         .toList()));
     }
 
-    private ColumnType type(FieldDescriptor field) {
+    private ColumnType type(FieldDescriptor field, FieldDescriptor later) {
         if (field.isMapField()) {
-            return nesting.inside(
-                    field,
-                    () -> new ColumnType.Mapping(
-                            single(field.getMessageType().findFieldByNumber(1)),
-                            single(field.getMessageType().findFieldByNumber(2))));
+            FieldDescriptor key = field.getMessageType().findFieldByNumber(1);
+            FieldDescriptor value = field.getMessageType().findFieldByNumber(2);
+            FieldDescriptor laterValue =
+                    later.isMapField() ? later.getMessageType().findFieldByNumber(2) : value;
+            return nesting.inside(field, () -> new ColumnType.Mapping(single(key, key), single(value, laterValue)));
         }
-        return field.isRepeated() ? nesting.inside(field, () -> new ColumnType.Sequence(single(field))) : single(field);
+        return field.isRepeated()
+                ? nesting.inside(field, () -> new ColumnType.Sequence(single(field, later)))
+                : single(field, later);
     }
 
-    private ColumnType single(FieldDescriptor field) {
+    private ColumnType single(FieldDescriptor field, FieldDescriptor later) {
         nesting.count();
         return switch (field.getType()) {
             case DOUBLE -> Plain.DOUBLE;
@@ -46,21 +54,21 @@ record ProtoColumns(Nesting nesting) {
             case BOOL -> Plain.BOOLEAN;
             case STRING, ENUM -> Plain.TEXT;
             case BYTES -> Plain.BINARY;
-            case MESSAGE, GROUP -> message(field);
+            case MESSAGE, GROUP -> message(field, later.getJavaType() == field.getJavaType() ? later : field);
         };
     }
 
-    private ColumnType message(FieldDescriptor field) {
+    private ColumnType message(FieldDescriptor field, FieldDescriptor later) {
         Descriptor message = field.getMessageType();
         return switch (ProtoMeaning.of(message)) {
-            case PLAIN -> type(message);
+            case PLAIN -> type(message, later.getMessageType());
             case TIMESTAMP -> Plain.TIMESTAMP;
             case DATE -> Plain.DATE;
             case DURATION, VALUE -> Plain.TEXT;
             case WRAPPER ->
                 message.getFields().get(0).isRepeated()
                         ? Plain.TEXT
-                        : single(message.getFields().get(0));
+                        : single(message.getFields().get(0), later);
             case DECIMAL ->
                 Nesting.decimal(
                         parameter(field, "precision").orElse(0),

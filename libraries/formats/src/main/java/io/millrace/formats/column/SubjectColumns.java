@@ -1,7 +1,10 @@
 package io.millrace.formats.column;
 
+import com.google.protobuf.Descriptors.Descriptor;
 import io.millrace.common.schema.Column;
 import io.millrace.common.schema.ColumnType;
+import io.millrace.formats.registry.Registry;
+import io.millrace.formats.registry.SchemaLoader;
 import io.millrace.formats.schema.AvroSchema;
 import io.millrace.formats.schema.JsonSchema;
 import io.millrace.formats.schema.ParsedSchema;
@@ -17,7 +20,41 @@ public final class SubjectColumns {
 
     private static final Set<String> EVENT_MEMBERS = Set.of("before", "after", "op", "source");
 
+    /** Which columns the time types get. */
+    public enum Times {
+        /** Those of deliveries from before feature level 8, in which Debezium's durations are integers and its zoned timestamps text. */
+        LEGACY,
+        TYPED
+    }
+
     private SubjectColumns() {}
+
+    /**
+     * Returns the full names of the Protobuf messages that could be the rows of a subject, or none for another format. They are the
+     * outer messages of its first version, so that a message that is added later does not change a table.
+     */
+    public static List<String> messages(Registry registry, String subject, ParsedSchema latest) {
+        if (!(latest instanceof ProtobufSchema protobuf)) {
+            return List.of();
+        }
+        ParsedSchema first = protobuf.file().getMessageTypes().size() == 1
+                ? latest
+                : registry.version(subject, 1)
+                        .map(entry -> SchemaLoader.load(registry, entry).schema())
+                        .orElse(latest);
+        List<Descriptor> original = (first instanceof ProtobufSchema it ? it : protobuf)
+                .outerMessages().stream()
+                        .flatMap(type -> protobuf.message(type.getFullName()).stream())
+                        .toList();
+        return (original.isEmpty() ? protobuf.outerMessages() : original)
+                .stream().map(Descriptor::getFullName).toList();
+    }
+
+    /** Returns columns together with the fields that only an earlier version has, at any depth. */
+    public static List<Column> merged(List<Column> columns, List<Column> earlier) {
+        return ((ColumnType.Group) Nesting.merged(new ColumnType.Group(columns), new ColumnType.Group(earlier)))
+                .members();
+    }
 
     /**
      * Returns a column for each field of the schema's record, message or object.
@@ -25,15 +62,32 @@ public final class SubjectColumns {
      * @throws IllegalArgumentException with a clause that names the cause, if the schema does not describe a table
      */
     public static List<Column> of(ParsedSchema schema) {
+        return of(schema, schema, "", Times.TYPED);
+    }
+
+    /**
+     * Returns the same under the names that a reader's version gives the fields.
+     *
+     * @param message the Protobuf message, or an empty string for the file's main message
+     */
+    public static List<Column> of(ParsedSchema schema, ParsedSchema reader, String message, Times times) {
         Nesting nesting = new Nesting();
         ColumnType type;
         if (schema instanceof AvroSchema avro) {
-            type = new AvroColumns(nesting).type(avro.schema());
+            type = new AvroColumns(nesting, times)
+                    .type(avro.schema(), (reader instanceof AvroSchema it ? it : avro).schema());
         } else if (schema instanceof ProtobufSchema protobuf) {
-            type = protobuf.mainMessage().map(new ProtoColumns(nesting)::type).orElse(ColumnType.Plain.TEXT);
+            Descriptor written = (message.isEmpty() ? protobuf.mainMessage() : protobuf.message(message))
+                    .orElseThrow(() -> new IllegalArgumentException(("its schema has no message " + message).strip()));
+            type = new ProtoColumns(nesting)
+                    .type(
+                            written,
+                            reader instanceof ProtobufSchema it
+                                    ? it.message(written.getFullName()).orElse(written)
+                                    : written);
         } else {
             JsonSchema json = (JsonSchema) schema;
-            type = new JsonColumns(nesting).type(new JsonSchema.Target(json, json.root()));
+            type = new JsonColumns(nesting, times).row(new JsonSchema.Target(json, json.root()));
         }
         if (!(type instanceof ColumnType.Group group)) {
             throw new IllegalArgumentException("its schema is not a single record, message or object with fields");

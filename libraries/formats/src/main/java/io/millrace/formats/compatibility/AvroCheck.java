@@ -1,11 +1,11 @@
 package io.millrace.formats.compatibility;
 
+import io.millrace.formats.schema.AvroResolution;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -23,14 +23,6 @@ import org.jspecify.annotations.Nullable;
  * exponential memory, and it ignores logical types.
  */
 final class AvroCheck {
-
-    /** The types that can read each type, besides itself. */
-    private static final Map<Schema.Type, Set<Schema.Type>> PROMOTIONS = Map.of(
-            Schema.Type.INT, Set.of(Schema.Type.LONG, Schema.Type.FLOAT, Schema.Type.DOUBLE),
-            Schema.Type.LONG, Set.of(Schema.Type.FLOAT, Schema.Type.DOUBLE),
-            Schema.Type.FLOAT, Set.of(Schema.Type.DOUBLE),
-            Schema.Type.STRING, Set.of(Schema.Type.BYTES),
-            Schema.Type.BYTES, Set.of(Schema.Type.STRING));
 
     private record Pair(Schema reader, Schema writer, String place) {}
 
@@ -68,7 +60,7 @@ final class AvroCheck {
                             branch -> later(branch, writer, place),
                             () -> findings.add(place + " can be " + name(writer) + " in " + findings.writer
                                     + ", but its union in " + findings.reader + " lacks that type"));
-        } else if (reader.getType() != writer.getType() && !promotes(reader, writer)) {
+        } else if (reader.getType() != writer.getType() && !AvroResolution.promotes(reader, writer)) {
             findings.differs("the type of " + place, name(reader), name(writer));
         } else if (isNamed(reader)
                 && !hasFullName(reader, writer)
@@ -146,13 +138,9 @@ final class AvroCheck {
         return Stream.<Predicate<Schema>>of(
                         named.and(branch -> hasFullName(branch, writer)),
                         named.and(branch -> branch.getName().equals(writer.getName())),
-                        branch -> promotes(branch, writer))
+                        branch -> AvroResolution.promotes(branch, writer))
                 .flatMap(matches -> union.getTypes().stream().filter(matches))
                 .findFirst();
-    }
-
-    private static boolean promotes(Schema reader, Schema writer) {
-        return PROMOTIONS.getOrDefault(writer.getType(), Set.of()).contains(reader.getType());
     }
 
     private boolean hasFullName(Schema reader, Schema writer) {

@@ -9,16 +9,14 @@ import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.millrace.common.schema.Moments;
+import io.millrace.common.schema.TimeType;
 import io.millrace.formats.schema.AvroMeaning;
+import io.millrace.formats.schema.AvroResolution;
 import io.millrace.formats.schema.AvroSchema;
-import java.time.DateTimeException;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalTime;
-import java.time.format.DateTimeFormatter;
+import io.millrace.formats.value.ExactInteger;
+import io.millrace.formats.value.JsonDocument;
+import io.millrace.formats.value.TimeValue;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -26,15 +24,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.apache.avro.Schema;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads Avro's binary encoding into JSON. The writer's schema decides how bytes are read; the reader's schema only renames fields by
- * their aliases and adds defaults. Avro's own reader is not used because it allocates whatever lengths a record claims. Thread-safe.
+ * Reads Avro's binary encoding into typed values. The writer's schema decides how bytes are read. The reader's schema renames fields,
+ * adds defaults, promotes types, and gives a logical type to values that have none. Avro's own reader is not used because it allocates
+ * whatever lengths a record claims, and drops the fields that the reader lacks. Thread-safe.
  */
 final class AvroReader {
-
-    private static final long NANOS_PER_SECOND = 1_000_000_000;
-    private static final long SECONDS_PER_DAY = 86_400;
 
     private interface Step {
         JsonNode read(Input in, Budget budget, int depth) throws BadRecordException;
@@ -65,16 +62,58 @@ final class AvroReader {
         return value;
     }
 
-    private Step step(Schema writer, Schema readerOrUnion) {
-        Schema reader = counterpart(writer, readerOrUnion);
-        AvroMeaning meaning = AvroMeaning.of(writer);
+    private Step step(Schema writer, Schema reader) {
+        List<Step> branches = AvroResolution.branches(writer).stream()
+                .map(branch -> AvroResolution.type(branch, reader)
+                        .map(later -> branch(branch, later, reader))
+                        .orElseGet(() -> branch(branch, branch, writer)))
+                .toList();
+        return writer.isUnion()
+                ? (in, budget, depth) -> branches.get(index(in.zigzag(), branches.size(), "union"))
+                        .read(in, budget, depth)
+                : branches.get(0);
+    }
+
+    /** Keeps a value apart from those of the other branches, if its declared type is a union. */
+    private Step branch(Schema writer, Schema reader, Schema declared) {
+        Step step = single(writer, reader);
+        String name = reader.getFullName();
+        String member = AvroResolution.branchMember(reader, declared).orElse(null);
+        if (member != null || AvroResolution.looksLikeOtherText(reader, declared)) {
+            return (in, budget, depth) -> {
+                budget.bytes(name.length());
+                JsonNode value = step.read(in, budget, depth);
+                return member != null && value instanceof ObjectNode object
+                        ? object.put(member, name)
+                        : JsonNodeFactory.instance.objectNode().set(name, value);
+            };
+        }
+        if (reader.getType() == Schema.Type.LONG
+                && declared.isUnion()
+                && (declared.getIndexNamed("double") != null || declared.getIndexNamed("float") != null)) {
+            return (in, budget, depth) -> {
+                JsonNode value = step.read(in, budget, depth);
+                return value.isLong() ? new ExactInteger(value.longValue()) : value;
+            };
+        }
+        return step;
+    }
+
+    private Step single(Schema writer, Schema reader) {
+        AvroMeaning meaning = meaning(writer, reader);
         return switch (writer.getType()) {
             case NULL -> (in, budget, depth) -> NullNode.getInstance();
             case BOOLEAN -> (in, budget, depth) -> BooleanNode.valueOf(index(in.unsignedByte(), 2, "boolean") == 1);
-            case INT, LONG -> (in, budget, depth) -> integer(in.zigzag(), meaning);
-            case FLOAT -> (in, budget, depth) -> PlainJson.of(Float.intBitsToFloat((int) in.littleEndian(Float.BYTES)));
+            case INT, LONG -> integer(reader, meaning.time());
+            case FLOAT ->
+                (in, budget, depth) -> {
+                    float number = Float.intBitsToFloat((int) in.littleEndian(Float.BYTES));
+                    return reader.getType() == Schema.Type.DOUBLE
+                            ? PlainJson.of((double) number)
+                            : PlainJson.of(number);
+                };
             case DOUBLE -> (in, budget, depth) -> PlainJson.of(Double.longBitsToDouble(in.littleEndian(Double.BYTES)));
-            case STRING, BYTES -> text(writer, reader, meaning);
+            case STRING, BYTES -> text(reader, meaning);
             case FIXED ->
                 meaning.kind() == AvroMeaning.Kind.UUID
                         ? (in, budget, depth) -> TextNode.valueOf(
@@ -87,13 +126,7 @@ final class AvroReader {
                     budget.bytes(symbol.length());
                     return TextNode.valueOf(symbol);
                 };
-            case UNION -> {
-                List<Step> branches = writer.getTypes().stream()
-                        .map(it -> step(it, readerOrUnion))
-                        .toList();
-                yield (in, budget, depth) -> branches.get(index(in.zigzag(), branches.size(), "union"))
-                        .read(in, budget, depth);
-            }
+            case UNION -> step(writer, reader);
             case ARRAY -> array(step(writer.getElementType(), reader.getElementType()));
             case MAP -> map(step(writer.getValueType(), reader.getValueType()));
             case RECORD ->
@@ -106,32 +139,24 @@ final class AvroReader {
         };
     }
 
-    /** The reader's type for a writer's type, or the writer's own if the reader has none. */
-    private static Schema counterpart(Schema writer, Schema reader) {
-        List<Schema> branches = reader.isUnion() ? reader.getTypes() : List.of(reader);
-        for (Schema branch : branches) {
-            boolean matches = writer.getType() == Schema.Type.RECORD
-                    ? branch.getType() == Schema.Type.RECORD
-                            && (branch.getName().equals(writer.getName())
-                                    || branch.getAliases().contains(writer.getFullName()))
-                    : branch.getType() == writer.getType();
-            if (matches) {
-                return branch;
-            }
+    /** The writer's logical type takes precedence, because it has the unit or scale of the value. Plain bytes stay bytes. */
+    private static AvroMeaning meaning(Schema writer, Schema reader) {
+        AvroMeaning written = AvroMeaning.of(writer);
+        AvroMeaning wanted = AvroMeaning.of(reader);
+        if (writer.getType() == Schema.Type.RECORD
+                || (writer.getType() == Schema.Type.FIXED && writer.getFixedSize() != reader.getFixedSize())) {
+            return written;
         }
-        return isText(writer)
-                ? branches.stream().filter(AvroReader::isText).findFirst().orElse(writer)
-                : writer;
+        boolean wantsBytes = wanted.kind() == AvroMeaning.Kind.PLAIN
+                && (reader.getType() == Schema.Type.BYTES || reader.getType() == Schema.Type.FIXED);
+        return wantsBytes || written.kind() == AvroMeaning.Kind.PLAIN ? wanted : written;
     }
 
-    /** Avro promotes each of these types to the other. */
-    private static boolean isText(Schema type) {
-        return type.getType() == Schema.Type.STRING
-                || (type.getType() == Schema.Type.BYTES && AvroMeaning.of(type).kind() == AvroMeaning.Kind.PLAIN);
-    }
-
-    private static Step text(Schema writer, Schema reader, AvroMeaning meaning) {
-        return (isText(writer) ? reader : writer).getType() == Schema.Type.STRING
+    private static Step text(Schema reader, AvroMeaning meaning) {
+        if (meaning.kind() == AvroMeaning.Kind.JSON) {
+            return (in, budget, depth) -> new JsonDocument(in.text(in.zigzag()));
+        }
+        return reader.getType() == Schema.Type.STRING && meaning.kind() != AvroMeaning.Kind.DECIMAL
                 ? (in, budget, depth) -> TextNode.valueOf(in.text(in.zigzag()))
                 : (in, budget, depth) -> binary(in.bytes(in.zigzag()), meaning);
     }
@@ -156,14 +181,10 @@ final class AvroReader {
             return object;
         };
         byReader.put(reader, step);
-        Map<String, Schema.Field> byAlias = new HashMap<>();
-        reader.getFields().stream()
-                .filter(field -> writer.getField(field.name()) == null)
-                .forEach(field -> field.aliases().forEach(alias -> byAlias.put(alias, field)));
+        List<Schema.Field> later = AvroResolution.fields(writer, reader);
         Set<String> written = new HashSet<>();
         for (Schema.Field field : writer.getFields()) {
-            Schema.Field same = reader.getField(field.name());
-            Schema.Field wanted = same != null ? same : byAlias.getOrDefault(field.name(), field);
+            Schema.Field wanted = later.get(field.pos());
             written.add(wanted.name());
             members.add(new Member(wanted.name(), step(field.schema(), wanted.schema())));
         }
@@ -237,30 +258,14 @@ final class AvroReader {
                 : BinaryNode.valueOf(bytes);
     }
 
-    private static JsonNode integer(long count, AvroMeaning meaning) throws BadRecordException {
-        if (meaning.kind() == AvroMeaning.Kind.PLAIN) {
-            return LongNode.valueOf(count);
-        }
-        long perSecond = meaning.unitsPerSecond();
-        long seconds = Math.floorDiv(count, perSecond);
-        long nanos = Math.floorMod(count, perSecond) * (NANOS_PER_SECOND / perSecond);
-        try {
-            return TextNode.valueOf(
-                    switch (meaning.kind()) {
-                        case DATE -> LocalDate.ofEpochDay(count).toString();
-                        // PostgreSQL has the time 24:00:00.
-                        case TIME ->
-                            seconds == SECONDS_PER_DAY && nanos == 0
-                                    ? "24:00:00"
-                                    : DateTimeFormatter.ISO_LOCAL_TIME.format(
-                                            LocalTime.ofSecondOfDay(seconds).plusNanos(nanos));
-                        case TIMESTAMP -> Moments.format(Instant.ofEpochSecond(seconds, nanos));
-                        default ->
-                            Moments.format(Instant.ofEpochSecond(seconds, nanos))
-                                    .replace("Z", "");
-                    });
-        } catch (DateTimeException e) {
-            throw new BadRecordException(count + " " + meaning.unit() + " is out of range for its logical type");
-        }
+    private static Step integer(Schema reader, @Nullable TimeType time) {
+        return switch (reader.getType()) {
+            case FLOAT -> (in, budget, depth) -> PlainJson.of((float) in.zigzag());
+            case DOUBLE -> (in, budget, depth) -> PlainJson.of((double) in.zigzag());
+            default ->
+                time == null
+                        ? (in, budget, depth) -> LongNode.valueOf(in.zigzag())
+                        : (in, budget, depth) -> new TimeValue(time, in.zigzag());
+        };
     }
 }

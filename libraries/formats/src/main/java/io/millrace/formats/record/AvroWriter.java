@@ -2,15 +2,15 @@ package io.millrace.formats.record;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.common.schema.TimeType;
 import io.millrace.formats.schema.AvroMeaning;
+import io.millrace.formats.schema.AvroResolution;
 import io.millrace.formats.schema.AvroSchema;
 import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.DateTimeException;
-import java.time.Instant;
-import java.time.LocalTime;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -21,8 +21,6 @@ import org.apache.avro.Schema;
 
 /** Writes one plain JSON value in Avro's binary encoding. */
 final class AvroWriter {
-
-    private static final long NANOS_PER_SECOND = 1_000_000_000;
 
     /** Can forget what a failed attempt at a branch of a union has written. */
     private static final class Buffer extends ByteArrayOutputStream {
@@ -93,7 +91,11 @@ final class AvroWriter {
                 }
                 zigzag(0);
             }
-            case UNION -> union(type.getTypes(), value, depth);
+            case UNION -> {
+                if (!namedRecord(type, value, depth)) {
+                    union(type.getTypes(), value, depth);
+                }
+            }
             case RECORD -> record(type, value, depth);
         }
     }
@@ -134,6 +136,25 @@ final class AvroWriter {
                 throw e.within(field.name());
             }
         }
+    }
+
+    /** Writes an object that names its branch in a member. Returns false if the value is something else. */
+    private boolean namedRecord(Schema union, JsonNode value, int depth) throws BadRecordException {
+        if (!(value instanceof ObjectNode object)) {
+            return false;
+        }
+        for (Schema branch : union.getTypes()) {
+            String member = AvroResolution.branchMember(branch, union).orElse(null);
+            if (member != null
+                    && branch.getFullName().equals(object.path(member).textValue())) {
+                ObjectNode fields = object.objectNode().setAll(object);
+                fields.remove(member);
+                zigzag(union.getIndexNamed(branch.getFullName()));
+                record(branch, fields, depth);
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Takes the first branch that fits, and prefers those of the value's own JSON type. */
@@ -186,25 +207,15 @@ final class AvroWriter {
     }
 
     private static long integer(Schema type, JsonNode value) throws BadRecordException {
-        AvroMeaning meaning = AvroMeaning.of(type);
-        if (meaning.kind() == AvroMeaning.Kind.PLAIN || value.asText().matches("-?\\d+")) {
-            return PlainJson.toInteger(value, type.getType() == Schema.Type.INT ? Integer.SIZE : Long.SIZE, true);
+        TimeType time = AvroMeaning.of(type).time();
+        // Only Debezium's times may lie outside a day; Avro's own readers fail on them.
+        if (time != null && time.kind() == TimeType.Kind.TIME && type.getLogicalType() != null) {
+            require(!value.asText().matches(" *(-\\d+|2[4-9]|[3-9]\\d|\\d{3,}):.*"), value, "a time of day");
         }
-        long nanosPerUnit = NANOS_PER_SECOND / meaning.unitsPerSecond();
-        try {
-            return switch (meaning.kind()) {
-                case DATE -> PlainJson.toDate(value).toEpochDay();
-                case TIME -> LocalTime.parse(value.asText()).toNanoOfDay() / nanosPerUnit;
-                default -> {
-                    Instant time = PlainJson.toInstant(value);
-                    yield Math.addExact(
-                            Math.multiplyExact(time.getEpochSecond(), meaning.unitsPerSecond()),
-                            time.getNano() / nanosPerUnit);
-                }
-            };
-        } catch (DateTimeException | ArithmeticException e) {
-            throw PlainJson.misfit(value, "a time that the field can hold");
-        }
+        return PlainJson.toInteger(
+                time == null ? value : TimeCounts.of(value, time),
+                type.getType() == Schema.Type.INT ? Integer.SIZE : Long.SIZE,
+                true);
     }
 
     private byte[] bytes(Schema type, JsonNode value) throws BadRecordException {

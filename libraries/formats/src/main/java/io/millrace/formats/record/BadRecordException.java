@@ -9,7 +9,7 @@ public final class BadRecordException extends Exception {
     private final String problem;
     private final String path;
 
-    BadRecordException(String problem) {
+    public BadRecordException(String problem) {
         this(problem, "");
     }
 

@@ -7,9 +7,14 @@ import io.millrace.formats.schema.SchemaParser;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,28 +51,75 @@ record Frame(Object schema, Input position, Input data) {
         return new Frame(schema, in, header == null ? in : new Input(data));
     }
 
-    /** Reads the position of the message. */
-    Descriptor message(FileDescriptor file) throws BadRecordException {
-        long count = position.remaining() == 0 ? 0 : position.zigzag();
-        if (count < 0 || count > SchemaParser.MAX_DEPTH) {
-            throw noSuchMessage();
+    /**
+     * Reads the position of the message. Serializers disagree about it: some count the entry types of maps among the nested messages,
+     * others do not, and the KafkaJS client writes no position. Where that leaves a choice, the data decides, and then the reader.
+     *
+     * @param expected the message that the reader wants, if it wants only one
+     */
+    Descriptor message(FileDescriptor file, @Nullable Descriptor expected) throws BadRecordException {
+        Input after = position.copy();
+        List<Long> indexes = indexes(after);
+        Descriptor withMaps = at(file, indexes, type -> true);
+        if (withMaps != null && indexes.size() == 1) {
+            position.skip(position.remaining() - after.remaining());
+            return withMaps;
         }
-        Descriptor message = at(file.getMessageTypes(), count == 0 ? 0 : position.zigzag());
-        for (int i = 1; i < count; i++) {
-            message = at(message.getNestedTypes(), position.zigzag());
+        Descriptor withoutMaps = at(file, indexes, type -> !type.getOptions().getMapEntry());
+        List<Descriptor> candidates = Stream.of(withMaps, withoutMaps)
+                .filter(Objects::nonNull)
+                .distinct()
+                .sorted(Comparator.comparing(type -> !type.equals(expected)))
+                .toList();
+        if (candidates.isEmpty()) {
+            return withoutPosition(file, expected);
         }
-        return message;
+        position.skip(position.remaining() - after.remaining());
+        return candidates.stream()
+                .filter(type -> candidates.size() == 1 || ProtoReader.matches(data.copy(), type))
+                .findFirst()
+                .orElse(candidates.get(0));
     }
 
-    private static Descriptor at(List<Descriptor> types, long index) throws BadRecordException {
-        if (index < 0 || index >= types.size()) {
-            throw noSuchMessage();
+    private Descriptor withoutPosition(FileDescriptor file, @Nullable Descriptor expected) throws BadRecordException {
+        return Stream.concat(
+                        Stream.ofNullable(expected),
+                        file.getMessageTypes().stream().limit(1))
+                .filter(type ->
+                        position.remaining() == 0 || (position.equals(data) && ProtoReader.matches(data.copy(), type)))
+                .findFirst()
+                .orElseThrow(Frame::noSuchMessage);
+    }
+
+    /** Returns none if the bytes are not a list of indexes. */
+    private static List<Long> indexes(Input in) {
+        try {
+            long count = in.zigzag();
+            if (count == 0) {
+                return List.of(0L);
+            }
+            List<Long> indexes = new ArrayList<>();
+            while (indexes.size() < count && count <= SchemaParser.MAX_DEPTH) {
+                indexes.add(in.zigzag());
+            }
+            return indexes;
+        } catch (BadRecordException tooShort) {
+            return List.of();
         }
-        Descriptor type = types.get((int) index);
-        // A serializer that works from the text of a file does not count the entries of maps.
-        return type.getOptions().getMapEntry()
-                ? at(types.stream().filter(it -> !it.getOptions().getMapEntry()).toList(), index)
-                : type;
+    }
+
+    private static @Nullable Descriptor at(FileDescriptor file, List<Long> indexes, Predicate<Descriptor> counts) {
+        Descriptor type = null;
+        for (long index : indexes) {
+            List<Descriptor> types = type == null
+                    ? file.getMessageTypes()
+                    : type.getNestedTypes().stream().filter(counts).toList();
+            if (index < 0 || index >= types.size()) {
+                return null;
+            }
+            type = types.get((int) index);
+        }
+        return type == null || type.getOptions().getMapEntry() ? null : type;
     }
 
     private static BadRecordException noSuchMessage() {

@@ -21,6 +21,11 @@ final class Input {
         this.end = end;
     }
 
+    /** Returns an input at the same position, which advances independently. */
+    Input copy() {
+        return new Input(data, at, end);
+    }
+
     int remaining() {
         return end - at;
     }

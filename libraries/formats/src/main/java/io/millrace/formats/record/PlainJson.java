@@ -1,18 +1,24 @@
 package io.millrace.formats.record;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.DoubleNode;
+import com.fasterxml.jackson.databind.node.FloatNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.common.schema.Moments;
+import io.millrace.formats.value.JsonTrees;
+import io.millrace.formats.value.MisfitException;
+import io.millrace.formats.value.TimeValue;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -60,11 +66,29 @@ public final class PlainJson {
         }
     }
 
+    /** Parses a stored record. Its numbers keep their notation, as those of JSON without a schema do. */
+    static JsonNode parseAsWritten(byte[] json) throws BadRecordException {
+        try (JsonParser parser = MAPPER.createParser(json)) {
+            return JsonTrees.single(parser);
+        } catch (MisfitException | IOException e) {
+            throw new BadRecordException(String.valueOf(e.getMessage()));
+        }
+    }
+
     /** Returns a value as one line of UTF-8. */
     public static byte[] bytes(JsonNode value) throws BadRecordException {
+        return bytes(value, MAPPER.writer());
+    }
+
+    /** Returns the same with durations in ISO 8601, so that they keep their unit. */
+    public static byte[] bytesWithUnits(JsonNode value) throws BadRecordException {
+        return bytes(value, MAPPER.writer().withAttribute(TimeValue.DURATIONS_AS_TEXT, true));
+    }
+
+    private static byte[] bytes(JsonNode value, ObjectWriter writer) throws BadRecordException {
         ByteArrayOutputStream text = new ByteArrayOutputStream(256);
         try {
-            MAPPER.writeValue(new Limited(text), value);
+            writer.writeValue(new Limited(text), value);
         } catch (IOException e) {
             throw Budget.tooLarge();
         }
@@ -96,9 +120,8 @@ public final class PlainJson {
         return Double.isFinite(number) ? DoubleNode.valueOf(number) : TextNode.valueOf(Double.toString(number));
     }
 
-    /** Widening 0.1f directly would give 0.10000000149011612. */
     static JsonNode of(float number) {
-        return of(Double.parseDouble(Float.toString(number)));
+        return Float.isFinite(number) ? FloatNode.valueOf(number) : of((double) number);
     }
 
     static JsonNode decimal(byte[] unscaled, long scale) throws BadRecordException {

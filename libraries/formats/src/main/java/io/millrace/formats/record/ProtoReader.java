@@ -18,8 +18,10 @@ import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.WireFormat;
 import io.millrace.common.schema.Moments;
 import io.millrace.formats.schema.ProtoMeaning;
+import io.millrace.formats.value.Symbol;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -29,8 +31,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads one Protobuf message into JSON. The writer's type decides how bytes are read; the reader's type only names the fields by their
- * numbers, and adds its new ones. {@code DynamicMessage} is not used because nothing limits the memory that it takes.
+ * Reads one Protobuf message into typed values. The writer's type decides how bytes are read. The reader's type gives the fields their
+ * names and types by their numbers, and adds its new ones. {@code DynamicMessage} is not used because nothing limits the memory that it takes.
  */
 final class ProtoReader {
 
@@ -48,7 +50,20 @@ final class ProtoReader {
     private final Budget parsing = new Budget();
     private final Budget building = new Budget();
 
+    private boolean hasUnknownFields;
+
     private ProtoReader() {}
+
+    /** Returns whether data is a message of a type, without any field that the type lacks. */
+    static boolean matches(Input in, Descriptor type) {
+        ProtoReader state = new ProtoReader();
+        try {
+            state.parse(in, type, new Fields(), NO_GROUP, 0);
+            return !state.hasUnknownFields;
+        } catch (BadRecordException another) {
+            return false;
+        }
+    }
 
     static JsonNode read(Input in, Descriptor writer, Descriptor reader) throws BadRecordException {
         ProtoReader state = new ProtoReader();
@@ -70,6 +85,7 @@ final class ProtoReader {
             }
             FieldDescriptor field = type.findFieldByNumber(number);
             if (field == null) {
+                hasUnknownFields = true;
                 skip(in, wireType, number, depth);
                 continue;
             }
@@ -160,7 +176,7 @@ final class ProtoReader {
         building.bytes(value.getName().length());
         return field.getEnumType().getFullName().equals("google.protobuf.NullValue")
                 ? NullNode.getInstance()
-                : TextNode.valueOf(value.getName());
+                : new Symbol(value.getName(), number);
     }
 
     private JsonNode message(Fields fields, Descriptor writer, Descriptor reader, int depth) throws BadRecordException {
@@ -228,7 +244,9 @@ final class ProtoReader {
             if (field.isMapField()) {
                 return map(values, field, later.isMapField() ? later : field, depth + 1);
             } else if (!field.isRepeated() && !later.isRepeated()) {
-                return values.isEmpty() ? absent(field) : single(values.get(values.size() - 1), field, later, depth);
+                return values.isEmpty()
+                        ? resolved(absent(field), field, later)
+                        : single(values.get(values.size() - 1), field, later, depth);
             }
             ArrayNode array = JsonNodeFactory.instance.arrayNode();
             for (Object element : values) {
@@ -262,12 +280,44 @@ final class ProtoReader {
             boolean isMessage = later.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
             return message(fields, type, isMessage ? later.getMessageType() : type, depth + 1);
         }
-        return (JsonNode) value;
+        return resolved((JsonNode) value, field, later);
+    }
+
+    /** Gives a scalar the reader's type. An integer is never truncated, so a column that is too narrow rejects it. */
+    private JsonNode resolved(JsonNode value, FieldDescriptor field, FieldDescriptor later) throws BadRecordException {
+        if (value.isNull()
+                || field.getLiteType().getWireType() != later.getLiteType().getWireType()) {
+            return value;
+        }
+        JsonNode number = value instanceof Symbol symbol
+                ? LongNode.valueOf(symbol.number())
+                : value.isBoolean() ? LongNode.valueOf(value.asLong()) : value;
+        return switch (later.getJavaType()) {
+            case INT, LONG -> number;
+            case BOOLEAN -> BooleanNode.valueOf(number.longValue() != 0);
+            case ENUM -> {
+                if (!number.canConvertToInt()) {
+                    throw PlainJson.misfit(number, "within the range of an enum");
+                }
+                yield value instanceof Symbol && later.getEnumType().findValueByNumber(number.intValue()) == null
+                        ? value
+                        : symbol(number.intValue(), later);
+            }
+            case STRING ->
+                value instanceof BinaryNode bytes
+                        ? TextNode.valueOf(new Input(bytes.binaryValue()).text(bytes.binaryValue().length))
+                        : value;
+            case BYTE_STRING ->
+                value.isTextual() ? BinaryNode.valueOf(value.textValue().getBytes(StandardCharsets.UTF_8)) : value;
+            case FLOAT, DOUBLE, MESSAGE -> value;
+        };
     }
 
     /** Writers leave out zeros and empty strings, unless the field tracks its presence. */
     private JsonNode absent(FieldDescriptor field) throws BadRecordException {
-        return field.hasPresence() && !field.hasDefaultValue() ? NullNode.getInstance() : defaultOf(field);
+        return field.getRealContainingOneof() != null || (field.hasPresence() && !field.hasDefaultValue())
+                ? NullNode.getInstance()
+                : defaultOf(field);
     }
 
     private JsonNode defaultOf(FieldDescriptor field) throws BadRecordException {

@@ -21,7 +21,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts records that name a schema of a registry to plain JSON. It fetches each schema once, and caches a bounded number of them.
+ * Converts records that name a schema of a registry to typed values, or to their JSON. It fetches each schema once, and caches a bounded number of them.
  * Every method may block, and throws {@link RegistryUnavailableException} if the registry cannot say what a schema is. Thread-safe.
  */
 public final class RecordDecoder {
@@ -34,6 +34,11 @@ public final class RecordDecoder {
     private static final int MAX_REMEMBERED_PROBLEMS = 1000;
     private static final Duration PROBLEM_LIFETIME = Duration.ofSeconds(10);
 
+    /** Sees each schema before its first record is decoded. */
+    public interface SchemaCheck {
+        void check(SchemaLoader.Loaded writer) throws BadRecordException;
+    }
+
     private interface Body {
         JsonNode read(Frame frame) throws BadRecordException;
     }
@@ -42,7 +47,8 @@ public final class RecordDecoder {
 
     private final Registry registry;
     private final @Nullable ParsedSchema reader;
-    private final Runnable beforeNewSchema;
+    private final String message;
+    private final SchemaCheck beforeNewSchema;
     private final Cache<Object, Prepared> schemas = CacheBuilder.newBuilder()
             .concurrencyLevel(1)
             .maximumWeight(MAX_CACHED_CHARS)
@@ -54,17 +60,24 @@ public final class RecordDecoder {
 
     /** Creates a decoder that shows each record as its own schema describes it. */
     public RecordDecoder(Registry registry, TimeSource time) {
-        this(registry, time, null, () -> {});
+        this(registry, time, null, "", writer -> {});
     }
 
     /**
      * Creates a decoder for one version of a subject.
      *
      * @param reader gives the records of other versions its names and defaults; null for none
+     * @param message the only Protobuf message that records may have, or an empty string for any
      * @param beforeNewSchema runs before a schema is first used; if it throws, the record fails with that exception and the schema
      *     stays new
      */
-    public RecordDecoder(Registry registry, TimeSource time, @Nullable ParsedSchema reader, Runnable beforeNewSchema) {
+    public RecordDecoder(
+            Registry registry,
+            TimeSource time,
+            @Nullable ParsedSchema reader,
+            String message,
+            SchemaCheck beforeNewSchema) {
+        this.message = message;
         this.registry = registry;
         this.reader = reader;
         this.beforeNewSchema = beforeNewSchema;
@@ -139,12 +152,14 @@ public final class RecordDecoder {
             if (entry.isPresent()) {
                 SchemaLoader.Loaded loaded = SchemaLoader.load(registry, entry.get());
                 Prepared prepared = new Prepared(body(loaded.schema()), loaded.chars());
-                beforeNewSchema.run();
+                beforeNewSchema.check(loaded);
                 schemas.put(id, prepared);
                 return prepared;
             }
         } catch (InvalidSchemaException e) {
             problem = "its schema " + id + " cannot be used. " + e.getMessage();
+        } catch (BadRecordException e) {
+            problem = String.valueOf(e.getMessage());
         }
         problems.put(id, problem);
         throw new BadRecordException(problem);
@@ -156,14 +171,19 @@ public final class RecordDecoder {
             return frame -> steps.read(frame.data());
         }
         if (writer instanceof ProtobufSchema protobuf) {
+            Descriptor expected = protobuf.message(message).orElse(null);
             return frame -> {
-                Descriptor message = frame.message(protobuf.file());
+                Descriptor written = frame.message(protobuf.file(), expected);
+                if (!message.isEmpty() && !written.equals(expected)) {
+                    throw new BadRecordException("it is the message " + written.getFullName() + ", but only " + message
+                            + " is read; choose the message with --message, or with 'subject.message' in SQL");
+                }
                 Descriptor later = reader instanceof ProtobufSchema it
-                        ? it.message(message.getFullName()).orElse(message)
-                        : message;
-                return ProtoReader.read(frame.data(), message, later);
+                        ? it.message(written.getFullName()).orElse(written)
+                        : written;
+                return ProtoReader.read(frame.data(), written, later);
             };
         }
-        return frame -> PlainJson.parse(frame.data().bytes(frame.data().remaining()));
+        return frame -> PlainJson.parseAsWritten(frame.data().bytes(frame.data().remaining()));
     }
 }

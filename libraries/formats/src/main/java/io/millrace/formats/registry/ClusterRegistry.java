@@ -5,6 +5,7 @@ import io.millrace.client.registry.RegistryClient;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.formats.schema.SchemaType;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
@@ -39,10 +40,20 @@ public final class ClusterRegistry implements Registry {
         return find(registry -> registry.latest(subject).schema());
     }
 
-    private Optional<Entry> find(Function<RegistryClient, RegisteredSchema> call) {
-        RegisteredSchema schema;
+    @Override
+    public boolean isVersion(String subject, int id) {
+        return call(registry -> registry.versions(subject, true)).stream()
+                .flatMap(List::stream)
+                .anyMatch(version -> version.id() == id);
+    }
+
+    private Optional<Entry> find(Function<RegistryClient, RegisteredSchema> request) {
+        return call(request).map(ClusterRegistry::entry);
+    }
+
+    private <T> Optional<T> call(Function<RegistryClient, T> request) {
         try {
-            schema = call.apply(client.get());
+            return Optional.of(request.apply(client.get()));
         } catch (MillraceException e) {
             if (e.code() == ErrorCode.RESOURCE_NOT_FOUND) {
                 return Optional.empty();
@@ -52,17 +63,20 @@ public final class ClusterRegistry implements Registry {
             // Such as that of a client that is being closed. No failure here is the fault of a record.
             throw new RegistryUnavailableException(e.toString());
         }
+    }
+
+    private static Entry entry(RegisteredSchema schema) {
         SchemaType type = switch (schema.source().format()) {
             case AVRO -> SchemaType.AVRO;
             case PROTOBUF -> SchemaType.PROTOBUF;
             case JSON -> SchemaType.JSON;
         };
-        return Optional.of(new Entry(
+        return new Entry(
                 schema.id(),
                 type,
                 schema.source().text(),
                 schema.source().references().stream()
                         .map(it -> new Reference(it.name(), it.subject(), it.version()))
-                        .toList()));
+                        .toList());
     }
 }

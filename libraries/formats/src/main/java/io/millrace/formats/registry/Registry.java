@@ -4,6 +4,7 @@ import io.millrace.formats.schema.SchemaType;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.IntStream;
 
 /**
  * A schema registry. Every method blocks, returns empty only if the registry says that there is no such schema, and otherwise throws
@@ -24,4 +25,13 @@ public interface Registry {
     Optional<Entry> version(String subject, int version);
 
     Optional<Entry> latest(String subject);
+
+    /** Returns whether a schema is a version of a subject, even a soft-deleted one. The default expects version numbers without gaps. */
+    default boolean isVersion(String subject, int id) {
+        return IntStream.iterate(1, number -> number + 1)
+                .mapToObj(number -> version(subject, number))
+                .takeWhile(Optional::isPresent)
+                .flatMap(Optional::stream)
+                .anyMatch(entry -> entry.id() == id);
+    }
 }

@@ -101,6 +101,13 @@ public final class RestRegistry implements Registry {
         return find(versions(subject) + "latest", 0);
     }
 
+    @Override
+    public boolean isVersion(String subject, int id) {
+        return read("/schemas/ids/" + id + "/versions?deleted=true", JsonNode::isArray).stream()
+                .flatMap(JsonNode::valueStream)
+                .anyMatch(use -> use.path("subject").asText().equals(subject));
+    }
+
     private static String versions(String subject) {
         return "/subjects/" + URLEncoder.encode(subject, StandardCharsets.UTF_8).replace("+", "%20") + "/versions/";
     }

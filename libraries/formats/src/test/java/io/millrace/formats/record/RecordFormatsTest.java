@@ -105,9 +105,10 @@ class RecordFormatsTest {
     @Test
     void columnsHaveLogicalTypes() {
         assertThat(columns(order))
-                .isEqualTo("id text, total decimal(10,2), rate decimal(38,4), at timestamp, local timestamp, day date,"
-                        + " time text, changed timestamp, weight float, state text, tags map<text,[integer]>,"
-                        + " either text, next text");
+                .isEqualTo(
+                        "id text, total decimal(10,2), rate decimal(38,4), at timestamp(micros), local timestamp(millis), day date,"
+                                + " time text, changed timestamp(micros), weight float, state text, tags map<text,[integer]>,"
+                                + " either text, next text");
         assertThat(columns(sale))
                 .isEqualTo("big decimal(20,0), small integer, zero int, unset int, deltas [integer],"
                         + " lines map<int,{count int}>, state text, at timestamp, note text, extra text, took text,"

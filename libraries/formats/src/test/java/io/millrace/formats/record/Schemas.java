@@ -41,7 +41,7 @@ final class Schemas implements Registry {
     }
 
     String decodeAs(int reader, byte[] data) throws BadRecordException {
-        RecordDecoder later = new RecordDecoder(this, environment.time(), parsed(reader), () -> {});
+        RecordDecoder later = new RecordDecoder(this, environment.time(), parsed(reader), "", writer -> {});
         return new String(later.json(data, List.of()), UTF_8).replace('"', '\'');
     }
 

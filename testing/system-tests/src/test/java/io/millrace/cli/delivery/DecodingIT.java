@@ -32,10 +32,13 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -261,5 +264,96 @@ class DecodingIT {
                 .contains("delivery.allowed-hosts");
         assertThat(run(1, create.formatted("unknown") + " --decode --schema none"))
                 .contains("there is no schema none");
+    }
+
+    private static void register(String subject, SchemaFormat format, String text) {
+        client.registry().register(subject, new SchemaSource(format, text.replace('\'', '"')));
+    }
+
+    @Test
+    @Needs(Tool.POSTGRESQL)
+    void aDeliveryHasOneProtobufMessage() throws IOException {
+        String order = "syntax='proto3'; package shop; message Order { int32 id = 1; string customer = 2; }";
+        register("two", SchemaFormat.PROTOBUF, order.replace("message", "message OrderKey { int32 id = 1; } message"));
+        register("grown", SchemaFormat.PROTOBUF, order);
+        register(
+                "grown",
+                SchemaFormat.PROTOBUF,
+                order + " message OrderBatch { int32 id = 1; repeated Order orders = 2; }");
+        run("stream create orders --shards 1");
+        run("put orders {'id':1,'customer':'Ann'} --schema two --message Order");
+        run("put orders {'id':1} --schema two --message OrderKey");
+        run("put orders {'id':2,'customer':'Bob'} --schema grown --message Order");
+        try (LocalPostgres postgres = new LocalPostgres()) {
+            String create =
+                    "delivery create %1$s --table %1$s --stream orders --primary-key id --error-prefix other/ --schema %2$s"
+                            + toPostgres(postgres);
+            assertThat(run(1, create.formatted("unsure", "two")))
+                    .contains("shop.OrderKey, shop.Order; choose one with --message");
+            run(create.formatted("named", "two --message Order"));
+            run(create.formatted("grown", "grown"));
+            for (String name : List.of("named", "grown")) {
+                awaitRows(postgres, name, "SELECT * FROM " + name + " ORDER BY id", "1|Ann\n2|Bob");
+            }
+            Await.until(
+                    "the other message is reported", () -> files("other").contains("it is the message shop.OrderKey"));
+            run("delivery delete named");
+            run("delivery delete grown");
+        }
+    }
+
+    @Test
+    @Needs(Tool.POSTGRESQL)
+    void noFieldVanishes() throws IOException {
+        Random random = new Random(1);
+        String wide = Stream.generate(
+                        () -> ",{'name':'c" + Long.toHexString(random.nextLong()) + "','type':'int','default':0}")
+                .limit(400)
+                .collect(Collectors.joining());
+        run("stream create backlog --shards 1");
+        for (String name : List.of("amt", "stray", "amount")) {
+            String subject = name.equals("stray") ? name : "backlog";
+            register(subject, SALE.formatted(wide + ",{'name':'" + name + "','type':['null','int'],'default':null}"));
+            run("put backlog {'id':" + name.length() + ",'total':1,'" + name + "':7} --schema " + subject);
+        }
+        String object = "{'type':'object','additionalProperties':false,'properties':{'id':{'type':'integer'}%s}}";
+        register("plain", SchemaFormat.JSON, object.formatted(""));
+        run("stream create plain --shards 1");
+        run("put plain {'id':1}");
+        try (LocalPostgres postgres = new LocalPostgres()) {
+            run("delivery create backlog --stream backlog --schema backlog" + toPostgres(postgres));
+            run("delivery create plain --stream plain --schema plain" + toPostgres(postgres));
+            awaitRows(postgres, "plain", "SELECT * FROM plain", "1");
+            register("plain", SchemaFormat.JSON, object.formatted(",'note':{'type':'string'}"));
+            run("put plain {'id':2,'note':'new'}");
+            awaitRows(postgres, "plain", "SELECT * FROM plain ORDER BY id", "1|\n2|new");
+            awaitRows(postgres, "backlog", "SELECT count(*) FROM backlog", "3");
+            assertThat(postgres.sql("SELECT amt, amount, to_json(b) -> 'stray' FROM backlog b ORDER BY id")
+                            .lines())
+                    .containsExactly("7||", "||", "|7|");
+            run("delivery delete backlog");
+            run("delivery delete plain");
+        }
+    }
+
+    @Test
+    @Needs(Tool.POSTGRESQL)
+    @Tag("long")
+    void aRejectedRecordKeepsItsTypesForTheRetry() throws IOException {
+        register("retried", SALE.formatted(",{'name':'state','type':'string'}"));
+        run("stream create retried --shards 1");
+        run("put retried {'id':1,'total':1,'state':'paid'} --schema retried");
+        try (LocalPostgres postgres = new LocalPostgres()) {
+            postgres.sql("CREATE TABLE retried (id int, state varchar(2))");
+            run("delivery create retried --stream retried --schema retried --error-prefix again/"
+                    + toPostgres(postgres));
+            Await.until("the record is rejected", () -> files("again").contains("22001"));
+            run("delivery pause retried");
+            register("retried", SALE.formatted(",{'name':'state','type':'bytes'}"));
+            postgres.sql("ALTER TABLE retried ALTER state TYPE bytea USING state::bytea");
+            run("delivery retry-errors retried");
+            assertThat(postgres.sql("SELECT state FROM retried")).isEqualTo("\\x70616964");
+            run("delivery delete retried");
+        }
     }
 }

@@ -3,12 +3,18 @@ package io.millrace.delivery.destination.iceberg;
 import io.millrace.common.schema.Column;
 import io.millrace.common.schema.ColumnType;
 import io.millrace.common.schema.ColumnType.Plain;
+import io.millrace.common.schema.EpochUnit;
 import io.millrace.delivery.destination.TableException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.Type.TypeID;
 import org.apache.iceberg.types.Types;
 import org.apache.iceberg.types.Types.NestedField;
 import org.apache.parquet.io.api.Binary;
@@ -80,6 +86,61 @@ final class ColumnTypes {
             }
             default -> throw unsupported(type, column);
         };
+    }
+
+    /** Returns whether a column of another type stores the values that it accepts without a guess or a loss. */
+    static boolean keepsMeaning(Type value, Type column) {
+        return switch (column.typeId()) {
+            case STRING -> value.typeId() != TypeID.BINARY;
+            case INTEGER, LONG ->
+                Set.of(TypeID.INTEGER, TypeID.DECIMAL, TypeID.STRING, TypeID.DATE, TypeID.TIMESTAMP)
+                        .contains(value.typeId());
+            case DOUBLE, DECIMAL ->
+                Set.of(TypeID.INTEGER, TypeID.LONG, TypeID.FLOAT, TypeID.DOUBLE, TypeID.DECIMAL, TypeID.STRING)
+                        .contains(value.typeId());
+            case TIMESTAMP, DATE -> value.typeId() == TypeID.STRING || value.typeId() == TypeID.DATE;
+            default -> false;
+        };
+    }
+
+    /**
+     * Returns the columns of a struct without the optional ones that deliveries cannot write.
+     *
+     * @param unwritable receives the paths of those
+     */
+    static List<Column> writable(Types.StructType struct, List<String> parent, List<List<String>> unwritable) {
+        List<Column> columns = new ArrayList<>();
+        for (NestedField field : struct.fields()) {
+            List<String> path =
+                    Stream.concat(parent.stream(), Stream.of(field.name())).toList();
+            List<Column> members =
+                    field.type().isStructType() ? writable(field.type().asStructType(), path, unwritable) : List.of();
+            try {
+                columns.add(new Column(
+                        field.name(),
+                        members.isEmpty() ? of(field.type(), String.join(".", path)) : new ColumnType.Group(members)));
+            } catch (TableException e) {
+                if (field.isRequired()) {
+                    throw e;
+                }
+                unwritable.add(path);
+            }
+        }
+        return columns;
+    }
+
+    /** Returns a type whose numeric timestamps are microseconds, as Firehose requires them for Iceberg. */
+    static ColumnType inMicros(ColumnType type) {
+        if (type instanceof ColumnType.Group group) {
+            return new ColumnType.Group(group.members().stream()
+                    .map(it -> new Column(it.name(), inMicros(it.type())))
+                    .toList());
+        } else if (type instanceof ColumnType.Sequence list) {
+            return new ColumnType.Sequence(inMicros(list.element()));
+        } else if (type instanceof ColumnType.Mapping map) {
+            return new ColumnType.Mapping(map.key(), inMicros(map.value()));
+        }
+        return type == Plain.TIMESTAMP ? new ColumnType.NumericTime(Plain.TIMESTAMP, EpochUnit.MICROS) : type;
     }
 
     private static TableException unsupported(Type type, String column) {

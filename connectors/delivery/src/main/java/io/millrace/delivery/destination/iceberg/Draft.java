@@ -14,14 +14,14 @@ import org.apache.iceberg.io.LocationProvider;
 final class Draft implements TableOperations {
 
     private final TableFiles files;
-    private final String metadataPrefix;
+    private final long millis;
     private TableMetadata metadata;
 
-    /** The names of the draft's manifests begin with {@code millis}. */
+    /** The names of the draft's manifests contain {@code millis}. */
     Draft(TableMetadata base, TableFiles files, long millis) {
         this.files = files;
         metadata = base;
-        metadataPrefix = files.ownMetadataFolder(base) + TableFiles.timePrefix(millis);
+        this.millis = millis;
     }
 
     Table table() {
@@ -50,7 +50,7 @@ final class Draft implements TableOperations {
 
     @Override
     public String metadataFileLocation(String fileName) {
-        return metadataPrefix + fileName;
+        return TableFiles.metadataFolder(metadata) + files.manifests().marked(fileName, millis);
     }
 
     /** Iceberg's providers load classes that table properties name. */

@@ -158,8 +158,7 @@ public final class IcebergDestination implements Destination {
         return Routes.remote(
                 delivery,
                 new Output.Table((route, context) -> {
-                    TableDefinition definition = new TableDefinition(
-                            delivery.getId(), delivery.getSpec().getStreamName(), table, columns);
+                    TableDefinition definition = new TableDefinition(delivery, columns);
                     CatalogSettings catalog = own.url().isEmpty() ? context.catalog() : own;
                     return new IcebergSink(definition, catalog(catalog, definition, route, context), route, context);
                 }),

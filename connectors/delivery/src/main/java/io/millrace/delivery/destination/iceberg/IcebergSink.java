@@ -11,6 +11,7 @@ import io.millrace.delivery.destination.TableSink.Segment;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.PayloadFormat;
+import io.millrace.delivery.parquet.ParquetFile;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -97,8 +98,10 @@ final class IcebergSink implements TableSink {
         setup.createIfMissing();
         var unused = open();
         TableMetadata table = setup.load();
-        for (String folder : List.of(files.ownDataFolder(table), files.ownMetadataFolder(table))) {
-            String location = folder + newName(now()) + ".check";
+        String manifest = files.manifests().marked(new UUID(random.nextLong(), random.nextLong()) + "-m0.avro", now());
+        for (String location : List.of(
+                files.ownDataFolder(table) + newName(now()) + ParquetFile.EXTENSION,
+                TableFiles.metadataFolder(table) + manifest)) {
             files.write(location, new ObjectBytes());
             files.discard(location);
         }
@@ -227,7 +230,10 @@ final class IcebergSink implements TableSink {
         List<Entry> rejected = rows.rejected();
         Optional<String> key = replaced.or(
                 () -> rejected.stream().findFirst().map(first -> errors.newKey(definition.stream(), first, name)));
-        Optional<String> staged = key.map(unused -> name + ".errors");
+        Optional<String> staged = key.map(unused -> name
+                + (definition.delivery().getSpec().getTypedTables()
+                        ? PendingErrors.SUFFIX
+                        : PendingErrors.LEGACY_SUFFIX));
         key.ifPresent(it -> errors.stage(base, staged.orElseThrow(), it, rejected));
         long newlyRejected = replaced.isPresent() ? 0 : rejected.size();
         return new Upload(base, millis, written, ends, staged, rows.acceptedRecords(), newlyRejected, new HashSet<>());

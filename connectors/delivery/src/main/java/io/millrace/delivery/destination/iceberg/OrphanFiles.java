@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.apache.iceberg.ManifestContent;
 import org.apache.iceberg.ManifestFile;
@@ -43,8 +44,16 @@ final class OrphanFiles {
         // Files are compared by name, because engines may write one location in several ways.
         Map<String, String> unused = new HashMap<>();
         String limit = TableFiles.timePrefix(progress.oldestUpload());
-        addCandidates(files.ownDataFolder(table), limit, unused);
-        addCandidates(files.ownMetadataFolder(table), limit, unused);
+        for (String folder : List.of(files.ownDataFolder(table), files.ownMetadataFolder(table))) {
+            addCandidates(folder, "", name -> OWN_NAME.matcher(name).matches() && name.compareTo(limit) < 0, unused);
+        }
+        for (String prefix : files.manifests().prefixes()) {
+            addCandidates(
+                    TableFiles.metadataFolder(table),
+                    prefix,
+                    name -> files.manifests().millis(name).orElse(Long.MAX_VALUE) < progress.oldestUpload(),
+                    unused);
+        }
         progress.pendingErrors().ifPresent(unused::remove);
         Set<String> seenManifests = new HashSet<>();
         for (Snapshot snapshot : table.snapshots()) {
@@ -64,13 +73,15 @@ final class OrphanFiles {
         unused.values().forEach(files::discard);
     }
 
-    private void addCandidates(String folder, String limit, Map<String, String> candidates) {
+    private void addCandidates(
+            String folder, String prefix, Predicate<String> isOwnAndOld, Map<String, String> candidates) {
         Stores.Located located = files.locate(folder);
-        List<String> keys = located.store().list(located.key(), continuations.getOrDefault(folder, ""), MAX_CANDIDATES);
-        continuations.put(folder, keys.size() < MAX_CANDIDATES ? "" : keys.get(keys.size() - 1));
+        List<String> keys = located.store()
+                .list(located.key() + prefix, continuations.getOrDefault(folder + prefix, ""), MAX_CANDIDATES);
+        continuations.put(folder + prefix, keys.size() < MAX_CANDIDATES ? "" : keys.get(keys.size() - 1));
         keys.stream()
                 .map(key -> key.substring(located.key().length()))
-                .filter(name -> OWN_NAME.matcher(name).matches() && name.compareTo(limit) < 0)
+                .filter(isOwnAndOld)
                 .forEach(name -> candidates.put(name, folder + name));
     }
 

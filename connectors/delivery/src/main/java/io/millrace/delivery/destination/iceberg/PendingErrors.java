@@ -15,12 +15,17 @@ import java.util.List;
 import org.apache.iceberg.TableMetadata;
 
 /**
- * Ties the error output to commits. Rejected records are first staged in a file beside the table's metadata, which the commit
+ * Ties the error output to commits. Rejected records are first staged in a file of the table, which the commit
  * names. Whoever loads that version moves the file to the error output, so the records of a failed commit never appear there.
  *
  * <p>A staged file has the key of the object on its first line. The object's contents follow, or nothing if it is to be deleted.
  */
 final class PendingErrors {
+
+    /** Ends the name of a file in the data folder. Stores that check the layout of tables accept no unknown extension. */
+    static final String SUFFIX = "-errors";
+    /** Ends the name of a file in the delivery's metadata folder, which is where servers before feature level 8 look. */
+    static final String LEGACY_SUFFIX = ".errors";
 
     private final TableFiles files;
     private final Route route;
@@ -37,7 +42,7 @@ final class PendingErrors {
         return route.names().records(new ObjectNames.Origin(stream, first.arrivalMillis(), unique));
     }
 
-    /** Stages the contents of the object {@code key} under a name in the delivery's metadata folder. */
+    /** Stages the contents of the object {@code key} under a name with one of the suffixes. */
     void stage(TableMetadata table, String name, String key, List<Entry> rejected) {
         ObjectBytes staged = new ObjectBytes();
         staged.write((key + "\n").getBytes(StandardCharsets.UTF_8));
@@ -46,12 +51,12 @@ final class PendingErrors {
             rejected.forEach(entry -> lines.write(entry.bytes()));
             staged.take(route.compression().compress(lines, key));
         }
-        files.write(files.ownMetadataFolder(table) + name, staged);
+        files.write(location(table, name), staged);
     }
 
     /** Moves a staged file to the error output, unless another server has done so. */
     void publish(TableMetadata table, String name) {
-        String location = files.ownMetadataFolder(table) + name.substring(name.lastIndexOf('/') + 1);
+        String location = location(table, name);
         files.read(location).ifPresent(staged -> {
             int end = Bytes.indexOf(staged, (byte) '\n');
             String key = new String(staged, 0, Math.max(0, end), StandardCharsets.UTF_8);
@@ -68,5 +73,10 @@ final class PendingErrors {
             Stores.Located file = files.locate(location);
             file.store().delete(file.key());
         });
+    }
+
+    private String location(TableMetadata table, String name) {
+        return (name.endsWith(LEGACY_SUFFIX) ? files.ownMetadataFolder(table) : files.ownDataFolder(table))
+                + name.substring(name.lastIndexOf('/') + 1);
     }
 }

@@ -96,14 +96,11 @@ final class RestCatalog implements TableCatalog {
         request.putRawValue("schema", new RawValue(SchemaParser.toJson(schema)));
         request.putRawValue("partition-spec", new RawValue(PartitionSpecParser.toJson(partitions)));
         properties.forEach(request.putObject("properties")::put);
+        // The namespace may exist without the right to create it, so its response matters only if the table fails.
+        EndpointAnswer namespace = createNamespace();
         EndpointAnswer answer = calls.post(paths().tables(), request.toString());
-        // Not every catalog reports a missing namespace with status 404.
-        if (answer.status() / 100 != 2 && answer.status() != HTTP_CONFLICT) {
-            EndpointAnswer namespace = createNamespace();
-            if (answer.status() == HTTP_NOT_FOUND && namespace.status() != HTTP_CONFLICT) {
-                RestCalls.requireSuccess("create the namespace", namespace);
-            }
-            answer = calls.post(paths().tables(), request.toString());
+        if ((answer.status() == HTTP_NOT_FOUND || answer.status() / 100 == 5) && namespace.status() != HTTP_CONFLICT) {
+            RestCalls.requireSuccess("create the namespace", namespace);
         }
         RestCalls.requireSuccess("create the table", answer);
     }

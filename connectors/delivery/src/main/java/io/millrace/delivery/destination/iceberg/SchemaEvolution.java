@@ -3,14 +3,20 @@ package io.millrace.delivery.destination.iceberg;
 import io.millrace.common.schema.Column;
 import io.millrace.common.schema.ColumnType;
 import io.millrace.delivery.destination.TableException;
+import io.millrace.delivery.parquet.TableRows;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.iceberg.Schema;
+import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.UpdateSchema;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.TypeUtil;
@@ -20,33 +26,69 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares a delivery's columns with those of a table. Missing columns are added and narrow numbers are widened. Where the
- * types differ otherwise, the table's type wins, so that only values that do not fit it are rejected. Pure.
+ * types differ otherwise, the table's type wins, so that only values that do not fit it are rejected. The table's earlier schemas
+ * tell a new column from one that another engine has renamed, which is followed, or dropped, which is left out. Pure.
  *
- * @param columns the delivery's columns with the names and types that they have in the table after the changes
+ * @param columns the delivery's columns with the types that they have in the table after the changes
  * @param changes what the table needs before it can take those columns
+ * @param renamed the delivery's names of the fields that the table calls otherwise, by field ID
+ * @param dropped the paths of the delivery's columns that are left out
+ * @param unwritable the paths of the table's columns for which records must have no value
  */
-record SchemaEvolution(List<Column> columns, List<Consumer<UpdateSchema>> changes) {
+record SchemaEvolution(
+        List<Column> columns,
+        List<Consumer<UpdateSchema>> changes,
+        Map<Integer, String> renamed,
+        List<String> dropped,
+        List<List<String>> unwritable) {
 
-    static SchemaEvolution of(List<Column> wanted, Schema table) {
-        Comparison comparison = new Comparison(table, new ArrayList<>());
-        List<Column> columns = comparison.members(wanted, table.asStruct(), null);
-        return new SchemaEvolution(columns, List.copyOf(comparison.changes()));
+    /** @param isSubject whether the columns are the declared types of the values, which the table's must then be able to hold */
+    static SchemaEvolution of(
+            List<Column> wanted, TableMetadata table, boolean isSubject, List<List<String>> unwritable) {
+        List<Schema> history = table.schemas().stream()
+                .sorted(Comparator.comparingInt(Schema::schemaId).reversed())
+                .toList();
+        Comparison comparison = new Comparison(
+                table.schema(), history, isSubject, new ArrayList<>(), new HashMap<>(), new ArrayList<>());
+        List<Column> columns = comparison.members(wanted, table.schema().asStruct(), null);
+        return new SchemaEvolution(
+                columns, comparison.changes(), comparison.renamed(), comparison.dropped(), unwritable);
     }
 
-    private record Comparison(Schema table, List<Consumer<UpdateSchema>> changes) {
+    private record Comparison(
+            Schema table,
+            List<Schema> history,
+            boolean isSubject,
+            List<Consumer<UpdateSchema>> changes,
+            Map<Integer, String> renamed,
+            List<String> dropped) {
 
-        List<Column> members(List<Column> wanted, Types.StructType struct, @Nullable String parent) {
+        List<Column> members(List<Column> wanted, Types.StructType struct, @Nullable NestedField parent) {
             List<Column> columns = new ArrayList<>();
             Set<Integer> filled = new HashSet<>();
+            wanted.forEach(column -> find(struct, column.name()).ifPresent(field -> filled.add(field.fieldId())));
             for (Column column : wanted) {
                 Optional<NestedField> field = find(struct, column.name());
-                if (field.isEmpty()) {
-                    changes.add(update -> update.addColumn(parent, column.name(), iceberg(column.type())));
-                    columns.add(column);
-                } else {
-                    filled.add(field.get().fieldId());
-                    columns.add(existing(column, field.get()));
+                if (field.isPresent()) {
+                    columns.add(existing(column, field.get().name(), field.get()));
+                    continue;
                 }
+                Optional<Integer> formerId = formerId(parent, column.name());
+                NestedField successor = formerId.map(id -> struct.field(id)).orElse(null);
+                if (formerId.isPresent() && successor == null) {
+                    dropped.add((parent == null ? "" : path(parent) + ".") + column.name());
+                } else if (successor != null && filled.add(successor.fieldId())) {
+                    renamed.put(successor.fieldId(), column.name());
+                    columns.add(existing(column, column.name(), successor));
+                } else {
+                    changes.add(update -> update.addColumn(
+                            parent == null ? null : path(parent), column.name(), iceberg(column.type())));
+                    columns.add(column);
+                }
+            }
+            if (columns.stream().allMatch(TableRows.METADATA::equals)) {
+                throw new TableException((parent == null ? "the table has" : "the column '" + path(parent) + "' has")
+                        + " no field left that the delivery can write; add one");
             }
             for (NestedField field : struct.fields()) {
                 if (field.isRequired() && !filled.contains(field.fieldId())) {
@@ -57,6 +99,17 @@ record SchemaEvolution(List<Column> columns, List<Consumer<UpdateSchema>> change
             return columns;
         }
 
+        /** Returns the ID of the last field of a struct that had a name. */
+        private Optional<Integer> formerId(@Nullable NestedField parent, String name) {
+            return history.stream()
+                    .flatMap(schema ->
+                            Stream.ofNullable(parent == null ? schema.asStruct() : schema.findType(parent.fieldId())))
+                    .filter(Type::isStructType)
+                    .flatMap(struct -> find(struct.asStructType(), name).stream())
+                    .map(NestedField::fieldId)
+                    .findFirst();
+        }
+
         /** Most engines ignore letter case, and could not read a table with two names that differ only in that. */
         private static Optional<NestedField> find(Types.StructType struct, String name) {
             return Optional.ofNullable(struct.field(name))
@@ -65,20 +118,20 @@ record SchemaEvolution(List<Column> columns, List<Consumer<UpdateSchema>> change
                             .findFirst());
         }
 
-        private Column existing(Column column, NestedField field) {
+        private Column existing(Column column, String name, NestedField field) {
             ColumnType type = type(column.type(), field);
             if (column.metadata().filter(it -> !it.types().contains(type)).isPresent()) {
                 throw new TableException("the column '" + path(field) + "' of the table has the type " + field.type()
                         + ", which cannot hold the metadata "
                         + column.metadata().orElseThrow() + "; use another column name");
             }
-            return new Column(field.name(), type, column.metadata());
+            return new Column(name, type, column.metadata());
         }
 
         private ColumnType type(ColumnType wanted, NestedField field) {
             Type present = field.type();
             if (wanted instanceof ColumnType.Group group && present.isStructType()) {
-                return new ColumnType.Group(members(group.members(), present.asStructType(), path(field)));
+                return new ColumnType.Group(members(group.members(), present.asStructType(), field));
             }
             if (wanted instanceof ColumnType.Sequence list && present.isListType()) {
                 return new ColumnType.Sequence(
@@ -102,7 +155,16 @@ record SchemaEvolution(List<Column> columns, List<Consumer<UpdateSchema>> change
                 changes.add(update -> update.updateColumn(path(field), ours.asPrimitiveType()));
                 return wanted;
             }
-            return ColumnTypes.of(present, path(field));
+            ColumnType type = ColumnTypes.of(present, path(field));
+            if (isSubject && !ColumnTypes.keepsMeaning(ours, present)) {
+                throw new TableException(
+                        "the column '" + path(field) + "' of type " + present + " cannot hold the subject's " + ours
+                                + "; rename it and add a new one of that type, or choose the types with a column list");
+            }
+            return wanted instanceof ColumnType.NumericTime time
+                            && (type == ColumnType.Plain.DATE || type == ColumnType.Plain.TIMESTAMP)
+                    ? new ColumnType.NumericTime((ColumnType.Plain) type, time.unit())
+                    : type;
         }
 
         private static Type iceberg(ColumnType type) {

@@ -1,6 +1,7 @@
 package io.millrace.delivery.destination.iceberg;
 
 import io.millrace.common.schema.Schema;
+import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.IcebergTable;
 import java.util.List;
 import java.util.Optional;
@@ -10,17 +11,30 @@ import java.util.Optional;
  *
  * @param columns empty if the table's own columns are used, and the table is neither created nor changed
  */
-record TableDefinition(String deliveryId, String stream, IcebergTable options, Optional<Schema> columns) {
+record TableDefinition(Delivery delivery, Optional<Schema> columns) {
+
+    String deliveryId() {
+        return delivery.getId();
+    }
+
+    String stream() {
+        return delivery.getSpec().getStreamName();
+    }
+
+    IcebergTable options() {
+        return delivery.getSpec().getHttp().getIceberg();
+    }
 
     /** Returns the levels of the namespace. */
     List<String> namespace() {
-        return List.of(options.getName()
-                .substring(0, options.getName().lastIndexOf('.'))
+        return List.of(options()
+                .getName()
+                .substring(0, options().getName().lastIndexOf('.'))
                 .split("\\.", -1));
     }
 
     /** Returns the name of the table within its namespace. */
     String name() {
-        return options.getName().substring(options.getName().lastIndexOf('.') + 1);
+        return options().getName().substring(options().getName().lastIndexOf('.') + 1);
     }
 }

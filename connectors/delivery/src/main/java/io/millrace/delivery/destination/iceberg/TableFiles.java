@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and writes the files of a table, but only in {@code delivery.places}. A delivery's files are in two folders of its
- * own, and their names begin with a time, by which {@link OrphanFiles} finds them. Thread-safe.
+ * Reads and writes the files of a table, but only in {@code delivery.places}. A delivery's data files are in a folder of its
+ * own, and their names begin with a time, by which {@link OrphanFiles} finds them. Its manifests have {@link ManifestNames}. Thread-safe.
  */
 final class TableFiles implements FileIO {
 
@@ -33,9 +33,11 @@ final class TableFiles implements FileIO {
 
     private final transient Stores places;
     private final String ownFolder;
+    private final transient ManifestNames manifests;
 
     TableFiles(Stores places, String deliveryId) {
         this.places = places;
+        manifests = new ManifestNames(deliveryId);
         ownFolder = "millrace-" + deliveryId + "/";
     }
 
@@ -53,6 +55,11 @@ final class TableFiles implements FileIO {
         return folder(table, TableProperties.WRITE_DATA_LOCATION, "data") + ownFolder;
     }
 
+    ManifestNames manifests() {
+        return manifests;
+    }
+
+    /** Returns the folder with the manifests of earlier versions, and the rejected records of deliveries that they created. */
     String ownMetadataFolder(TableMetadata table) {
         return metadataFolder(table) + ownFolder;
     }
@@ -103,7 +110,7 @@ final class TableFiles implements FileIO {
     /** Iceberg calls this only for manifests that it has just written and then merged. */
     @Override
     public void deleteFile(String location) {
-        if (location.contains("/" + ownFolder)) {
+        if (manifests.millis(location.substring(location.lastIndexOf('/') + 1)).isPresent()) {
             discard(location);
         }
     }

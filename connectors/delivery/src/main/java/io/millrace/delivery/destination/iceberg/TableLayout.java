@@ -4,6 +4,7 @@ import io.millrace.common.schema.Column;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.parquet.TableRows;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,11 +26,15 @@ final class TableLayout {
     private static final int FORMAT_VERSION = 2;
 
     private final List<Column> columns;
+    private final Map<Integer, String> renamed;
+    private final List<List<String>> unwritable;
     private final TableRows rows;
 
     /** The table must need none of the evolution's changes. */
     TableLayout(SchemaEvolution evolution, TableMetadata table) {
         columns = evolution.columns();
+        renamed = evolution.renamed();
+        unwritable = evolution.unwritable();
         List<Column> data = columns.stream().filter(it -> !isMetadata(it)).toList();
         if (columns.stream().anyMatch(it -> isMetadata(it) && !it.equals(TableRows.METADATA))) {
             throw new TableException("the column '" + TableRows.METADATA.name()
@@ -39,6 +44,7 @@ final class TableLayout {
         rows = new TableRows(
                 new Schema(data),
                 data.size() < columns.size(),
+                new TableChanges(columns, unwritable),
                 plain -> new MessageType(plain.getName(), withFields(plain, fields)));
     }
 
@@ -48,15 +54,17 @@ final class TableLayout {
             throw new TableException("the table has format version " + table.formatVersion()
                     + ", but deliveries write only version " + FORMAT_VERSION + "; use a table of that version");
         }
+        List<List<String>> unwritable = new ArrayList<>();
+        boolean isFirehose = definition.delivery().getSpec().hasDeliveryStream();
         List<Column> wanted = definition
                 .columns()
                 .map(TableLayout::withMetadata)
-                .orElseGet(() -> table.schema().columns().stream()
+                .orElseGet(() -> ColumnTypes.writable(table.schema().asStruct(), List.of(), unwritable).stream()
                         .map(it -> it.name().equals(TableRows.METADATA.name())
                                 ? TableRows.METADATA
-                                : new Column(it.name(), ColumnTypes.of(it.type(), it.name())))
+                                : new Column(it.name(), isFirehose ? ColumnTypes.inMicros(it.type()) : it.type()))
                         .toList());
-        return SchemaEvolution.of(wanted, table.schema());
+        return SchemaEvolution.of(wanted, table, definition.delivery().getColumnsFromSubject(), unwritable);
     }
 
     /** Returns the columns of a table for a schema. */
@@ -79,25 +87,28 @@ final class TableLayout {
 
     /** Returns whether rows of this layout are also rows of another. */
     boolean matches(TableLayout other) {
-        return columns.equals(other.columns) && rows.type().equals(other.rows.type());
+        return columns.equals(other.columns)
+                && unwritable.equals(other.unwritable)
+                && rows.type().equals(other.rows.type());
     }
 
     /** Returns the members of a Parquet group with the IDs and constraints of the fields that have their names. */
-    private static List<Type> withFields(GroupType group, List<NestedField> fields) {
-        Map<String, NestedField> byName = fields.stream().collect(Collectors.toMap(NestedField::name, it -> it));
+    private List<Type> withFields(GroupType group, List<NestedField> fields) {
+        Map<String, NestedField> byName = fields.stream()
+                .collect(Collectors.toMap(it -> renamed.getOrDefault(it.fieldId(), it.name()), it -> it));
         return group.getFields().stream()
                 .map(member -> withField(member, Objects.requireNonNull(byName.get(member.getName()))))
                 .toList();
     }
 
-    private static Type withField(Type plain, NestedField field) {
+    private Type withField(Type plain, NestedField field) {
         Repetition repetition = field.isRequired() ? Repetition.REQUIRED : Repetition.OPTIONAL;
         if (plain.isPrimitive()) {
             return Types.primitive(plain.asPrimitiveType().getPrimitiveTypeName(), repetition)
                     .length(plain.asPrimitiveType().getTypeLength())
                     .as(annotation(plain, field))
                     .id(field.fieldId())
-                    .named(plain.getName());
+                    .named(field.name());
         }
         GroupType group = plain.asGroupType();
         List<NestedField> fields = field.type().asNestedType().fields();
@@ -112,7 +123,7 @@ final class TableLayout {
                 .as(group.getLogicalTypeAnnotation())
                 .addFields(members.toArray(Type[]::new))
                 .id(field.fieldId())
-                .named(plain.getName());
+                .named(field.name());
     }
 
     private static @Nullable LogicalTypeAnnotation annotation(Type plain, NestedField field) {

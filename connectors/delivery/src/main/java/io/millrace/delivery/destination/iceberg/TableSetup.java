@@ -13,10 +13,13 @@ import org.apache.iceberg.Schema;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.UpdateSchema;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Creates a delivery's table and evolves its schema. Several servers may do so at once. Thread-safe. */
 final class TableSetup {
 
+    private static final Logger LOG = LoggerFactory.getLogger(TableSetup.class);
     private static final int MAX_CONFLICTS = 20;
     private static final Map<String, String> NEW_TABLE_PROPERTIES = Map.of(
             TableProperties.FORMAT_VERSION,
@@ -79,6 +82,12 @@ final class TableSetup {
             TableMetadata base = load();
             SchemaEvolution evolution = TableLayout.evolution(definition, base);
             if (evolution.changes().isEmpty()) {
+                if (!evolution.dropped().isEmpty()) {
+                    LOG.warn(
+                            "Delivery {} leaves out {}, because the table has dropped these columns; add them to the table to deliver them",
+                            definition.delivery().getName(),
+                            evolution.dropped());
+                }
                 return new TableLayout(evolution, base);
             }
             Draft draft = new Draft(base, files, 0);

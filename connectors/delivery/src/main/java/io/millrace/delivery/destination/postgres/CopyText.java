@@ -1,6 +1,6 @@
 package io.millrace.delivery.destination.postgres;
 
-import io.millrace.delivery.format.UnprocessableException;
+import io.millrace.formats.value.MisfitException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,7 @@ final class CopyText {
     private CopyText() {}
 
     /** Returns the line of these values, with its line feed. */
-    static String line(List<@Nullable String> values) throws UnprocessableException {
+    static String line(List<@Nullable String> values) throws MisfitException {
         StringBuilder line = new StringBuilder(128);
         for (String value : values) {
             if (value == null) {
@@ -27,7 +27,7 @@ final class CopyText {
         return line.toString();
     }
 
-    private static void appendEscaped(StringBuilder line, String text) throws UnprocessableException {
+    private static void appendEscaped(StringBuilder line, String text) throws MisfitException {
         int plain = 0;
         while (plain < text.length() && text.charAt(plain) >= ' ' && text.charAt(plain) != '\\') {
             plain++;
@@ -43,7 +43,7 @@ final class CopyText {
                 case '\n' -> line.append("\\n");
                 case '\r' -> line.append("\\r");
                 case '\t' -> line.append("\\t");
-                case '\0' -> throw UnprocessableException.misfit("PostgreSQL cannot store the character U+0000");
+                case '\0' -> throw new MisfitException("PostgreSQL cannot store the character U+0000");
                 default -> line.append(c);
             }
         }

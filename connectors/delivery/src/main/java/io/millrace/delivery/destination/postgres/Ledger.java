@@ -139,6 +139,29 @@ final class Ledger {
         }
     }
 
+    /**
+     * Remembers that a table has had some columns of a delivery, and returns those from before. They are in the list of a row that
+     * belongs to no batch and never gets old. A table that is created again has another OID, and so starts without any.
+     */
+    Set<String> addColumns(Connection connection, String delivery, Table target, List<String> names)
+            throws SQLException, IOException {
+        try (PreparedStatement insert = connection.prepareStatement(
+                "INSERT INTO " + table.sql() + " (id, delivery, first_record, rejected, loaded_at)"
+                        + " VALUES (? || ?::regclass::oid::text, '', '', '[]', 'infinity')"
+                        + " ON CONFLICT (id) DO UPDATE SET delivery = '' RETURNING id, rejected")) {
+            insert.setString(1, "columns/" + delivery + "/");
+            insert.setString(2, target.sql());
+            try (ResultSet row = insert.executeQuery()) {
+                row.next();
+                Set<String> known = parse(row.getString(2));
+                Set<String> all = new HashSet<>(known);
+                all.addAll(names);
+                finish(connection, row.getString(1), all);
+                return known;
+            }
+        }
+    }
+
     private static Set<String> parse(String rejected) throws IOException {
         return new HashSet<>(List.of(JSON.readValue(rejected, String[].class)));
     }

@@ -113,9 +113,17 @@ public final class PostgresDestination implements Destination {
                 Layout.of(table, Routes.schema(delivery), http.getPostgres().getKeyColumnsList());
         return Routes.remote(
                 delivery,
-                new PostgresRecipient(
-                        delivery.getName(), database, layout, delivery.getSpec().hasDecoding()),
+                new PostgresRecipient(delivery.getName(), database, layout, changes(delivery)),
                 FirehosePrefix.POSTGRESQL_FAILED,
                 WITHOUT_END);
+    }
+
+    private static PostgresRecipient.Changes changes(Delivery delivery) {
+        if (delivery.getColumnsFromSubject()) {
+            return PostgresRecipient.Changes.ADD_AND_WIDEN_COLUMNS;
+        }
+        return delivery.getSpec().hasDecoding()
+                ? PostgresRecipient.Changes.ADD_COLUMNS
+                : PostgresRecipient.Changes.NONE;
     }
 }

@@ -40,26 +40,37 @@ final class PostgresRecipient implements Recipient {
     private static final String REJECTED_BEFORE = "the change was rejected when its batch was first loaded, and is not"
             + " applied now because later changes have been";
 
+    /** How the table follows the schema. */
+    enum Changes {
+        NONE,
+        ADD_COLUMNS,
+        ADD_AND_WIDEN_COLUMNS
+    }
+
     private final String delivery;
     private final Database database;
     private final Layout layout;
     private final RowEncoder encoder;
     private final Ledger ledger;
+    private final TableEvolution evolution;
+    private final boolean widensColumns;
 
     /** Whether the table may lack columns that a subject has gained. */
     private volatile boolean addsColumns;
 
     PostgresRecipient(String delivery, Database database, Layout layout) {
-        this(delivery, database, layout, false);
+        this(delivery, database, layout, Changes.NONE);
     }
 
-    PostgresRecipient(String delivery, Database database, Layout layout, boolean addsColumns) {
-        this.addsColumns = addsColumns;
+    PostgresRecipient(String delivery, Database database, Layout layout, Changes changes) {
+        this.addsColumns = changes != Changes.NONE;
+        this.widensColumns = changes == Changes.ADD_AND_WIDEN_COLUMNS;
         this.delivery = delivery;
         this.database = database;
         this.layout = layout;
         this.encoder = new RowEncoder(layout);
         this.ledger = new Ledger(layout.table());
+        this.evolution = new TableEvolution(delivery, layout, ledger);
     }
 
     @Override
@@ -104,10 +115,10 @@ final class PostgresRecipient implements Recipient {
                 // Several servers check a delivery at once, and concurrent CREATE statements fail.
                 Database.execute(connection, "SELECT pg_advisory_xact_lock(hashtext('millrace_batches'))");
                 layout.table().createIfMissing(connection, Table.columnDefinitions(layout));
-                if (addsColumns) {
-                    layout.table().addMissingColumns(connection, layout);
-                }
                 ledger.createIfMissing(connection);
+                if (addsColumns) {
+                    evolution.addColumns(connection);
+                }
                 Savepoint created = connection.setSavepoint();
                 var unusedClaim = ledger.claim(connection, "check", delivery, List.of(""), OptionalLong.empty());
                 ledger.finish(connection, "check", Set.of());
@@ -128,14 +139,19 @@ final class PostgresRecipient implements Recipient {
 
     @Override
     public Receipt send(EndpointCalls calls, Batch batch, ObjectBytes body, LongSupplier clock) {
-        if (addsColumns) {
+        List<Row> rows = Row.list(body);
+        if (addsColumns || widensColumns) {
             // In a transaction of its own, so that the table is not locked during the load.
             addsColumns = database.transact(calls, connection -> {
-                layout.table().addMissingColumns(connection, layout);
+                if (addsColumns) {
+                    evolution.addColumns(connection);
+                }
+                if (widensColumns) {
+                    evolution.widenColumns(connection, rows);
+                }
                 return false;
             });
         }
-        List<Row> rows = Row.list(body);
         Map<Row, String> rejected = database.transact(calls, connection -> load(connection, batch, rows));
         ObjectBytes lines = new ObjectBytes();
         for (Row row : rejected.isEmpty() ? List.<Row>of() : rows) {

@@ -1,19 +1,21 @@
 package io.millrace.delivery.destination.postgres;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.client.ConsumerRecord;
+import io.millrace.common.schema.Column;
 import io.millrace.delivery.destination.postgres.Row.Kind;
 import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.format.UnprocessableException;
-import io.millrace.delivery.parquet.RowValues;
-import io.millrace.delivery.row.Change;
-import io.millrace.delivery.row.Envelopes;
-import io.millrace.delivery.row.JsonTrees;
 import io.millrace.delivery.row.RowMapper;
-import java.nio.charset.StandardCharsets;
+import io.millrace.formats.value.Change;
+import io.millrace.formats.value.Conversions;
+import io.millrace.formats.value.Envelopes;
+import io.millrace.formats.value.JsonTrees;
+import io.millrace.formats.value.MisfitException;
+import io.millrace.formats.value.RecordKeys;
+import io.millrace.formats.value.RowConversion;
+import io.millrace.formats.value.ValueBudget;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Converts each payload to a {@link Row} as it is read. A JSON object that does not match the schema becomes a rejected
  * row, not a dead letter, so that the {@link Ledger} knows about it. Thread-safe.
  */
-final class RowEncoder implements PayloadFormat {
+final class RowEncoder implements PayloadFormat.OfTrees {
 
     /** Debezium's transformation ExtractNewRecordState marks deletes with this member. */
     private static final String DELETED = "__deleted";
@@ -36,14 +38,14 @@ final class RowEncoder implements PayloadFormat {
     private final Layout layout;
     private final Envelopes envelopes;
     private final RowMapper mapper;
-    private final RowValues converter;
+    private final RowConversion converter;
     private final boolean hasDeletedColumn;
 
     RowEncoder(Layout layout) {
         this.layout = layout;
         envelopes = new Envelopes(layout.schema());
         mapper = new RowMapper(layout.schema());
-        converter = new RowValues(layout.schema());
+        converter = Conversions.WITH_INFINITY.row(layout.schema().columns());
         hasDeletedColumn =
                 layout.schema().columns().stream().anyMatch(it -> it.name().equals(DELETED));
     }
@@ -60,7 +62,25 @@ final class RowEncoder implements PayloadFormat {
 
     @Override
     public List<byte[]> pieces(byte[] payload, ConsumerRecord record, int number) throws UnprocessableException {
-        JsonNode value = Envelopes.isTombstone(payload, record) ? NONE : JsonTrees.single(payload);
+        try {
+            return rows(
+                    RowMapper.isTombstone(payload, record) ? NONE : JsonTrees.single(payload),
+                    record,
+                    payload,
+                    new Row.Origin(record, number));
+        } catch (MisfitException e) {
+            throw UnprocessableException.of(e);
+        }
+    }
+
+    @Override
+    public List<byte[]> pieces(JsonNode value, ConsumerRecord record, ConsumerRecord stored)
+            throws UnprocessableException {
+        return rows(value, record, stored.data(), new Row.Origin(stored, 0));
+    }
+
+    private List<byte[]> rows(JsonNode value, ConsumerRecord record, byte[] payload, Row.Origin origin)
+            throws UnprocessableException {
         if (!value.isObject() && !value.isMissingNode()) {
             throw new UnprocessableException(
                     "DESERIALIZATION_ERROR", "the payload is not a JSON object, so it cannot be a row");
@@ -69,14 +89,15 @@ final class RowEncoder implements PayloadFormat {
         try {
             Change change = value.isMissingNode() ? Envelopes.TOMBSTONE : envelopes.open(value);
             row = layout.isKeyed() ? Optional.of(keyed(change, record)) : appended(change, record);
-        } catch (UnprocessableException e) {
+        } catch (MisfitException e) {
             row = Optional.of(new Encoded(Kind.REJECTED, Row.ALL_PRESENT, String.valueOf(e.getMessage())));
         }
-        return row.map(it -> List.of(Row.encode(it.kind(), it.states(), it.text(), payload, record, number)))
+        return row.map(it -> List.of(
+                        Row.encode(it.kind(), it.states(), it.text(), payload, origin.record(), origin.number())))
                 .orElse(List.of());
     }
 
-    private Optional<Encoded> appended(Change change, ConsumerRecord record) throws UnprocessableException {
+    private Optional<Encoded> appended(Change change, ConsumerRecord record) throws MisfitException {
         Optional<JsonNode[]> members = mapper.appended(change, record);
         if (members.isEmpty()) {
             return Optional.empty();
@@ -84,7 +105,7 @@ final class RowEncoder implements PayloadFormat {
         return Optional.of(new Encoded(Kind.WRITE, states(members.get()), CopyText.line(literals(members.get()))));
     }
 
-    private Encoded keyed(Change change, ConsumerRecord record) throws UnprocessableException {
+    private Encoded keyed(Change change, ConsumerRecord record) throws MisfitException {
         boolean isDelete = change.kind() != Change.Kind.WRITE
                 || (!hasDeletedColumn && change.row().path(DELETED).asBoolean());
         JsonNode[] members =
@@ -107,8 +128,7 @@ final class RowEncoder implements PayloadFormat {
     }
 
     /** Takes the key's columns that the data lacks from the record's key. Only for a tombstone may that be a plain value. */
-    private void completeKey(JsonNode[] members, ConsumerRecord record, boolean isTombstone)
-            throws UnprocessableException {
+    private void completeKey(JsonNode[] members, ConsumerRecord record, boolean isTombstone) throws MisfitException {
         List<Integer> lacking = new ArrayList<>(0);
         for (int column : layout.key()) {
             if (members[column].isMissingNode()) {
@@ -119,29 +139,12 @@ final class RowEncoder implements PayloadFormat {
         if (bytes == null) {
             return;
         }
-        JsonNode key = parseKey(bytes);
-        if (!key.isObject() && isTombstone && lacking.size() == 1) {
-            key = JsonNodeFactory.instance
-                    .objectNode()
-                    .set(layout.column(lacking.get(0)).name(), key);
-        }
+        Column first = layout.column(lacking.get(0));
+        JsonNode key = isTombstone && lacking.size() == 1
+                ? RecordKeys.members(bytes, first.name(), first.type())
+                : RecordKeys.members(bytes);
         JsonNode[] ofKey = mapper.values(key, record);
         lacking.forEach(column -> members[column] = ofKey[column]);
-    }
-
-    /** A key that is neither JSON nor UTF-8, such as a binary integer, names no row. */
-    private static JsonNode parseKey(byte[] key) {
-        String text = new String(key, StandardCharsets.UTF_8);
-        if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), key)) {
-            return NONE;
-        }
-        try {
-            return text.startsWith("{") || text.startsWith("\"")
-                    ? Envelopes.openKey(JsonTrees.single(key))
-                    : TextNode.valueOf(text);
-        } catch (UnprocessableException notJson) {
-            return TextNode.valueOf(text);
-        }
     }
 
     /** Returns the state of each column, and removes the placeholders of unchanged values from the members. */
@@ -158,8 +161,8 @@ final class RowEncoder implements PayloadFormat {
         return states;
     }
 
-    private List<@Nullable String> literals(JsonNode[] members) throws UnprocessableException {
-        List<JsonNode> values = converter.of(members);
+    private List<@Nullable String> literals(JsonNode[] members) throws MisfitException {
+        List<@Nullable Object> values = converter.convert(members, new ValueBudget());
         List<@Nullable String> literals = new ArrayList<>(values.size());
         for (int i = 0; i < values.size(); i++) {
             literals.add(Literals.of(values.get(i), layout.column(i).type()));
@@ -168,7 +171,7 @@ final class RowEncoder implements PayloadFormat {
     }
 
     /** The other columns of a deleted row are often dummies, and must not get it rejected. */
-    private List<@Nullable String> literalsOfKey(JsonNode[] members) throws UnprocessableException {
+    private List<@Nullable String> literalsOfKey(JsonNode[] members) throws MisfitException {
         JsonNode[] onlyKey = new JsonNode[members.length];
         Arrays.setAll(onlyKey, i -> layout.key().contains(i) ? members[i] : NONE);
         return literals(onlyKey);
@@ -180,10 +183,10 @@ final class RowEncoder implements PayloadFormat {
         return key;
     }
 
-    private List<@Nullable String> required(List<@Nullable String> key) throws UnprocessableException {
+    private List<@Nullable String> required(List<@Nullable String> key) throws MisfitException {
         int absent = key.indexOf(null);
         if (absent >= 0) {
-            throw UnprocessableException.misfit("the record has no value for the key column '"
+            throw new MisfitException("the record has no value for the key column '"
                     + layout.column(layout.key().get(absent)).name() + "', in its data or in its key");
         }
         return key;

@@ -2,13 +2,9 @@ package io.millrace.delivery.destination.postgres;
 
 import io.millrace.delivery.destination.postgres.Row.Kind;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -16,53 +12,24 @@ import org.jspecify.annotations.Nullable;
 /** Builds the statements that write rows, for the table as it is during one transaction. */
 final class Statements {
 
-    private static final String COLUMNS = """
-            SELECT a.attname, t.typcategory = 'A', t.typname = 'hstore',
-                   a.atthasdef OR a.attidentity <> '' OR t.typdefault IS NOT NULL OR c.relkind = 'v'
-            FROM pg_catalog.pg_attribute a
-            JOIN pg_catalog.pg_type t ON t.oid = a.atttypid
-            JOIN pg_catalog.pg_class c ON c.oid = a.attrelid
-            WHERE a.attrelid = to_regclass(?) AND a.attnum > 0 AND NOT a.attisdropped
-            """;
-
-    /** What the database says about a column. */
-    private record Traits(boolean isArray, boolean isHstore, boolean hasDefault) {}
-
-    private static final Traits UNKNOWN = new Traits(false, false, false);
-
     private final Layout layout;
-    private final List<Traits> traits;
+    private final List<TableColumn> present;
 
-    private Statements(Layout layout, List<Traits> traits) {
+    private Statements(Layout layout, List<TableColumn> present) {
         this.layout = layout;
-        this.traits = traits;
+        this.present = present;
     }
 
     /** Looks up the table. If it or a column is missing, the statements fail with the database's own message. */
     static Statements of(Connection connection, Layout layout) throws SQLException {
-        Map<String, Traits> byName = new HashMap<>();
-        try (PreparedStatement query = connection.prepareStatement(COLUMNS)) {
-            query.setString(1, layout.table().sql());
-            try (ResultSet column = query.executeQuery()) {
-                while (column.next()) {
-                    byName.put(
-                            column.getString(1),
-                            new Traits(column.getBoolean(2), column.getBoolean(3), column.getBoolean(4)));
-                }
-            }
-        }
-        return new Statements(
-                layout,
-                layout.schema().columns().stream()
-                        .map(column -> byName.getOrDefault(column.name(), UNKNOWN))
-                        .toList());
+        return new Statements(layout, TableColumn.of(connection, layout));
     }
 
     /** Whether the buffered lines are what the table needs. {@code COPY} cannot give single values their default. */
     boolean canCopy(List<Row> rows) {
-        for (int i = 0; i < traits.size(); i++) {
+        for (int i = 0; i < present.size(); i++) {
             int column = i;
-            Traits it = traits.get(i);
+            TableColumn it = present.get(i);
             if (it.isArray()
                     || it.isHstore()
                     || (it.hasDefault() && rows.stream().anyMatch(row -> row.has(column, Row.MISSING)))) {
@@ -182,10 +149,10 @@ final class Statements {
         if (value == null) {
             return null;
         }
-        if (traits.get(column).isArray()) {
+        if (present.get(column).isArray()) {
             return Literals.array(value, layout.column(column).type());
         }
-        return traits.get(column).isHstore() ? Literals.hstore(value) : value;
+        return present.get(column).isHstore() ? Literals.hstore(value) : value;
     }
 
     private String insertInto() {
@@ -213,6 +180,6 @@ final class Statements {
     }
 
     private String name(int column) {
-        return Table.quoted(layout.column(column).name());
+        return Table.quoted(present.get(column).name());
     }
 }

@@ -6,10 +6,8 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -64,32 +62,20 @@ record Table(String namespace, String name) {
         }
     }
 
-    /** Adds the columns of a layout that the table lacks. It needs no privilege if there are none. */
-    void addMissingColumns(Connection connection, Layout layout) throws SQLException {
-        Set<String> present = new HashSet<>();
-        try (PreparedStatement find =
-                connection.prepareStatement("SELECT attname FROM pg_attribute WHERE attrelid = to_regclass(?)")) {
-            find.setString(1, sql());
-            try (ResultSet found = find.executeQuery()) {
-                while (found.next()) {
-                    present.add(found.getString(1));
-                }
-            }
+    /** Returns as much of a name as PostgreSQL keeps. */
+    static String truncated(String name) {
+        String kept = name;
+        while (kept.getBytes(StandardCharsets.UTF_8).length > MAX_IDENTIFIER_BYTES) {
+            kept = kept.substring(0, kept.offsetByCodePoints(kept.length(), -1));
         }
-        String additions = layout.schema().columns().stream()
-                .filter(column -> !present.contains(column.name()))
-                .map(column -> " ADD COLUMN IF NOT EXISTS " + quoted(column.name()) + " " + type(column.type()))
-                .collect(Collectors.joining(","));
-        if (!additions.isEmpty()) {
-            Database.execute(connection, "ALTER TABLE " + sql() + additions);
-        }
+        return kept;
     }
 
     static String quoted(String identifier) {
         return '"' + identifier.replace("\"", "\"\"") + '"';
     }
 
-    private static String type(ColumnType type) {
+    static String type(ColumnType type) {
         if (type instanceof ColumnType.Plain plain) {
             return switch (plain) {
                 case TEXT -> "text";

@@ -1,9 +1,12 @@
 package io.millrace.delivery.destination.postgres;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BinaryNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.common.schema.ConnectTypes;
-import io.millrace.delivery.row.KnownTime;
+import io.millrace.formats.value.TimeValue;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Set;
 import java.util.UUID;
@@ -23,8 +26,11 @@ final class UnchangedValues {
     private UnchangedValues() {}
 
     static boolean isPlaceholder(JsonNode value) {
+        if (value instanceof BinaryNode binary) {
+            return Arrays.equals(binary.binaryValue(), BYTES);
+        }
         if (!value.isArray()) {
-            return value.isTextual() ? TEXTS.contains(value.textValue()) : value.has(TEXT);
+            return value instanceof TextNode ? TEXTS.contains(value.textValue()) : value.has(TEXT);
         }
         if (value.size() == 1) {
             return TEXTS.contains(value.get(0).asText());
@@ -34,7 +40,7 @@ final class UnchangedValues {
     }
 
     private static boolean isByte(JsonNode element, byte expected) {
-        if (element instanceof KnownTime time) {
+        if (element instanceof TimeValue time) {
             return time.count() == expected;
         }
         return element.asDouble() == expected;

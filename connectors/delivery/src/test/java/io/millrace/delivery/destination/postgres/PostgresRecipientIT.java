@@ -541,4 +541,69 @@ class PostgresRecipientIT {
         // The driver could not resolve this name itself.
         named.check(caller("http://db.invalid:*", "127.0.0.1"));
     }
+
+    @Test
+    void aTombstoneMayHaveABinaryIntegerAsItsKey() {
+        PostgresRecipient recipient = checked("counted", "id integer", "id");
+        send(recipient, "counted1", "{'id':1}", "{'id':2}", "{'id':3}", "{'id':1234}");
+        assertThat(send(
+                        recipient,
+                        "counted2",
+                        List.of(
+                                kafka(0, "\0\0\0\1", null),
+                                kafka(1, "\0".repeat(7) + "\2", null),
+                                kafka(2, "1234", null),
+                                kafka(3, "abcd", null))))
+                .hasSize(1);
+        assertThat(postgres.sql("SELECT id FROM counted")).isEqualTo("3");
+    }
+
+    private PostgresRecipient ofSubject(String table, String columns) {
+        PostgresRecipient recipient = new PostgresRecipient(
+                table,
+                new Database(
+                        DatabaseUrl.parse(postgres.url()).orElseThrow(), LocalPostgres.USER, LocalPostgres.PASSWORD),
+                Layout.of(Table.parse(table).orElseThrow(), Schema.parse(columns), List.of("id")),
+                PostgresRecipient.Changes.ADD_AND_WIDEN_COLUMNS);
+        recipient.check(caller);
+        return recipient;
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            a | integer      | double       | 1.5          | 1.5
+            b | integer      | integer      | 5000000000   | 5000000000
+            c | real         | double       | 0.1234567891 | 0.1234567891
+            d | numeric(4,1) | decimal(6,3) | 1.255        | 1.255
+            e | bigint       | text         | '7'          | 7
+            f | integer      | text         | 'PAID'       |
+            g | text         | binary       | 'AP8='       |
+            h | interval     | integer      | 90000000     |
+            i | bigint       | timestamp    | '1971-01-01' |
+            j | real         | text         | 'unknown'    |
+            """)
+    void aColumnFollowsItsSubjectOrStallsTheDelivery(
+            String name, String column, String field, String value, String stored) {
+        String table = "follows_" + name;
+        postgres.sql("CREATE TABLE " + table + " (id int PRIMARY KEY, v " + column + ")");
+        PostgresRecipient recipient = ofSubject(table, "id int, v " + field);
+        String record = "{'id':1,'v':" + value + "}";
+        if (stored == null) {
+            assertThatThrownBy(() -> send(recipient, table, record))
+                    .hasMessageContaining("'v' of type " + column + " cannot hold");
+        } else {
+            assertThat(send(recipient, table, record)).isEmpty();
+            assertThat(postgres.sql("SELECT v FROM " + table)).isEqualTo(stored);
+        }
+    }
+
+    @Test
+    void aColumnIsFoundInAnyLetterCaseAndIsNotAddedTwice() {
+        postgres.sql("CREATE TABLE people (id int PRIMARY KEY, customerName text)");
+        String columns = "id int, customerName text, ssn text";
+        send(ofSubject("people", columns), "people", "{'id':1,'customerName':'Ann','ssn':'x'}");
+        assertThat(postgres.sql("SELECT * FROM people")).isEqualTo("1|Ann|x");
+        postgres.sql("ALTER TABLE people DROP ssn");
+        assertThatThrownBy(() -> ofSubject("people", columns)).hasMessageContaining("'ssn' was renamed or dropped");
+    }
 }

@@ -1,4 +1,4 @@
-package io.millrace.delivery.row;
+package io.millrace.formats.value;
 
 import com.fasterxml.jackson.databind.JsonNode;
 

@@ -1,4 +1,4 @@
-package io.millrace.delivery.row;
+package io.millrace.formats.value;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -18,19 +18,17 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.common.error.QuotedText;
-import io.millrace.delivery.format.JsonEncoding;
-import io.millrace.delivery.format.UnprocessableException;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the JSON values of one payload as trees, within limits. Numbers keep their notation. Not thread-safe. */
 public final class JsonTrees {
-
-    private static final String NOT_JSON = "DESERIALIZATION_ERROR";
 
     /** Trees are read and written recursively, and that must fit a stack of 512 KiB. */
     private static final int MAX_DEPTH = 500;
@@ -49,7 +47,7 @@ public final class JsonTrees {
 
     /** Receives the values of a payload in order. */
     public interface Visitor {
-        void visit(JsonNode value) throws UnprocessableException;
+        void visit(JsonNode value) throws MisfitException;
     }
 
     private final JsonParser parser;
@@ -62,15 +60,27 @@ public final class JsonTrees {
     /**
      * Reads each value of a payload.
      *
-     * @throws UnprocessableException if the payload is empty, is not JSON, or exceeds a limit
+     * @throws MisfitException if the payload is empty, is not JSON, or exceeds a limit
      */
-    public static void each(byte[] payload, Visitor visitor) throws UnprocessableException {
-        try (JsonParser parser = JSON.createParser(JsonEncoding.strict(payload))) {
+    public static void each(byte[] payload, Visitor visitor) throws MisfitException {
+        each(parser(payload), visitor);
+    }
+
+    private static JsonParser parser(byte[] payload) throws MisfitException {
+        try {
+            return JSON.createParser(JsonEncoding.strict(payload));
+        } catch (IOException e) {
+            throw notJson(e.getMessage());
+        }
+    }
+
+    private static void each(JsonParser parser, Visitor visitor) throws MisfitException {
+        try (parser) {
             if (parser.nextToken() == null) {
-                throw new UnprocessableException(NOT_JSON, "the payload is empty, not a JSON object");
+                throw MisfitException.malformed("the payload is empty, not a JSON object");
             }
             do {
-                visitor.visit(new JsonTrees(parser).tree(parser.currentToken()));
+                visitor.visit(value(parser));
             } while (parser.nextToken() != null);
         } catch (JsonProcessingException e) {
             throw notJson(e.getOriginalMessage());
@@ -82,34 +92,52 @@ public final class JsonTrees {
     /**
      * Reads the only value of a payload.
      *
-     * @throws UnprocessableException as {@link #each} does, and if there are several
+     * @throws MisfitException as {@link #each} does, and if there are several
      */
-    public static JsonNode single(byte[] payload) throws UnprocessableException {
+    public static JsonNode single(byte[] payload) throws MisfitException {
+        return single(parser(payload));
+    }
+
+    /** Reads the only value of a parser that has limits of its own, and closes it. */
+    public static JsonNode single(JsonParser parser) throws MisfitException {
         JsonNode[] found = new JsonNode[1];
-        each(payload, value -> {
+        each(parser, value -> {
             if (found[0] != null) {
-                throw new UnprocessableException(NOT_JSON, "the payload has more data after its JSON document");
+                throw MisfitException.malformed("the payload has more data after its JSON document");
             }
             found[0] = value;
         });
         return found[0];
     }
 
-    private static UnprocessableException notJson(@Nullable String reason) {
-        return new UnprocessableException(
-                NOT_JSON,
+    /** Returns the value in a text, or the text itself if it is not exactly one JSON value. */
+    public static JsonNode parseOrKeep(String text) {
+        try {
+            return single(text.getBytes(StandardCharsets.UTF_8));
+        } catch (MisfitException notJson) {
+            return TextNode.valueOf(text);
+        }
+    }
+
+    private static MisfitException notJson(@Nullable String reason) {
+        return MisfitException.malformed(
                 "the payload is not JSON: " + QuotedText.shortened(String.valueOf(reason), MAX_REASON_LENGTH));
     }
 
-    private JsonToken next() throws IOException, UnprocessableException {
+    /** Reads the value at a parser's current token, and leaves the parser at its last token. */
+    static JsonNode value(JsonParser parser) throws IOException, MisfitException {
+        return new JsonTrees(parser).tree(parser.currentToken());
+    }
+
+    private JsonToken next() throws IOException, MisfitException {
         if (++tokens > MAX_TOKENS) {
-            throw UnprocessableException.misfit(
+            throw new MisfitException(
                     "an object has more than " + MAX_TOKENS + " names, values and brackets; send smaller records");
         }
         return parser.nextToken();
     }
 
-    private JsonNode tree(JsonToken first) throws IOException, UnprocessableException {
+    private JsonNode tree(JsonToken first) throws IOException, MisfitException {
         return switch (first) {
             case START_OBJECT -> object();
             case START_ARRAY -> array();
@@ -127,7 +155,7 @@ public final class JsonTrees {
         };
     }
 
-    private ObjectNode object() throws IOException, UnprocessableException {
+    private ObjectNode object() throws IOException, MisfitException {
         ObjectNode object = JsonNodeFactory.instance.objectNode();
         while (next() != JsonToken.END_OBJECT) {
             object.set(parser.currentName(), tree(next()));
@@ -135,7 +163,7 @@ public final class JsonTrees {
         return object;
     }
 
-    private ArrayNode array() throws IOException, UnprocessableException {
+    private ArrayNode array() throws IOException, MisfitException {
         ArrayNode array = JsonNodeFactory.instance.arrayNode();
         for (JsonToken token = next(); token != JsonToken.END_ARRAY; token = next()) {
             array.add(tree(token));
@@ -160,6 +188,17 @@ public final class JsonTrees {
         return text.toString();
     }
 
+    /** Returns a value as JSON in UTF-8. */
+    static byte[] bytes(JsonNode value) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try (JsonGenerator json = JSON.createGenerator(out)) {
+            write(value, json);
+        } catch (IOException e) {
+            throw new UncheckedIOException("memory cannot be written", e);
+        }
+        return out.toByteArray();
+    }
+
     private static void write(JsonNode value, JsonGenerator json) throws IOException {
         if (value.isObject()) {
             json.writeStartObject();
@@ -181,6 +220,11 @@ public final class JsonTrees {
         }
     }
 
+    /** Returns whether a schema has declared a value to be a decimal, so that all its digits count. */
+    static boolean isDeclaredDecimal(JsonNode value) {
+        return value.isBigDecimal() && !(value instanceof WrittenNumber);
+    }
+
     private static boolean isNotFinite(JsonNode value) {
         return (value.isDouble() || value.isFloat()) && !Double.isFinite(value.doubleValue());
     }
@@ -195,6 +239,17 @@ public final class JsonTrees {
         WrittenNumber(String written, BigDecimal value) {
             super(value);
             this.written = written;
+        }
+
+        /** BigDecimal has no negative zero. */
+        @Override
+        public double doubleValue() {
+            return Math.copySign(super.doubleValue(), written.startsWith("-") ? -1 : 1);
+        }
+
+        @Override
+        public float floatValue() {
+            return Math.copySign(super.floatValue(), written.startsWith("-") ? -1 : 1);
         }
     }
 }

@@ -1,4 +1,4 @@
-package io.millrace.delivery.format;
+package io.millrace.formats.value;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -16,7 +16,7 @@ public final class JsonEncoding {
     private JsonEncoding() {}
 
     /** The text, with U+FFFD in place of invalid bytes. */
-    static String lenient(byte[] payload) {
+    public static String lenient(byte[] payload) {
         String text = new String(payload, charset(payload));
         return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
     }
@@ -24,15 +24,15 @@ public final class JsonEncoding {
     /**
      * The text.
      *
-     * @throws UnprocessableException if the payload has invalid bytes
+     * @throws MisfitException if the payload has invalid bytes
      */
-    public static String strict(byte[] payload) throws UnprocessableException {
+    public static String strict(byte[] payload) throws MisfitException {
         String text = lenient(payload);
         if (text.indexOf(REPLACEMENT) >= 0) {
             try {
                 charset(payload).newDecoder().decode(ByteBuffer.wrap(payload));
             } catch (CharacterCodingException e) {
-                throw new UnprocessableException("the payload is not JSON: it is not valid " + charset(payload));
+                throw MisfitException.malformed("the payload is not JSON: it is not valid " + charset(payload));
             }
         }
         return text;

@@ -1,12 +1,10 @@
-package io.millrace.delivery.row;
+package io.millrace.formats.value;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.millrace.client.ConsumerRecord;
 import io.millrace.common.schema.Column;
 import io.millrace.common.schema.Schema;
-import io.millrace.delivery.format.UnprocessableException;
-import io.millrace.delivery.row.Change.Kind;
+import io.millrace.formats.value.Change.Kind;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -22,6 +20,9 @@ public final class Envelopes {
     /** The change that a record with a null value makes. */
     public static final Change TOMBSTONE = new Change(Kind.TOMBSTONE, NONE, NONE, NONE, false);
 
+    /** Every envelope has one of these members. */
+    static final Set<String> SIGNS = Set.of("schema", "payload", "before", "after");
+
     private static final Set<String> CONNECT_MEMBERS = Set.of("schema", "payload");
     private static final List<String> ROW_MEMBERS = List.of("before", "after");
     private static final Set<String> EVENT_MEMBERS =
@@ -32,29 +33,29 @@ public final class Envelopes {
     private final boolean keepsConnectEnvelope;
 
     public Envelopes(Schema schema) {
-        columns = schema.columns().stream()
+        this(schema.columns().stream()
                 .filter(column -> column.metadata().isEmpty())
-                .map(column -> Column.key(column.name()))
-                .collect(Collectors.toUnmodifiableSet());
+                .map(Column::name)
+                .toList());
+    }
+
+    /** @param names the columns that payloads fill */
+    public Envelopes(List<String> names) {
+        columns = names.stream().map(Column::key).collect(Collectors.toUnmodifiableSet());
         keepsConnectEnvelope = !columns.isEmpty() && CONNECT_MEMBERS.containsAll(columns);
     }
 
-    /** Whether a record has a null value, and no function has given it a payload. */
-    public static boolean isTombstone(byte[] payload, ConsumerRecord record) {
-        return payload.length == 0 && record.value() == null;
-    }
-
     /** Returns a record's key without Kafka Connect's envelope. */
-    public static JsonNode openKey(JsonNode key) {
+    static JsonNode openKey(JsonNode key) {
         return isConnectEnvelope(key) ? payload(key) : key;
     }
 
     /**
      * Returns the change that a value of a payload makes. The value may be modified.
      *
-     * @throws UnprocessableException if it is not about one row
+     * @throws MisfitException if it is not about one row
      */
-    public Change open(JsonNode value) throws UnprocessableException {
+    public Change open(JsonNode value) throws MisfitException {
         boolean isWrapped = !keepsConnectEnvelope && isConnectEnvelope(value);
         boolean hasSchema = isWrapped && value.path("schema").isObject();
         JsonNode content = isWrapped ? payload(value) : value;
@@ -62,26 +63,26 @@ public final class Envelopes {
             return TOMBSTONE;
         }
         if (!content.isObject()) {
-            throw UnprocessableException.misfit("the payload is not a JSON object, so it cannot be a row");
+            throw new MisfitException("the payload is not a JSON object, so it cannot be a row");
         }
         if (!isEvent(content)) {
             return new Change(Kind.WRITE, content, NONE, NONE, hasSchema);
         }
         String operation = content.path("op").textValue();
         if (operation.equals("t")) {
-            throw UnprocessableException.misfit(
+            throw new MisfitException(
                     "the record is a Debezium truncate event, which is not applied; truncate the table yourself");
         }
         if (operation.equals("d")) {
             return new Change(Kind.DELETE, content.path("before"), NONE, content, hasSchema);
         }
         if (!content.path("after").isObject()) {
-            throw UnprocessableException.misfit("the Debezium event with op '" + operation + "' has no row in 'after'");
+            throw new MisfitException("the Debezium event with op '" + operation + "' has no row in 'after'");
         }
         return new Change(Kind.WRITE, content.path("after"), content.path("before"), content, hasSchema);
     }
 
-    private static boolean isConnectEnvelope(JsonNode value) {
+    static boolean isConnectEnvelope(JsonNode value) {
         return value.size() == CONNECT_MEMBERS.size()
                 && value.has("payload")
                 && (value.path("schema").isNull() || value.path("schema").has("type"));

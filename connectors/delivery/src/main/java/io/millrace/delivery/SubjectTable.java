@@ -1,0 +1,97 @@
+package io.millrace.delivery;
+
+import io.millrace.common.schema.Column;
+import io.millrace.common.schema.ColumnType;
+import io.millrace.common.schema.Schema;
+import io.millrace.formats.column.SubjectColumns;
+import io.millrace.formats.registry.Registry;
+import io.millrace.formats.registry.SchemaLoader;
+import io.millrace.formats.schema.AvroResolution;
+import io.millrace.formats.schema.AvroSchema;
+import io.millrace.formats.schema.ParsedSchema;
+import io.millrace.formats.schema.ProtobufSchema;
+import io.millrace.proto.api.v1.DeliverySpec;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The columns that one version of a subject gives a delivery. Immutable.
+ *
+ * @param message the full name of the Protobuf message that fills them, or an empty string for another format
+ */
+record SubjectTable(DeliverySpec spec, SchemaLoader.Loaded version, String message, Schema columns) {
+
+    /** Marks the deletes in a table to which Debezium's events are only appended. */
+    private static final Column OPERATION = new Column("op", ColumnType.Plain.TEXT);
+
+    /** @throws IllegalArgumentException with the cause and the fix, if the version gives no columns */
+    static SubjectTable of(DeliverySpec spec, SchemaLoader.Loaded version, Registry registry) {
+        String message = message(spec, version.schema(), registry);
+        try {
+            return new SubjectTable(spec, version, message, columns(spec, version.schema(), version.schema(), message));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    e.getMessage() + ". Use a delivery with --decode and a column list instead", e);
+        }
+    }
+
+    private static String message(DeliverySpec spec, ParsedSchema schema, Registry registry) {
+        String named = spec.getDecoding().getMessage();
+        if (!named.isEmpty()) {
+            if (!(schema instanceof ProtobufSchema protobuf)) {
+                throw new IllegalArgumentException("only Protobuf has messages; leave out --message " + named);
+            }
+            return protobuf.message(named)
+                    .orElseThrow(
+                            () -> new IllegalArgumentException("it has no message " + named + "; correct --message"))
+                    .getFullName();
+        }
+        List<String> candidates = SubjectColumns.messages(registry, spec.getSchemaName(), schema);
+        // An earlier delivery has the columns of the first candidate, and keeps them.
+        if (candidates.size() > 1 && spec.getTypedTables()) {
+            throw new IllegalArgumentException(
+                    "it has the messages " + String.join(", ", candidates) + "; choose one with --message");
+        }
+        return candidates.isEmpty() ? "" : candidates.get(0);
+    }
+
+    static SubjectColumns.Times times(DeliverySpec spec) {
+        return spec.getTypedTables() ? SubjectColumns.Times.TYPED : SubjectColumns.Times.LEGACY;
+    }
+
+    static boolean isKeyed(DeliverySpec spec) {
+        return spec.getHttp().getPostgres().getKeyColumnsCount() > 0;
+    }
+
+    private static Schema columns(DeliverySpec spec, ParsedSchema schema, ParsedSchema reader, String message) {
+        List<Column> fields = SubjectColumns.of(schema, reader, message, times(spec));
+        Optional<List<Column>> row = SubjectColumns.rowOfEvent(fields);
+        List<Column> columns = row.isPresent() && !isKeyed(spec)
+                ? SubjectColumns.merged(row.get(), List.of(OPERATION))
+                : row.orElse(fields);
+        return Schema.parseOfAnySize(new Schema(columns).toString());
+    }
+
+    /** Returns the table with the fields that only an earlier version has, or empty if there are none. */
+    Optional<SubjectTable> withFieldsOf(ParsedSchema earlier) {
+        try {
+            List<Column> all = SubjectColumns.merged(
+                    columns.columns(),
+                    columns(spec, earlier, version.schema(), message).columns());
+            return all.equals(columns.columns())
+                    ? Optional.empty()
+                    : Optional.of(new SubjectTable(spec, version, message, new Schema(all)));
+        } catch (IllegalArgumentException noTable) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns whether a schema is an Avro record that Avro would not read as the subject's. */
+    boolean isOtherRecord(ParsedSchema writer) {
+        return writer instanceof AvroSchema written
+                && version.schema() instanceof AvroSchema wanted
+                && AvroResolution.branches(written.schema()).stream()
+                        .allMatch(branch ->
+                                AvroResolution.type(branch, wanted.schema()).isEmpty());
+    }
+}

@@ -1,0 +1,118 @@
+package io.millrace.formats.value;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.common.schema.ColumnType;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import java.util.Optional;
+import java.util.Set;
+
+/** Converts values for numeric columns. JSON may have its numbers in quotes. */
+final class Numbers {
+    private static final int MAX_TEXT_LENGTH = 100;
+    /** Far beyond all that columns hold. Calculating with a larger exponent could exhaust the memory. */
+    private static final int MAX_SCALE = 1000;
+    /** A program that uses binary fractions writes 0.30000000000000004 for 0.3; this many of its digits are reliable. */
+    private static final MathContext RELIABLE = new MathContext(15, RoundingMode.HALF_EVEN);
+
+    private static final int MAX_DIGITS_OF_DOUBLE = 17;
+    /** JSON has no numbers for these, so Jackson and Protocol Buffers write them as texts. */
+    private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
+
+    private Numbers() {}
+
+    static long whole(JsonNode value, int bits) throws MisfitException {
+        long max = Long.MAX_VALUE >> (Long.SIZE - bits);
+        try {
+            long number = value.isInt() || value.isLong()
+                    ? value.longValue()
+                    : read(value).longValueExact();
+            if (number >= ~max && number <= max) {
+                return number;
+            }
+        } catch (ArithmeticException fractionOrTooLarge) {
+            // Reported below.
+        }
+        throw new MisfitException(
+                value,
+                bits == Long.SIZE ? "is not a 64-bit integer" : "is not a whole number from " + ~max + " to " + max);
+    }
+
+    static double toDouble(JsonNode value) throws MisfitException {
+        // Widening 0.1f directly would give 0.10000000149011612.
+        if (value.isFloat() || isNotFinite(value)) {
+            return Double.parseDouble(value.asText());
+        }
+        double number = value.isNumber() ? value.doubleValue() : read(value).doubleValue();
+        checkFraction(value, number, "double");
+        return number;
+    }
+
+    static float toFloat(JsonNode value) throws MisfitException {
+        if (isNotFinite(value)) {
+            return Float.parseFloat(value.asText());
+        }
+        float number = value.isNumber() ? value.floatValue() : read(value).floatValue();
+        checkFraction(value, number, "float");
+        return number;
+    }
+
+    private static boolean isNotFinite(JsonNode value) {
+        return value.isTextual() && NOT_FINITE.contains(value.textValue());
+    }
+
+    private static void checkFraction(JsonNode value, double number, String type) throws MisfitException {
+        if (Double.isInfinite(number)) {
+            throw new MisfitException(value, "is too large for a " + type);
+        }
+        if (value instanceof ExactInteger && new BigDecimal(number).compareTo(value.decimalValue()) != 0) {
+            throw new MisfitException(
+                    value, "would be rounded in a " + type + "; use a column list with the type text");
+        }
+    }
+
+    static BigDecimal decimal(JsonNode value, ColumnType.Decimal type) throws MisfitException {
+        BigDecimal number = read(value);
+        BigDecimal near = number.setScale(type.scale(), RoundingMode.HALF_EVEN);
+        if (near.compareTo(number) != 0 && (JsonTrees.isDeclaredDecimal(value) || !isNoise(number, near))) {
+            throw new MisfitException(value, "has more than " + type.scale() + " digits after the decimal point");
+        }
+        if (near.precision() > type.precision()) {
+            throw new MisfitException(
+                    value, "has more than " + (type.precision() - type.scale()) + " digits before the decimal point");
+        }
+        return near;
+    }
+
+    private static boolean isNoise(BigDecimal number, BigDecimal near) {
+        return number.precision() > RELIABLE.getPrecision()
+                && number.precision() <= MAX_DIGITS_OF_DOUBLE
+                && number.round(RELIABLE).compareTo(near.round(RELIABLE)) == 0;
+    }
+
+    private static BigDecimal read(JsonNode value) throws MisfitException {
+        return find(value).orElseThrow(() -> new MisfitException(value, "is not a number"));
+    }
+
+    /** Returns empty if the value is not a number. */
+    static Optional<BigDecimal> find(JsonNode value) {
+        BigDecimal number;
+        if (value.isNumber()) {
+            number = value.isFloat() ? new BigDecimal(value.asText()) : value.decimalValue();
+        } else if (value instanceof TimeValue time) {
+            number = BigDecimal.valueOf(time.count());
+        } else if (value instanceof Symbol symbol) {
+            number = BigDecimal.valueOf(symbol.number());
+        } else if (value.isTextual() && value.textValue().length() <= MAX_TEXT_LENGTH) {
+            try {
+                number = new BigDecimal(value.textValue().strip());
+            } catch (NumberFormatException none) {
+                return Optional.empty();
+            }
+        } else {
+            return Optional.empty();
+        }
+        return Math.abs((long) number.scale()) > MAX_SCALE ? Optional.empty() : Optional.of(number);
+    }
+}
