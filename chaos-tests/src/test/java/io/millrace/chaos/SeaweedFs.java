@@ -25,7 +25,7 @@ final class SeaweedFs implements AutoCloseable {
     private static final String BUCKET = "records";
 
     private final Path directory;
-    private final int port = TestPorts.row(8);
+    private final int port = TestPorts.row(9);
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private Program program;
@@ -46,6 +46,28 @@ final class SeaweedFs implements AutoCloseable {
         return BUCKET + "=http://127.0.0.1:" + port;
     }
 
+    String url() {
+        return "http://127.0.0.1:" + port;
+    }
+
+    String catalogUrl() {
+        return "http://127.0.0.1:" + (port + 8);
+    }
+
+    /** Creates a bucket that accepts only the files of Iceberg tables. */
+    void createTableBucket(String name) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url() + "/"))
+                .header("X-Amz-Target", "S3Tables.CreateTableBucket")
+                .header("Content-Type", "application/x-amz-json-1.1")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"name\": \"" + name + "\"}"))
+                .timeout(Await.LIMIT)
+                .build();
+        assertThat(http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                        .join()
+                        .body())
+                .contains("bucket/" + name);
+    }
+
     void start() {
         List<String> command = new ArrayList<>(List.of(
                 "weed",
@@ -58,7 +80,7 @@ final class SeaweedFs implements AutoCloseable {
                 "-volume.preStopSeconds=0",
                 "-s3",
                 "-s3.config=s3.json",
-                "-s3.port.iceberg=0"));
+                "-s3.port.iceberg=" + (port + 8)));
         int next = port;
         for (String service : List.of("s3", "master", "volume", "filer")) {
             command.add("-" + service + ".port=" + next++);

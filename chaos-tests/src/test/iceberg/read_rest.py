@@ -1,0 +1,10 @@
+"""Prints the rows of shop.orders with PyIceberg. Arguments: the URLs of a REST catalog and its store, access key, secret."""
+import sys
+
+from pyiceberg.catalog.rest import RestCatalog
+
+catalog, store, key, secret = sys.argv[1:]
+files = {"s3.endpoint": store, "s3.region": "us-east-1", "s3.access-key-id": key, "s3.secret-access-key": secret,
+         "s3.resolve-region": "false"}
+for row in RestCatalog("lake", uri=catalog, **files).load_table("shop.orders").scan().to_arrow().to_pylist():
+    print("row", row["id"], row["note"])
