@@ -36,6 +36,9 @@ final class GroupRemovals {
 
     private static final GroupResult DONE = new GroupResult.Done();
 
+    /** While a trim beyond the end waits, the offsets between are stored as gaps, with a row for each 2^30. */
+    private static final long MAX_DEFERRED_GAP = 1L << 42;
+
     private final RemovalRules rules;
     private final Map<Long, Shard> shards;
     private final TierState tier;
@@ -122,6 +125,9 @@ final class GroupRemovals {
             return false;
         }
         if (obstacle.isPresent() && before.retained() > 0) {
+            if (offset - before.end() > MAX_DEFERRED_GAP) {
+                return false;
+            }
             shard.deferTrim(Math.max(offset, shard.deferredTrim()));
             changes.shard(shard);
         } else if (offset > before.end()) {

@@ -3,7 +3,6 @@ package io.millrace.node.replica;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.record.BlockHeader;
-import io.millrace.node.shard.MoveState;
 import io.millrace.node.shard.Shard;
 import io.millrace.proto.storage.v1.Append;
 import io.millrace.proto.storage.v1.BlockAppend;
@@ -43,7 +42,10 @@ final class ImportEntry {
         }
         if (imported.getFirstOffset() > shard.offsets().first()
                 && !removals.trim(shard, imported.getFirstOffset(), changes)) {
-            return new GroupResult.Refused(MoveState.REJECTION.code(), MoveState.REJECTION.message());
+            return new GroupResult.Refused(
+                    ErrorCode.UNAVAILABLE,
+                    name + " can skip to offset " + imported.getFirstOffset()
+                            + " only after the running backup or move; try again.");
         }
         store(entry, headers, shard, changes);
         return new GroupResult.Done();

@@ -73,6 +73,7 @@ public final class ObjectReader {
                 throw corrupt(listed, "has a corrupt index");
             }
             return listed.toBuilder()
+                    .setLastArrivalMillis(chunks.get(chunks.size() - 1).entry().getLastArrivalMillis())
                     .setIndexPosition(position)
                     .setIndexSha256(sha256(tail))
                     .build();

@@ -7,12 +7,13 @@ import io.millrace.proto.storage.v1.ObjectRow;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Finds what has taken the place of an object (ADR 0115). An erasure deletes an object only after it has written one with the same
- * offsets, but earlier backups still name the old one. Within the clusters that have owned a tier, an offset of a shard always means
- * the same record, so any of their objects with the same offsets has all records that were not erased.
+ * offsets, but earlier backups still name the old one. Within the clusters that have owned a tier, an offset of a shard means
+ * the same record, so any of their objects with the same offsets has all records that were not erased, unless a disk was copied.
  *
  * <p>Methods block, and throw {@link ObjectStoreException} while the store is unavailable.
  */
@@ -42,14 +43,40 @@ public final class Substitutes {
                 .toList();
         return candidates.stream().map(ObjectNames::key).anyMatch(ObjectNames.key(object)::equals)
                 ? Optional.empty()
-                : lastIntact(store, candidates);
+                : lastIntact(store, candidates, candidate -> haveSameOrigin(candidate, object));
     }
 
-    /** Returns the row of the last of some listed objects that is intact. A failed upload is never alone, so a single one is not read whole. */
-    public static Optional<ObjectRow> lastIntact(ObjectStore store, List<ObjectRow> listed) {
+    /** Returns whether a substitute was written after an operator had skipped lost chunks, and has only placeholders for them. */
+    public boolean lacksRecords(ObjectRow substitute) {
+        boolean[] lost = {false};
+        for (Chunk chunk : ObjectReader.index(store, substitute)) {
+            if (chunk.entry().getMaxTimestampMillis() < 0) {
+                ObjectReader.read(
+                        store,
+                        substitute,
+                        List.of(chunk),
+                        (same, blocks) -> lost[0] |= blocks.stream()
+                                .noneMatch(block -> block.header().hasRecords()
+                                        || block.header().isGap()));
+            }
+        }
+        return lost[0];
+    }
+
+    /** A server that ran from a copied disk may have given the same offsets to other records. An erasure keeps arrival times. */
+    public static boolean haveSameOrigin(ObjectRow one, ObjectRow other) {
+        return one.getLastArrivalMillis() == other.getLastArrivalMillis();
+    }
+
+    /** Returns the row of the last of some listed objects that is wanted and intact. A failed upload is never alone, so a single one is not read whole. */
+    public static Optional<ObjectRow> lastIntact(
+            ObjectStore store, List<ObjectRow> listed, Predicate<ObjectRow> wanted) {
         for (int i = listed.size() - 1; i >= 0; i--) {
             try {
                 ObjectRow row = ObjectReader.describe(store, listed.get(i));
+                if (!wanted.test(row)) {
+                    continue;
+                }
                 if (listed.size() > 1) {
                     ObjectReader.verify(store, row);
                 }

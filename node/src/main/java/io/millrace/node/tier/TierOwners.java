@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -23,10 +24,12 @@ import java.util.stream.Stream;
  *
  * @param claims the adoptions, oldest first
  * @param disputes the tenures during which two clusters have run with the same ID
+ * @param ancestors clusters whose backups were restored, although the tier has no claim of theirs
  */
-public record TierOwners(String marker, List<Tenure> claims, List<Tenure> disputes) {
+public record TierOwners(String marker, List<Tenure> claims, List<Tenure> disputes, List<String> ancestors) {
 
     private static final Pattern KEY = Pattern.compile("(claim|dispute)-(\\d{15})-([^/]+)");
+    private static final String ANCESTOR = "ancestor-";
     private static final int MAX_SIGN_BYTES = 512;
 
     /** A cluster, from its last adoption or else from its start. The first cluster of a tier starts at 0. */
@@ -49,14 +52,17 @@ public record TierOwners(String marker, List<Tenure> claims, List<Tenure> disput
     public static TierOwners read(ObjectStore store, String marker) {
         List<Tenure> claims = new ArrayList<>();
         List<Tenure> disputes = new ArrayList<>();
+        List<String> ancestors = new ArrayList<>();
         for (String key : store.list(folder(marker), "", ObjectStore.UNLIMITED)) {
             Matcher name = KEY.matcher(key.substring(folder(marker).length()));
             if (name.matches()) {
                 (name.group(1).equals("claim") ? claims : disputes)
                         .add(new Tenure(Long.parseLong(name.group(2)), name.group(3)));
+            } else if (key.startsWith(folder(marker) + ANCESTOR)) {
+                ancestors.add(key.substring(folder(marker).length() + ANCESTOR.length()));
             }
         }
-        return new TierOwners(marker, List.copyOf(claims), List.copyOf(disputes));
+        return new TierOwners(marker, List.copyOf(claims), List.copyOf(disputes), List.copyOf(ancestors));
     }
 
     /** Reads the owners of the tier that a cluster has last used in a store. Blocks. */
@@ -73,9 +79,25 @@ public record TierOwners(String marker, List<Tenure> claims, List<Tenure> disput
         return folder(marker) + "dispute-" + tenure.name();
     }
 
-    /** Returns the IDs of all clusters that have owned the tier, oldest first. */
+    public String ancestorKey(String clusterId) {
+        return folder(marker) + ANCESTOR + clusterId;
+    }
+
+    public TierOwners withAncestors(Collection<String> clusterIds) {
+        return new TierOwners(
+                marker,
+                claims,
+                disputes,
+                Stream.concat(ancestors.stream(), clusterIds.stream()).toList());
+    }
+
+    /** Returns the IDs of all clusters whose objects the owner has inherited, and its own. */
     public List<String> lineage() {
-        return Stream.concat(Stream.of(founder(marker)), claims.stream().map(Tenure::clusterId))
+        return Stream.of(
+                        Stream.of(founder(marker)),
+                        ancestors.stream(),
+                        claims.stream().map(Tenure::clusterId))
+                .flatMap(ids -> ids)
                 .distinct()
                 .toList();
     }

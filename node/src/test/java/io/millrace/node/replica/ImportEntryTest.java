@@ -59,6 +59,18 @@ class ImportEntryTest {
     }
 
     @Test
+    void aVastSkipWaitsForTheBackupInsteadOfBeingStoredAsGaps() {
+        long far = 1L << 61;
+        apply(imported(0, 0, 0, 1, 500));
+        apply(ReplicaHolds.command(7, BackupHold.Step.PLACE, 0).toBuilder());
+        assertThat(code(apply(imported(1, far, far, far + 1, 500)))).isEqualTo(ErrorCode.UNAVAILABLE);
+
+        apply(ReplicaHolds.command(7, BackupHold.Step.LIFT, 0).toBuilder());
+        apply(imported(1, far, far, far + 1, 500));
+        assertThat(shard().offsets().first()).isEqualTo(far);
+    }
+
+    @Test
     void storesARepeatedImportOnce() {
         apply(imported(0, 0, 0, 1, 500));
 

@@ -30,7 +30,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
@@ -43,10 +42,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Adds the tier to a backup, verifies it, and restores it (ADR 0098). Nothing here deletes or overwrites an object. */
 public final class TierBackup {
@@ -166,15 +164,11 @@ public final class TierBackup {
     /** Compares the objects that a backup names with those in a place. */
     public TierComparison compare(Backup backup, BackupManifest.Tier tier, Place place, boolean read)
             throws IOException {
-        List<ObjectRow> rows = new ArrayList<>();
-        InputStream in = new ByteArrayInputStream(backup.bytes(tier.rows()));
-        for (ObjectRow row = ObjectRow.parseDelimitedFrom(in); row != null; row = ObjectRow.parseDelimitedFrom(in)) {
-            rows.add(row);
-        }
+        List<ObjectRow> rows = rows(backup, tier);
         try (TierConnection connection = connect(place)) {
             return TierComparison.of(
                     connection.store(),
-                    TierOwners.read(connection.store(), tier.marker()),
+                    TierOwners.read(connection.store(), tier.marker()).withAncestors(writers(backup, rows)),
                     backup.manifest().clusterId(),
                     () -> rows,
                     row -> true,
@@ -205,9 +199,37 @@ public final class TierBackup {
                 found = compare(backup, tier, place, false);
             }
             report(found, tier, place, acceptsLoss);
+            recordAncestors(store, tier, writers(backup, rows(backup, tier)));
             // The marker comes last, so that an interrupted restore is continued.
             if (!store.exists(tier.marker())) {
                 store.write(tier.marker(), Content.of(new byte[0]), ObjectStore.Traits.NONE);
+            }
+        }
+    }
+
+    private static List<ObjectRow> rows(Backup backup, BackupManifest.Tier tier) throws IOException {
+        List<ObjectRow> rows = new ArrayList<>();
+        InputStream in = new ByteArrayInputStream(backup.bytes(tier.rows()));
+        for (ObjectRow row = ObjectRow.parseDelimitedFrom(in); row != null; row = ObjectRow.parseDelimitedFrom(in)) {
+            rows.add(row);
+        }
+        return rows;
+    }
+
+    private static List<String> writers(Backup backup, List<ObjectRow> rows) {
+        return Stream.concat(
+                        rows.stream().map(ObjectRow::getClusterId),
+                        Stream.of(backup.manifest().clusterId()))
+                .distinct()
+                .toList();
+    }
+
+    /** A cluster has no claim in a new place, or if it did not adopt the tier at feature level 8. It must not pass for a rehearsal. */
+    private static void recordAncestors(ObjectStore store, BackupManifest.Tier tier, List<String> clusterIds) {
+        TierOwners owners = TierOwners.read(store, tier.marker());
+        for (String cluster : clusterIds) {
+            if (!owners.lineage().contains(cluster)) {
+                store.write(owners.ancestorKey(cluster), Content.of(new byte[0]), ObjectStore.Traits.NONE);
             }
         }
     }
@@ -240,13 +262,13 @@ public final class TierBackup {
             throws IOException {
         Path file = Files.createDirectories(scratch).resolve("tier-object");
         boolean empty = !store.exists(tier.marker());
-        Set<String> clusters = new TreeSet<>();
+
         for (StoredFile copy : tier.copies()) {
             String key = copy.name().substring(COPIES.length() + 1);
             ObjectRow object = ObjectNames.parse(new ObjectStore.Entry(key, copy.bytes()))
                     .orElseThrow(() -> CommandFailure.refused(
                             "the backup is corrupt: '" + copy.name() + "' is not the name of an object"));
-            clusters.add(object.getClusterId());
+
             if ((empty || found.missing().contains(ObjectNames.baseKey(object))) && !store.exists(key)) {
                 try {
                     DurableFiles.write(file, out -> backup.copy(copy, out));
@@ -257,15 +279,6 @@ public final class TierBackup {
                 } finally {
                     Files.deleteIfExists(file);
                 }
-            }
-        }
-        // An erasure searches only the folders that name the marker.
-        for (String cluster : clusters) {
-            if (!store.exists(TierOwners.lastSeenKey(cluster))) {
-                store.write(
-                        TierOwners.lastSeenKey(cluster),
-                        Content.of((tier.marker() + " 0").getBytes(StandardCharsets.UTF_8)),
-                        ObjectStore.Traits.NONE);
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.millrace.backup;
 
+import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.node.tier.ObjectNames;
 import io.millrace.node.tier.ObjectReader;
@@ -70,7 +71,10 @@ public record TierComparison(
         Map<String, ObjectRow> substituted = new HashMap<>();
         stored.forEach((key, row) -> {
             if (!listed.containsKey(key) && acceptsSubstitute.test(row)) {
-                substitutes.of(row).ifPresent(other -> substituted.put(key, other));
+                substitutes
+                        .of(row)
+                        .filter(other -> isComplete(substitutes, other))
+                        .ifPresent(other -> substituted.put(key, other));
             }
             ObjectRow actual = substituted.getOrDefault(key, row);
             fault(store, actual, listed.get(ObjectNames.key(actual)), read).ifPresent(fault -> faults.put(key, fault));
@@ -107,6 +111,17 @@ public record TierComparison(
         return rows.stream()
                 .filter(TierComparison::mustExist)
                 .collect(Collectors.toMap(ObjectNames::key, row -> row, (first, again) -> first));
+    }
+
+    private static boolean isComplete(Substitutes substitutes, ObjectRow substitute) {
+        try {
+            return !substitutes.lacksRecords(substitute);
+        } catch (MillraceException e) {
+            if (e.code() != ErrorCode.CORRUPT) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     private static Optional<String> fault(

@@ -6,6 +6,7 @@ import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.ShardView;
 import io.millrace.node.replica.StoredBlock;
 import io.millrace.node.shard.OffsetRange;
+import io.millrace.node.tier.Chunk;
 import io.millrace.proto.api.v1.EraseKeysRequest;
 import io.millrace.proto.storage.v1.ObjectRow;
 import java.util.HashSet;
@@ -40,14 +41,45 @@ final class ObjectEraser {
      * @param range the offsets whose visible records are counted
      */
     Result erase(GroupReplica replica, ShardView shard, ObjectRow object, OffsetRange range) {
-        Function<StoredBlock, Optional<List<StoredBlock>>> editor = block -> {
+        // After a restore, the replicas may have records that the lost cluster has erased from the object.
+        long local = shard.offsets().local();
+        long countedBelow = local < object.getToOffset() && tier.isMissing(object) ? local : object.getToOffset();
+        countLocal(replica, shard, Math.max(range.from(), countedBelow), Math.min(range.to(), object.getToOffset()));
+        var editor = editor(replica, shard, range, countedBelow);
+        if (request.getDryRun()) {
+            tier.search(replica, object, block -> {
+                var unused = editor.apply(block);
+            });
+        } else {
+            tier.rewrite(replica, object, editor);
+        }
+        return new Result(erased, aggregates, searchedBytes);
+    }
+
+    private void countLocal(GroupReplica replica, ShardView shard, long from, long to) {
+        for (long at = from; at < to; ) {
+            var counter = editor(replica, shard, new OffsetRange(at, to), to);
+            List<StoredBlock> blocks = replica.maintenance()
+                    .space()
+                    .scan(shard.uid(), at, Chunk.MAX_BYTES)
+                    .blocks();
+            for (StoredBlock block : blocks) {
+                var unused = counter.apply(block);
+            }
+            at = blocks.isEmpty() ? to : blocks.get(blocks.size() - 1).endOffset();
+        }
+    }
+
+    private Function<StoredBlock, Optional<List<StoredBlock>>> editor(
+            GroupReplica replica, ShardView shard, OffsetRange range, long countedBelow) {
+        return block -> {
             // The filter sees a record again when the result is verified.
             Set<Long> removed = new HashSet<>();
             Set<Long> kept = new HashSet<>();
             Optional<List<StoredBlock>> edited = rewriter.without(shard.uid(), block, (offset, record) -> {
                 ErasedKeys.Match match = offset < range.to() ? keys.match(record) : ErasedKeys.Match.NONE;
                 boolean keeps = match == ErasedKeys.Match.AGGREGATE && !request.getWithAggregates();
-                if (match != ErasedKeys.Match.NONE && offset >= range.from()) {
+                if (match != ErasedKeys.Match.NONE && offset >= range.from() && offset < countedBelow) {
                     (keeps ? kept : removed).add(offset);
                 }
                 return match != ErasedKeys.Match.NONE && !keeps;
@@ -59,13 +91,5 @@ final class ObjectEraser {
             searchedBytes += block.rawSize();
             return edited;
         };
-        if (request.getDryRun()) {
-            tier.search(replica, object, block -> {
-                var unused = editor.apply(block);
-            });
-        } else {
-            tier.rewrite(replica, object, editor);
-        }
-        return new Result(erased, aggregates, searchedBytes);
     }
 }

@@ -10,6 +10,7 @@ import io.millrace.node.tier.Bucket;
 import io.millrace.node.tier.CorruptObjects;
 import io.millrace.node.tier.ObjectNames;
 import io.millrace.node.tier.TieredBlocks;
+import io.millrace.node.tierstate.TierRows;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.proto.storage.v1.RetireObjects;
 import io.millrace.proto.storage.v1.ShardRetirement;
@@ -145,6 +146,16 @@ final class Evictions {
                                         .setShardUid(object.getShardUid())
                                         .setCopiesFrom(object.getFromOffset()))));
         if (replica.tier().current(object).isPresent()) {
+            // A hold only delays the new upload. Records that are all on disk must not be offered for skipping.
+            if (replica.shard(object.getShardUid())
+                    .filter(shard -> TierRows.isNeeded(shard.offsets(), object))
+                    .isEmpty()) {
+                throw new MillraceException(
+                        ErrorCode.UNAVAILABLE,
+                        "The object " + ObjectNames.key(object)
+                                + " is missing or corrupt. Its records are still on disk, and are uploaded again after the running backup or move.",
+                        reason);
+            }
             corrupt.found(replica.group(), object, String.valueOf(reason.getMessage()));
             throw reason;
         }

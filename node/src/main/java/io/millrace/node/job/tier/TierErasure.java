@@ -7,6 +7,7 @@ import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.StoredBlock;
 import io.millrace.node.shard.OffsetRange;
+import io.millrace.node.tier.Bucket;
 import io.millrace.node.tier.Chunk;
 import io.millrace.node.tier.CorruptObjects;
 import io.millrace.node.tier.ObjectDraft;
@@ -71,6 +72,9 @@ public final class TierErasure {
             GroupReplica replica, ObjectRow object, Function<StoredBlock, Optional<List<StoredBlock>>> editor) {
         ObjectDraft.Builder builder = parts.uploader().builder(object.getStreamUid(), object.getShardUid());
         boolean[] changed = {false};
+        boolean isPartlyLocal = replica.shard(object.getShardUid())
+                .filter(shard -> shard.offsets().local() < object.getToOffset())
+                .isPresent();
         ObjectReader.Receiver receiver = new ObjectReader.Receiver() {
             @Override
             public void intact(Chunk chunk, List<StoredBlock> blocks) {
@@ -81,7 +85,8 @@ public final class TierErasure {
                     differs |= replacement.isPresent();
                     edited.addAll(replacement.orElse(List.of(block)));
                 }
-                changed[0] |= differs;
+                // The replacement evicts the replicas' blocks, which have the keys that a substitute lacks.
+                changed[0] |= differs || (isPartlyLocal && !chunk.key().equals(ObjectNames.key(object)));
                 builder.add(edited, differs ? () -> edited : () -> download(object, chunk));
             }
 
@@ -121,6 +126,11 @@ public final class TierErasure {
                 }
             });
         }
+    }
+
+    /** Returns whether a stored object is not in the bucket under its own key, so that only a substitute can be read. */
+    public boolean isMissing(ObjectRow object) {
+        return !parts.bucket().call(Bucket.Operation.READ, store -> store.exists(ObjectNames.key(object)));
     }
 
     /** Returns whether readers do not see a block. */

@@ -117,7 +117,7 @@ public final class UnusedObjects {
      * the listing. States only move forward, so the order of the two lookups matters.
      */
     public static boolean isUsed(GroupReplica replica, ObjectRow listed) {
-        Predicate<ObjectRow> same = row -> ObjectNames.key(row).equals(ObjectNames.baseKey(listed));
+        Predicate<ObjectRow> same = row -> ObjectNames.key(row).equals(ObjectNames.key(listed));
         return replica.shard(listed.getShardUid())
                         .filter(shard -> shard.offsets().first() < listed.getToOffset())
                         .isPresent()
@@ -137,17 +137,13 @@ public final class UnusedObjects {
             List<ObjectRow> revisions,
             Function<StoredBlock, Optional<List<StoredBlock>>> editor) {
         Optional<ObjectRow> newest =
-                bucket.call(Bucket.Operation.READ, store -> Substitutes.lastIntact(store, revisions));
+                bucket.call(Bucket.Operation.READ, store -> Substitutes.lastIntact(store, revisions, row -> true));
         Optional<ObjectDraft> draft;
         try {
             draft = newest.flatMap(object -> erasure.edit(replica, object, editor));
         } catch (MillraceException e) {
             if (e.code() == ErrorCode.KEY_NOT_FOUND) {
-                return Optional.of("Objects below "
-                        + ObjectNames.folder(
-                                revisions.get(0).getClusterId(),
-                                revisions.get(0).getStreamUid()) + " cannot be searched. " + e.getMessage()
-                        + " This cluster does not read them, but earlier backups may need them.");
+                return Optional.of(unsearchable(revisions.get(0), e));
             }
             if (e.code() != ErrorCode.CORRUPT) {
                 throw e;
@@ -172,7 +168,9 @@ public final class UnusedObjects {
                     .toList());
             return Optional.empty();
         }
-        if (!hasStoredSubstitute(replica, object)) {
+        if (storedSubstitute(replica, object)
+                .filter(stored -> Substitutes.haveSameOrigin(stored, object))
+                .isEmpty()) {
             if (!view.image().cluster().allows(FeatureLevels.TIER_OWNERS)) {
                 return Optional.of(
                         remains
@@ -213,13 +211,23 @@ public final class UnusedObjects {
         });
     }
 
+    /** The folder of a stream that exists has objects in use, so it must not be called unused. */
+    private String unsearchable(ObjectRow object, MillraceException reason) {
+        String records = view.image().stream(object.getStreamUid()).isPresent()
+                ? "in the object " + ObjectNames.key(object)
+                : "below " + ObjectNames.folder(object.getClusterId(), object.getStreamUid());
+        return "The records " + records + " cannot be searched. " + reason.getMessage()
+                + " This cluster does not read them, but other backups may need them.";
+    }
+
     private Optional<String> discardUnreadable(GroupReplica replica, List<ObjectRow> revisions) {
         ObjectRow object = revisions.get(0);
         if (revisions.stream().noneMatch(this::exists)) {
             throw new MillraceException(
                     ErrorCode.UNAVAILABLE, "An object was deleted while it was searched; try again.");
         }
-        if (obstacle(replica, object.getClusterId()).isEmpty() && hasStoredSubstitute(replica, object)) {
+        if (obstacle(replica, object.getClusterId()).isEmpty()
+                && storedSubstitute(replica, object).isPresent()) {
             delete(revisions);
             return Optional.empty();
         }
@@ -234,7 +242,7 @@ public final class UnusedObjects {
                 && !replica.tier().retiredClusters().contains(writer)) {
             return Optional.of(
                     "Cluster " + writer
-                            + " was restored from a backup and wrote it. Erase the keys there too. If it was only a rehearsal, its folder can be deleted.");
+                            + " was restored from a backup and wrote it. Erase the keys there too. If it was only a rehearsal, and none of its own backups was restored, its folder can be deleted with all versions.");
         }
         return parts.deletions().owns(writer)
                 ? bucket.standing().problem()
@@ -242,14 +250,13 @@ public final class UnusedObjects {
                         + ". If that cluster is gone for good, run `millrace tier adopt`.");
     }
 
-    private boolean hasStoredSubstitute(GroupReplica replica, ObjectRow object) {
+    private Optional<ObjectRow> storedSubstitute(GroupReplica replica, ObjectRow object) {
         return replica.tier()
                 .objectAt(object.getShardUid(), object.getFromOffset())
                 .filter(stored -> stored.getFromOffset() == object.getFromOffset()
                         && stored.getToOffset() == object.getToOffset()
                         && !ObjectNames.key(stored).equals(ObjectNames.baseKey(object)))
-                .filter(this::exists)
-                .isPresent();
+                .filter(this::exists);
     }
 
     private void revise(ObjectRow last, ObjectDraft draft) {

@@ -17,6 +17,7 @@ import io.millrace.node.job.tier.TieredWorld.Seen;
 import io.millrace.node.reader.Page;
 import io.millrace.node.reader.ShardPositions;
 import io.millrace.node.replica.Commands;
+import io.millrace.node.replica.ReplicaHolds;
 import io.millrace.node.replica.ReplicaRig;
 import io.millrace.node.shard.TimeIndex;
 import io.millrace.node.tier.ObjectDownloads;
@@ -27,6 +28,7 @@ import io.millrace.proto.api.v1.EraseKeysRequest;
 import io.millrace.proto.api.v1.EraseKeysResponse;
 import io.millrace.proto.internal.v1.LostRange;
 import io.millrace.proto.internal.v1.SkipLostRecordsRequest;
+import io.millrace.proto.storage.v1.BackupHold;
 import io.millrace.proto.storage.v1.BalanceRecord;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.MoveShards;
@@ -438,5 +440,95 @@ class TierTest {
 
         assertThatThrownBy(() -> world.erase("<key 1>", false))
                 .hasMessageContainingAll("noncurrent versions below first/", "locked");
+    }
+
+    @Test
+    void anObjectThatDisappearsDuringABackupIsNotLostWhileItsRecordsAreOnDisk() {
+        start(1);
+        world.run(Duration.ZERO);
+        world.store.objects.pollFirstEntry();
+        world.commit(ReplicaHolds.command(7, BackupHold.Step.PLACE, 0));
+        world.tierAll();
+        assertThat(world.leader().metric("millrace_tier_corrupt_objects")).isZero();
+        assertThat(world.leader().tier.problems()).singleElement().asString().contains("still on disk");
+
+        world.commit(ReplicaHolds.command(7, BackupHold.Step.LIFT, 0));
+        world.tierAll();
+        assertThat(world.offsets().local()).isEqualTo(400);
+        assertAllReadable();
+    }
+
+    @Test
+    void anErasureAfterARestoreReachesLocalRecordsThatASubstituteLacks() {
+        start(1);
+        world.tierAll();
+        world.erase("<key 1>", false);
+        Map<String, byte[]> erased = replaceWorld();
+        write(40, 10, 100);
+        world.run(Duration.ZERO);
+        world.store.objects.clear();
+        world.store.objects.putAll(erased);
+        world.change(cluster -> cluster.restoredAs("second", RestoreInfo.NONE.withTierAdopted()));
+
+        long counted = world.erase("<key 1>", true);
+        long removed = world.erase("<key 1>", false);
+        assertAllReadable();
+        assertThat(List.of(counted, removed)).containsOnly(40L);
+    }
+
+    @Test
+    void otherRecordsWithTheSameOffsetsAreNoSubstitute() {
+        start(1);
+        world.tierAll();
+        world.erase("<key 1>", false);
+        Map<String, byte[]> ofClone = replaceWorld();
+        world.env.advance(Duration.ofMillis(1));
+        write(40, 10, 100);
+        world.tierAll();
+        world.store.objects.clear();
+        world.store.objects.putAll(ofClone);
+        world.change(cluster -> cluster.restoredAs("second", RestoreInfo.NONE));
+
+        assertFails(world.leader().page(0, 1000), ErrorCode.CORRUPT);
+    }
+
+    @Test
+    void anErasureNamesSingleObjectsWithAnUnknownDataKeyAndNotTheFolderInUse() {
+        world = new TieredWorld(directory, 1, 10_000);
+        world.encrypt();
+        write(1, 10, 100);
+        world.tierAll();
+        String key = world.objectKeys().get(0);
+        Map<String, byte[]> ofLostCluster = replaceWorld();
+        world.store.objects.putAll(ofLostCluster);
+
+        assertThatThrownBy(() -> world.erase("<key 1>", false)).hasMessageContaining(key + " cannot be searched");
+    }
+
+    @Test
+    void anErasureReachesARevisionThatAnInterruptedOneHasLeft() {
+        start(1);
+        world.tierAll();
+        String key = world.objectKeys().get(0);
+        world.erase("<key 1>", false);
+        String replacement = world.objectKeys().get(0);
+        byte[] erased = replaceWorld().get(replacement);
+        write(40, 10, 100);
+        world.tierAll();
+        world.store.objects.put(key + ".000001-" + "0".repeat(16), world.store.objects.remove(key));
+        world.store.objects.put(key + ".000002-" + "0".repeat(16), erased);
+        world.change(cluster -> cluster.restoredAs("second", RestoreInfo.NONE.withTierAdopted()));
+
+        world.erase("<key 1>", false);
+        assertThat(world.bucketContains("<key 1>")).isFalse();
+        assertAllReadable();
+    }
+
+    /** Starts again at the same time with an empty shard and bucket, and returns the objects of the former world. */
+    private Map<String, byte[]> replaceWorld() {
+        Map<String, byte[]> objects = world.store.objects;
+        world.close();
+        world = new TieredWorld(directory.resolve("other"), 1, 10_000);
+        return objects;
     }
 }

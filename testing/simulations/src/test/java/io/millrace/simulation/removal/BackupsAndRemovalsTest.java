@@ -6,15 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.metadata.RunningBackups;
+import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.removal.RemovalRules;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.TierCommands;
 import io.millrace.node.replica.GroupResult;
 import io.millrace.node.replica.ReplicaHolds;
 import io.millrace.node.replica.ShardView;
+import io.millrace.node.tier.ObjectNames;
 import io.millrace.proto.storage.v1.BackupAnnouncement;
 import io.millrace.proto.storage.v1.BackupHold;
 import io.millrace.proto.storage.v1.BackupPhase;
+import io.millrace.proto.storage.v1.GroupCommand;
+import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -138,6 +142,32 @@ class BackupsAndRemovalsTest {
     }
 
     @Test
+    void theReplacementOfASkippedObjectDoesNotPassForItsRecords() throws IOException {
+        SimulatedBackups.Taken named = backups.take(false);
+        pass(1);
+        SimulatedBackups.Taken copied = backups.take(true);
+        ObjectRow lost = group.replica()
+                .tier()
+                .objectAt(ledger.shard(partition).uid(), 0)
+                .orElseThrow();
+        cluster.bucket.delete(ObjectNames.key(lost));
+        GroupCommand.Builder skip = GroupCommand.newBuilder();
+        skip.getTierBuilder()
+                .getSkipBuilder()
+                .setShardUid(lost.getShardUid())
+                .setId(lost.getId())
+                .setToOffset(lost.getToOffset())
+                .addRangesBuilder()
+                .setToOffset(lost.getToOffset());
+        group.commit(skip.build());
+        erasure().finish();
+
+        assertThatThrownBy(() -> backups.restore(named, cluster.tier, false))
+                .hasMessageContaining(ObjectNames.key(lost));
+        backups.rehearse(copied, cluster.tier);
+    }
+
+    @Test
     void anErasureWaitsForAnOpenTransaction() {
         ledger.write(partition, true, KEY);
         Erasure erasure = erasure();
@@ -181,6 +211,34 @@ class BackupsAndRemovalsTest {
         new Erasure(cluster, ledger, Ledger.TIERED, "<late>").finish();
         assertThat(cluster.objectsWith("<late>")).isEmpty();
         assertThat(cluster.objectsWith("<only copy>")).hasSize(1);
+    }
+
+    @Test
+    void aSecondRestoreInheritsTheObjectsOfAClusterThatNeverAdoptedTheTier() throws IOException {
+        Path first = directory.resolve("rehearsal");
+        backups.restore(backups.take(false), cluster.tier, false);
+        cluster.close();
+        cluster = new SimulatedCluster(env, RemovalRules.STANDARD, first, cluster.tier);
+        SimulatedBackups later = new SimulatedBackups(cluster, ledger, first);
+        SimulatedBackups.Taken taken = later.take(false);
+        String original = cluster.objectsWith(KEY).get(0);
+        cluster.bucket.copy(
+                original, original.replace("first", cluster.image().cluster().clusterId()));
+        cluster.bucket.delete(original);
+        pass(1);
+
+        later.restore(taken, cluster.tier, false);
+        cluster.close();
+        cluster = new SimulatedCluster(env, RemovalRules.STANDARD, first.resolve("rehearsal"), cluster.tier);
+        assertThat(cluster.read(Ledger.TIERED, 0)).hasSize(60);
+
+        ShardInfo shard = cluster.shard(Ledger.TIERED, 0);
+        GroupCommand.Builder expiry = GroupCommand.newBuilder();
+        expiry.getTrimShardsBuilder().addTrimsBuilder().setShardUid(shard.uid()).setFirstOffset(60);
+        cluster.group(shard.group()).commit(expiry.build());
+        cluster.commit(TierCommands.takeOver());
+        erasure().finish();
+        assertThat(cluster.objectsWith(KEY)).isEmpty();
     }
 
     @Test

@@ -259,9 +259,12 @@ final class RemovalWorld implements AutoCloseable {
 
     private Committed<GroupResult> commit(Supplier<Committed<GroupResult>> commit) {
         int choice = calm ? -1 : random.nextInt(30);
+        Runnable unanswered = () -> {
+            var unused = commit.get();
+        };
         switch (choice) {
-            case 0 -> commit.get();
-            case 1 -> env.timers().after(Duration.ofMillis(random.nextInt(20_000)), commit::get);
+            case 0 -> unanswered.run();
+            case 1 -> env.timers().after(Duration.ofMillis(random.nextInt(20_000)), unanswered);
             case 2 -> {}
             default -> {
                 return commit.get();

@@ -111,7 +111,7 @@ final class SimulatedCluster implements AutoCloseable {
         boolean restored = image().cluster().restore().isPending();
         commit(
                 restored
-                        ? MetadataCommands.finishRestore("restored", now())
+                        ? MetadataCommands.finishRestore("restored-" + now(), now())
                         : MetadataCommands.createCluster("first", "00".repeat(32), FeatureLevels.KNOWN));
         GROUPS.forEach(id -> groups.put(id, new SimulatedGroup(id, this)));
         for (NodeId node : restored ? NODES.subList(0, 1) : NODES) {
