@@ -176,7 +176,7 @@ class FetchSessionsIT {
     @Test
     void aMoveReachesASession() {
         Uuid topic = create("moving", 1);
-        Await.until("the leader is known", () -> leaderEpoch("moving") >= 0);
+
         try (Session lenient = new Session(topic, 1, -1);
                 Session strict = new Session(topic, 1, leaderEpoch("moving"))) {
             assertThat(strict.next()).isEmpty();

@@ -37,6 +37,8 @@ public final class AdminRequest {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
+    private static final int LEADER_CHECKS = 15;
+
     /** Bounds the load that one request with thousands of topics puts on the controllers. */
     private static final int MAX_CONCURRENT_ITEMS = 32;
 
@@ -121,6 +123,32 @@ public final class AdminRequest {
     /** Waits until this server's metadata shows that a change has finished, unless the client does not wait. */
     CompletableFuture<Void> finished(String change, Predicate<MetadataImage> done) {
         return waits ? until(change, done) : CompletableFuture.completedFuture(null);
+    }
+
+    /**
+     * Waits briefly until Metadata names the leaders of a new topic, because Kafka's tools fail without them. The controller
+     * learns the leader of a new replica group only from a heartbeat. The future does not fail.
+     */
+    CompletableFuture<Void> led(String name) {
+        return led(name, waits ? LEADER_CHECKS : 0);
+    }
+
+    private CompletableFuture<Void> led(String name, int checks) {
+        if (checks == 0 || isOverdue()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        // The caller may be allowed to create a topic, but not to describe it.
+        return context.asServer()
+                .call(
+                        TopicServiceGrpc.getDescribeTopicsMethod(),
+                        DescribeTopicsRequest.newBuilder().addNames(name).build(),
+                        Duration.ofNanos(deadlineNanos - nowNanos()))
+                .thenCompose(found -> found.getTopicsList().stream()
+                                .flatMap(topic -> topic.getPartitionsList().stream())
+                                .allMatch(partition -> partition.getLeaderId() > 0)
+                        ? CompletableFuture.<Void>completedFuture(null)
+                        : after(RETRY_INTERVAL).thenCompose(later -> led(name, checks - 1)))
+                .exceptionally(failure -> null);
     }
 
     private CompletableFuture<Void> until(String change, Predicate<MetadataImage> done) {

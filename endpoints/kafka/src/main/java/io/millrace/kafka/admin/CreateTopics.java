@@ -132,7 +132,10 @@ final class CreateTopics {
                 .thenCompose(topic -> request.finished(
                                 "The creation of topic " + topic.getName(),
                                 image -> create.getValidateOnly() || isOpen(image, topic))
-                        .thenApply(open -> created(context, create, topic)));
+                        .thenCompose(open -> create.getValidateOnly()
+                                ? CompletableFuture.<Void>completedFuture(null)
+                                : request.led(topic.getName()))
+                        .thenApply(led -> created(context, create, topic)));
     }
 
     /** A topic that has been deleted again is no reason to wait. */
