@@ -60,12 +60,17 @@ public final class MavenLibraries {
 
     /** Compiles {@code src/tools/NAME/MAIN.java} into a directory, and returns the command that runs it. */
     static List<String> compile(String name, String mainClass, Path directory, String... arguments) {
+        return compile(name, List.of(name + "/" + mainClass), mainClass, directory, arguments);
+    }
+
+    /** @param sources paths below {@code src/tools}, without their extension; their classes precede the libraries */
+    static List<String> compile(
+            String name, List<String> sources, String mainClass, Path directory, String... arguments) {
         String libraries = classPath(name);
-        String source = "src/tools/" + name + "/" + mainClass + ".java";
-        if (ToolProvider.getSystemJavaCompiler()
-                        .run(null, null, null, "-proc:none", "-cp", libraries, "-d", directory.toString(), source)
-                != 0) {
-            throw new IllegalStateException(source + " does not compile");
+        List<String> options = new ArrayList<>(List.of("-proc:none", "-cp", libraries, "-d", directory.toString()));
+        sources.forEach(source -> options.add("src/tools/" + source + ".java"));
+        if (ToolProvider.getSystemJavaCompiler().run(null, null, null, options.toArray(String[]::new)) != 0) {
+            throw new IllegalStateException("The sources " + sources + " do not compile.");
         }
         List<String> command = java(name, mainClass, arguments);
         command.set(command.indexOf(libraries), directory + File.pathSeparator + libraries);
