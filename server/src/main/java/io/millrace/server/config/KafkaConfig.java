@@ -107,7 +107,7 @@ public record KafkaConfig(
         Check.between(1, 1_000_000, "max-connections", maxConnections);
         Check.between(Duration.ofSeconds(1), Duration.ofDays(7), "max-transaction-timeout", maxTransactionTimeout);
         Check.between(Duration.ofMillis(1), Duration.ofDays(7), "min-session-timeout", minSessionTimeout);
-        Check.between(minSessionTimeout, Duration.ofDays(7), "max-session-timeout", maxSessionTimeout);
+        Check.between(minSessionTimeout, Duration.ofDays(25), "max-session-timeout", maxSessionTimeout);
         Check.between(Duration.ofSeconds(6), Duration.ofDays(7), "consumer-session-timeout", consumerSessionTimeout);
         var unused = TopicDefaults.parse(topicDefaults);
         checkAddress("advertised-address", advertisedAddress);

@@ -34,7 +34,9 @@ final class ClusterLender implements AutoCloseable {
             "num.partitions",
             "kafka.auto-create-partitions",
             "group.min.session.timeout.ms",
-            "kafka.min-session-timeout");
+            "kafka.min-session-timeout",
+            "group.max.session.timeout.ms",
+            "kafka.max-session-timeout");
 
     private final ServerSocket socket = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     private final ExecutorService threads = Executors.newCachedThreadPool();
