@@ -44,7 +44,7 @@ public interface ReplayProducer extends AutoCloseable {
      * @param batch the result of {@link PreparedBatch#bytes()}
      * @param replayed false only if this is certainly the first attempt to commit the batch
      * @return the records whose outcome cannot be determined, which is normally none: since the batch was prepared,
-     *     their shard has expired, or 1,000 other producers have written to it
+     *     their shard has expired, or too many other producers have written to it
      * @throws InterruptedException if the thread is interrupted; the batch may then be replayed
      * @throws io.millrace.common.error.MillraceException if the servers reject the batch with a non-retriable error
      */

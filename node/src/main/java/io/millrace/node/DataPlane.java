@@ -89,6 +89,7 @@ public final class DataPlane implements AutoCloseable {
     private final StreamApi streams;
     private final NodeApi nodes;
     private final QueuePlane queues;
+    private final ShardReader reader;
     private final QueueApi queueApi;
     private final PartitionApi partitions;
     private final SubscriptionEngine subscriptions;
@@ -179,7 +180,7 @@ public final class DataPlane implements AutoCloseable {
                 tierThreads,
                 jobs,
                 registry);
-        ShardReader reader = new ShardReader(context, keys, tier.blocks(), threads.repairs());
+        reader = new ShardReader(context, keys, tier.blocks(), threads.repairs());
         ShardEnd ends = new ShardEnd(context.catalog(), env.time());
         RecordPoller poller = new RecordPoller(
                 context, reader, ends, writes::completeBeforeMillis, threads.readersAtTip(), settings.waitingPolls());
@@ -399,5 +400,9 @@ public final class DataPlane implements AutoCloseable {
     /** Returns the executor for measurements that read from disk. It may throw OVERLOADED. */
     public Executor measurements() {
         return threads.measurements();
+    }
+
+    public ShardReader reader() {
+        return reader;
     }
 }

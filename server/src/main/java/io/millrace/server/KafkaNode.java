@@ -9,6 +9,7 @@ import io.millrace.node.cluster.DiskSpace;
 import io.millrace.node.cluster.Listening;
 import io.millrace.node.cluster.MetadataFreshness;
 import io.millrace.node.cluster.NodeCluster;
+import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.ShardSizes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +27,7 @@ final class KafkaNode implements LocalNode {
     private static final Duration MAX_MEASURING = Duration.ofSeconds(3);
 
     private final NodeCluster cluster;
+    private final ShardReader reader;
     private final MetadataFreshness freshness;
     private final Path directory;
     private final Supplier<DiskSpace> disk;
@@ -34,12 +36,14 @@ final class KafkaNode implements LocalNode {
 
     KafkaNode(
             NodeCluster cluster,
+            ShardReader reader,
             MetadataFreshness freshness,
             Path directory,
             Supplier<DiskSpace> disk,
             Executor measurements,
             TimeSource time) {
         this.cluster = cluster;
+        this.reader = reader;
         this.freshness = freshness;
         this.directory = directory;
         this.disk = disk;
@@ -64,8 +68,8 @@ final class KafkaNode implements LocalNode {
 
     @Override
     public Runnable watch(ShardInfo shard, Runnable changed) {
-        Optional<AutoCloseable> listener = cluster.replica(shard.group())
-                .map(replica -> replica.records().listen(shard.uid(), view -> changed.run()));
+        Optional<AutoCloseable> listener =
+                cluster.replica(shard.group()).map(replica -> reader.await(replica, shard.uid(), changed));
         return () -> listener.ifPresent(Listening::stop);
     }
 

@@ -121,8 +121,14 @@ final class NodeRole implements AutoCloseable {
                         && environment.time().clusterTime().isKnown(),
                 dataPlane::missingKeys,
                 heartbeats::streamsWithoutKeysAnywhere);
-        forKafka =
-                new KafkaNode(cluster, freshness, directory.path(), disk, dataPlane.measurements(), environment.time());
+        forKafka = new KafkaNode(
+                cluster,
+                dataPlane.reader(),
+                freshness,
+                directory.path(),
+                disk,
+                dataPlane.measurements(),
+                environment.time());
         cluster.onChange(reconciler::changed);
         sampling = environment.timers().every(DISK_SAMPLING, () -> jobs.execute(disk::sample));
         watching = environment.timers().every(DISK_WATCHING, () -> jobs.execute(disk::sampleFileSystem));
