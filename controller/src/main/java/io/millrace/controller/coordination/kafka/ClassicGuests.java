@@ -31,6 +31,9 @@ record ClassicGuests(ServerAssignedGroup group, MetadataImage image, long now) {
     /** The assignor of Kafka Streams, whose members cannot work with a plain list of partitions. */
     private static final String STREAMS = "stream";
 
+    /** With this assignor, librdkafka copies the data of each subscription into the assignment, but does not need it there. */
+    private static final String COOPERATIVE_STICKY = "cooperative-sticky";
+
     /**
      * Returns the members of a classic group as guests, each holding every partition that it may be reading.
      *
@@ -39,7 +42,9 @@ record ClassicGuests(ServerAssignedGroup group, MetadataImage image, long now) {
     static TreePMap<String, KafkaMemberState> of(Membership classic, MetadataImage image) {
         Set<StreamPartition> taken = new HashSet<>();
         for (KafkaMemberState member : classic.members().values()) {
-            if (!isPlainConsumer(classic.header.getProtocolType(), member)) {
+            boolean custom = !classic.header.getProtocolName().equals(COOPERATIVE_STICKY)
+                    && ConsumerProtocol.hasCustomAssignment(member);
+            if (custom || !isPlainConsumer(classic.header.getProtocolType(), member)) {
                 throw GroupError.GROUP_ID_NOT_FOUND.because("The member " + member.getId()
                         + " depends on its assignor '" + member.getProtocols(0).getName()
                         + "'. Stop all members before you change group.protocol.");
@@ -171,8 +176,7 @@ record ClassicGuests(ServerAssignedGroup group, MetadataImage image, long now) {
     private static boolean isPlainConsumer(String protocolType, KafkaMemberState member) {
         return protocolType.equals(KafkaGroup.CONSUMER)
                 && KafkaGroup.isClassic(member)
-                && !member.getProtocols(0).getName().equals(STREAMS)
-                && !ConsumerProtocol.hasCustomAssignment(member);
+                && !member.getProtocols(0).getName().equals(STREAMS);
     }
 
     private static KafkaGroupHeader headerFor(KafkaMemberState member) {

@@ -58,6 +58,7 @@ class MixedGroupTest {
         List<Integer> assigned = List.of();
         String instance = "";
         String protocolType = KafkaGroup.CONSUMER;
+        String assignor = "sticky";
         String id = "";
         int epoch;
         GroupError error = GroupError.NONE;
@@ -133,7 +134,7 @@ class MixedGroupTest {
                     .setSessionTimeoutMillis(30_000)
                     .setRebalanceTimeoutMillis(20_000)
                     .addProtocols(KafkaProtocolState.newBuilder()
-                            .setName("sticky")
+                            .setName(assignor)
                             .setMetadata(ByteString.copyFrom(subscription.flip())))
                     .build();
             id = name;
@@ -282,6 +283,27 @@ class MixedGroupTest {
 
         assertThat(bob.error).isEqualTo(GroupError.GROUP_ID_NOT_FOUND);
         assertThat(ann.reading).hasSize(4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"cooperative-sticky, NONE, 2", "custom, GROUP_ID_NOT_FOUND, 0"})
+    void dataInAnAssignmentKeepsAGroupClassicOnlyIfItsAssignorMayNeedIt(String assignor, GroupError error, int share) {
+        Client ann = new Client("ann", Kind.COOPERATIVE);
+        Client bob = new Client("bob", Kind.CONSUMER);
+        ann.assignor = assignor;
+        ann.step();
+        rig.pass(Duration.ofSeconds(1));
+        ByteString plain = ConsumerProtocol.assignment(Map.of("a", List.of(0, 1, 2, 3)));
+        ByteString withData = plain.substring(0, plain.size() - Integer.BYTES)
+                .concat(ByteString.copyFrom(new byte[] {0, 0, 0, 1, 42}));
+        rig.answer(rig.coordinator.sync(
+                KafkaRig.GROUP, new ClassicGroup.Sync("ann", "", ann.epoch, "", "", Map.of("ann", withData))));
+
+        converge(List.of(ann, bob));
+
+        assertThat(bob.error).isEqualTo(error);
+        assertThat(bob.reading).hasSize(share);
+        assertThat(ann.reading).hasSize(4 - share);
     }
 
     @Test
