@@ -136,10 +136,13 @@ public final class MillraceCatalog extends GenericInMemoryCatalog {
         }
     }
 
-    /** Without columns, the table has the JSON of each record as a string. */
-    private static Optional<List<Column>> columns(ParsedSchema schema, String message) {
+    /**
+     * Without columns, the table has the JSON of each record as a string. The types are derived at each start, and existing queries and
+     * their saved state depend on them, so times keep the types of earlier releases.
+     */
+    static Optional<List<Column>> columns(ParsedSchema schema, String message) {
         try {
-            List<Column> fields = SubjectColumns.of(schema, schema, message, SubjectColumns.Times.TYPED);
+            List<Column> fields = SubjectColumns.of(schema, schema, message, SubjectColumns.Times.LEGACY);
             return SubjectColumns.rowOfEvent(fields).or(() -> Optional.of(fields));
         } catch (IllegalArgumentException noTable) {
             return Optional.empty();

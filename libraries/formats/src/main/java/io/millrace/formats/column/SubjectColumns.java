@@ -22,7 +22,7 @@ public final class SubjectColumns {
 
     /** Which columns the time types get. */
     public enum Times {
-        /** Those of deliveries from before feature level 8, in which Debezium's durations are integers and its zoned timestamps text. */
+        /** Those of SQL, and of deliveries from before feature level 8, in which Debezium's durations are integers and its zoned timestamps text. */
         LEGACY,
         TYPED
     }
