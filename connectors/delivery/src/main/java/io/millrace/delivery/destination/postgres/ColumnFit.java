@@ -4,6 +4,7 @@ import io.millrace.common.schema.ColumnType;
 import io.millrace.common.schema.ColumnType.Plain;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.math.MathContext;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -26,6 +27,9 @@ record ColumnFit(Predicate<String> holds, Optional<String> wider) {
     private static final Pattern TRUTH = Pattern.compile("(?i)\\s*([01tfyn]|true|false|yes|no|on|off)\\s*");
     private static final Pattern NUMERIC = Pattern.compile("numeric\\((\\d+),(-?\\d+)\\)");
     private static final Optional<ColumnFit> NEVER = Optional.of(new ColumnFit(text -> false, Optional.empty()));
+
+    /** The further digits of a double are noise, as in 0.30000000000000004. */
+    private static final MathContext RELIABLE = new MathContext(15);
 
     /** Returns empty if the column keeps every value, or if only the database can judge them. */
     static Optional<ColumnFit> of(ColumnType field, String column) {
@@ -56,6 +60,13 @@ record ColumnFit(Predicate<String> holds, Optional<String> wider) {
             return fit(ColumnFit::isFloat, own);
         } else if (field instanceof ColumnType.Decimal decimal && numeric.matches()) {
             return decimal(decimal, Integer.parseInt(numeric.group(1)), Integer.parseInt(numeric.group(2)));
+        } else if (numeric.matches()) {
+            int precision = Integer.parseInt(numeric.group(1));
+            int scale = Integer.parseInt(numeric.group(2));
+            return fit(text -> isDecimal(text, field, precision, scale), "numeric");
+        } else if (!isFraction && column.matches("real|double precision")) {
+            // PostgreSQL's conversion to numeric would round the values that the column already has.
+            return fit(text -> readsBack(text, column.equals("real")), null);
         } else if (own.equals("timestamptz") && column.equals("date")) {
             return fit(text -> text.contains("T00:00:00Z") || text.endsWith("infinity"), null);
         }
@@ -68,18 +79,32 @@ record ColumnFit(Predicate<String> holds, Optional<String> wider) {
         return Double.compare(narrow, number) == 0 || Double.parseDouble(Float.toString(narrow)) == number;
     }
 
+    private static boolean readsBack(String text, boolean isReal) {
+        BigDecimal number = new BigDecimal(text);
+        double stored = isReal ? number.floatValue() : number.doubleValue();
+        return new BigDecimal(stored)
+                        .round(new MathContext(number.stripTrailingZeros().precision()))
+                        .compareTo(number)
+                == 0;
+    }
+
+    private static boolean isDecimal(String text, ColumnType field, int precision, int scale) {
+        if (text.equals("NaN") || text.endsWith("Infinity")) {
+            return text.equals("NaN");
+        }
+        BigDecimal number =
+                new BigDecimal(text, field == Plain.DOUBLE ? RELIABLE : MathContext.UNLIMITED).stripTrailingZeros();
+        return number.signum() == 0
+                || (number.scale() <= scale && number.precision() - number.scale() <= precision - scale);
+    }
+
     private static Optional<ColumnFit> decimal(ColumnType.Decimal field, int precision, int scale) {
         int whole = Math.max(precision - scale, field.precision() - field.scale());
         int fraction = Math.max(scale, field.scale());
         return whole + fraction == precision
                 ? Optional.empty()
                 : fit(
-                        text -> {
-                            BigDecimal number = new BigDecimal(text).stripTrailingZeros();
-                            return number.signum() == 0
-                                    || (number.scale() <= scale
-                                            && number.precision() - number.scale() <= precision - scale);
-                        },
+                        text -> isDecimal(text, field, precision, scale),
                         "numeric(" + (whole + fraction) + "," + fraction + ")");
     }
 
