@@ -43,7 +43,7 @@ public final class RecordKeys {
     /** Kafka's serializers write integers in big-endian order. Printable characters, and digits with a line end, are text. */
     private static boolean isBinaryInteger(byte[] key) {
         return (key.length == Short.BYTES || key.length == Integer.BYTES || key.length == Long.BYTES)
-                && !new String(key, StandardCharsets.ISO_8859_1).matches("[ -~]+|\\d{2,}\\r?\\n");
+                && !new String(key, StandardCharsets.ISO_8859_1).matches("[ -~]+|-?\\d+[\\r\\n]+");
     }
 
     private static JsonNode value(byte[] key) {
