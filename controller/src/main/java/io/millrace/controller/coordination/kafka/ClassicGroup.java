@@ -214,6 +214,11 @@ public final class ClassicGroup extends Membership {
     /** Takes the leader's assignment, or lets another member wait for it. {@link #synced} has the answer. */
     void sync(Sync request, Capacity capacity, long now) {
         touch(requireCurrent(request.memberId(), request.instanceId(), request.generation()), now);
+        if (header.getProtocolName().isEmpty() && isIn(KafkaGroupPhase.KAFKA_GROUP_JOINING)) {
+            // The group has returned to the classic protocol since the member joined, and has not chosen an assignor
+            // yet.
+            throw GroupException.rebalancing();
+        }
         if (differs(request.protocolType(), header.getProtocolType())
                 || differs(request.protocolName(), header.getProtocolName())) {
             throw GroupError.INCONSISTENT_GROUP_PROTOCOL.because("The group uses the protocol '"

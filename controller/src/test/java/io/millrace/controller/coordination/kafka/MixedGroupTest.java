@@ -148,7 +148,9 @@ class MixedGroupTest {
 
         private CompletableFuture<?> sync(List<KafkaMemberState> members) {
             return rig.coordinator
-                    .sync(KafkaRig.GROUP, new ClassicGroup.Sync(id, instance, epoch, "", "", assign(members)))
+                    .sync(
+                            KafkaRig.GROUP,
+                            new ClassicGroup.Sync(id, instance, epoch, protocolType, assignor, assign(members)))
                     .thenAccept(answer -> answer.ifPresent(synced -> {
                         take(ConsumerProtocol.assignedPartitions(identity()
                                         .setAssignment(synced.assignment())
