@@ -6,7 +6,6 @@ import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.ShardView;
 import io.millrace.node.replica.StoredBlock;
 import io.millrace.node.shard.OffsetRange;
-import io.millrace.node.tier.Chunk;
 import io.millrace.proto.api.v1.EraseKeysRequest;
 import io.millrace.proto.storage.v1.ObjectRow;
 import java.util.HashSet;
@@ -59,10 +58,7 @@ final class ObjectEraser {
     private void countLocal(GroupReplica replica, ShardView shard, long from, long to) {
         for (long at = from; at < to; ) {
             var counter = editor(replica, shard, new OffsetRange(at, to), to);
-            List<StoredBlock> blocks = replica.maintenance()
-                    .space()
-                    .scan(shard.uid(), at, Chunk.MAX_BYTES)
-                    .blocks();
+            List<StoredBlock> blocks = ShardRewriter.localBlocks(replica, shard.uid(), at);
             for (StoredBlock block : blocks) {
                 var unused = counter.apply(block);
             }

@@ -49,6 +49,11 @@ public final class ShardRewriter {
         this.keys = keys;
     }
 
+    /** Returns some of the blocks on a replica's disk, beginning with the one that covers an offset. */
+    public static List<StoredBlock> localBlocks(GroupReplica replica, long shardUid, long offset) {
+        return replica.maintenance().space().scan(shardUid, offset, SCAN_BYTES).blocks();
+    }
+
     /**
      * Reads whole blocks, beginning with the one that covers the start of a range, until the range ends or the run is full.
      * The filter may therefore see records outside the range, but never expired or hidden ones.
