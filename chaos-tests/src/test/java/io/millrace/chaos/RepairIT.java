@@ -127,8 +127,8 @@ class RepairIT {
                         .forEach(CompletableFuture::join);
                 for (BatchProducer producer : List.of(first, client.batchProducer(SmallCluster.STREAM))) {
                     BatchResult again = producer.send(batch).join();
-                    assertThat(again.stored()).isZero();
-                    assertThat(again.outcomeUnknown()).hasSize(1);
+                    assertThat(again.stored()).isOne();
+                    assertThat(again.outcomeUnknown()).isEmpty();
                 }
             }
             assertThat(cluster.<List<ReadBack>>at(

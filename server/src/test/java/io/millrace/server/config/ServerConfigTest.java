@@ -157,6 +157,9 @@ class ServerConfigTest {
               memory: 256MiB
               max-connections: 500
               max-transaction-timeout: 15m
+              min-session-timeout: 6s
+              max-session-timeout: 30m
+              consumer-session-timeout: 45s
             encryption:
               key-service: aws-kms
               keyring: [a-passphrase-of-this-year]
