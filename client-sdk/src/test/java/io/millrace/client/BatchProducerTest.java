@@ -171,6 +171,21 @@ class BatchProducerTest {
     }
 
     @Test
+    void anEvictedProducerContinuesButDoesNotGuessAboutAReplay() throws Exception {
+        try (ReplayProducer replaying = client.replayProducer("orders")) {
+            replaying.commit(replaying.prepare(records(0, 100)).bytes(), false);
+            byte[] second = replaying.prepare(records(100, 200)).bytes();
+            replaying.commit(second, false);
+            cluster.forgetProducers();
+            byte[] third = replaying.prepare(records(200, 300)).bytes();
+            assertThat(replaying.commit(third, false)).isEmpty();
+            assertThat(replaying.commit(third, true)).isEmpty();
+            assertThat(replaying.commit(second, true)).hasSize(100);
+        }
+        assertThat(stored()).isEqualTo(numbers(300));
+    }
+
+    @Test
     void storesEachRecordOnceWhateverGoesWrong() throws Exception {
         Random random = new Random(7);
         cluster.failAtRandom(() -> switch (random.nextInt(5)) {

@@ -208,23 +208,23 @@ class ConnectorIT {
     }
 
     @Test
-    void anEvictedProducerContinuesButDoesNotGuessAboutAReplay() throws InterruptedException {
-        server.streams().create("evicted", 1);
-        try (ReplayProducer producer = server.client().replayProducer("evicted")) {
+    void aReplayIsRecognizedAfterAThousandOtherProducers() throws InterruptedException {
+        server.streams().create("crowded", 1);
+        try (ReplayProducer producer = server.client().replayProducer("crowded")) {
             List<byte[]> first = prepare(producer, numbered(0, 1));
-            commit("evicted", first, false);
+            commit("crowded", first, false);
             IntStream.range(0, 20)
                     .mapToObj(thread -> CompletableFuture.runAsync(
-                            () -> IntStream.range(0, 50).forEach(i -> put("evicted", numbered(7, 8))),
+                            () -> IntStream.range(0, 50).forEach(i -> put("crowded", numbered(7, 8))),
                             task -> new Thread(task).start()))
                     .toList()
                     .forEach(CompletableFuture::join);
             List<byte[]> second = prepare(producer, numbered(1, 2));
-            commit("evicted", second, false);
-            commit("evicted", second, true);
-            assertThat(producer.commit(first.get(0), true)).hasSize(1);
+            commit("crowded", second, false);
+            commit("crowded", second, true);
+            assertThat(producer.commit(first.get(0), true)).isEmpty();
         }
-        assertThat(server.streams().read("evicted")).hasSize(1002);
+        assertThat(server.streams().read("crowded")).hasSize(1002);
     }
 
     private static ShardEvent next(ShardSetReader reader, Predicate<ShardEvent> wanted) throws Exception {

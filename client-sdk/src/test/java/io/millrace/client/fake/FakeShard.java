@@ -37,6 +37,7 @@ final class FakeShard {
     final List<Stored> blocks = new ArrayList<>();
     final List<OffsetRange> gaps = new ArrayList<>();
     private final Map<Producer, Memory> producers = new HashMap<>();
+    private boolean hasForgotten;
 
     record Stored(long base, int count, byte[] bytes, long arrivalMillis) {}
 
@@ -77,6 +78,7 @@ final class FakeShard {
 
     void forgetProducers() {
         producers.clear();
+        hasForgotten = true;
     }
 
     ShardBlockResult append(ShardBlock block, long now) {
@@ -95,7 +97,8 @@ final class FakeShard {
         if (closed) {
             return refused(ErrorCode.SHARD_CLOSED);
         }
-        if (idempotent && memory == null && block.getProducerSequence() != 0) {
+        boolean mayBeStored = hasForgotten && block.getRetryAgeMillis() > 0;
+        if (idempotent && memory == null && (block.getProducerSequence() != 0 || mayBeStored)) {
             return refused(ErrorCode.UNKNOWN_PRODUCER);
         }
         if (idempotent && memory != null && block.getProducerSequence() != memory.last + 1) {
