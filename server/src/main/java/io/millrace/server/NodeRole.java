@@ -4,6 +4,7 @@ import io.grpc.ServerServiceDefinition;
 import io.millrace.common.encryption.MasterKeys;
 import io.millrace.common.env.ClusterEnvironment;
 import io.millrace.common.env.Timers;
+import io.millrace.common.file.SpaceBudget;
 import io.millrace.node.DataPlane;
 import io.millrace.node.api.MembershipApi;
 import io.millrace.node.cluster.AssignmentReconciler;
@@ -41,6 +42,7 @@ final class NodeRole implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeRole.class);
     private static final Duration DISK_SAMPLING = Duration.ofSeconds(10);
     private static final Duration DISK_WATCHING = Duration.ofSeconds(1);
+    private static final Duration DISK_GUARDING = Duration.ofMillis(100);
     private static final int QUEUED_JOBS = 64;
 
     private final ClusterEnvironment environment;
@@ -58,6 +60,7 @@ final class NodeRole implements AutoCloseable {
     private final ExecutorService jobs = NamedThreads.pool("millrace-assignments", 1, QUEUED_JOBS);
     private final Timers.Timer sampling;
     private final Timers.Timer watching;
+    private final Timers.Timer guarding;
 
     NodeRole(
             ServerConfig config,
@@ -132,6 +135,9 @@ final class NodeRole implements AutoCloseable {
         cluster.onChange(reconciler::changed);
         sampling = environment.timers().every(DISK_SAMPLING, () -> jobs.execute(disk::sample));
         watching = environment.timers().every(DISK_WATCHING, () -> jobs.execute(disk::sampleFileSystem));
+        guarding = environment
+                .timers()
+                .every(DISK_GUARDING, () -> cluster.diskMeasured(SpaceBudget.Disk.of(directory.path())));
         replicas.registerStored();
     }
 
@@ -185,6 +191,7 @@ final class NodeRole implements AutoCloseable {
     void withdraw() {
         sampling.cancel();
         watching.cancel();
+        guarding.cancel();
         reconciler.close();
         tier.close();
         heartbeats.close();

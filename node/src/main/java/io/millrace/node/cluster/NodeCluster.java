@@ -1,5 +1,6 @@
 package io.millrace.node.cluster;
 
+import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.Leadership;
@@ -33,6 +34,7 @@ public final class NodeCluster implements ClusterView {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile MetadataImage image = MetadataImage.EMPTY;
     private volatile Map<NodeId, Double> disks = Map.of();
+    private volatile double localFill;
 
     public NodeCluster(NodeId self) {
         this.self = self;
@@ -77,12 +79,9 @@ public final class NodeCluster implements ClusterView {
     @Override
     public double diskFill(GroupId group) {
         Map<NodeId, Double> known = disks;
-        if (known.isEmpty()) {
-            return 0;
-        }
         return image.group(group).stream()
                 .flatMap(info -> info.replicas().stream())
-                .mapToDouble(node -> known.getOrDefault(node, 0.0))
+                .mapToDouble(node -> Math.max(known.getOrDefault(node, 0.0), node.equals(self()) ? localFill : 0))
                 .max()
                 .orElse(0);
     }
@@ -90,6 +89,11 @@ public final class NodeCluster implements ClusterView {
     /** Updates the disk usage that nodes have reported to the controller. */
     void disksHeard(Map<NodeId, Double> fills) {
         disks = Map.copyOf(fills);
+    }
+
+    /** Updates this node's disk usage. A report through the controller takes seconds, in which writers can fill a small disk. */
+    public void diskMeasured(SpaceBudget.Disk disk) {
+        localFill = disk.sizeBytes() == 0 ? 0 : 1 - (double) disk.freeBytes() / disk.sizeBytes();
     }
 
     @Override
