@@ -13,8 +13,10 @@ import java.util.List;
  * @param accessKey the user's password, or an empty string if none is required
  * @param keyColumns the columns by which records insert, update and delete rows, or an empty list to only insert rows; the
  *     table needs a primary key or unique index on exactly these columns
+ * @param keyFormat how the keys of tombstones are encoded
  */
-public record PostgresDestination(String url, String table, String user, String accessKey, List<String> keyColumns)
+public record PostgresDestination(
+        String url, String table, String user, String accessKey, List<String> keyColumns, KeyFormat keyFormat)
         implements RemoteDestination {
 
     /**
@@ -25,9 +27,23 @@ public record PostgresDestination(String url, String table, String user, String 
      * @param user the user to connect as
      * @param accessKey the user's password
      * @param keyColumns the columns of the key
+     * @param keyFormat the format of keys
      */
     public PostgresDestination {
         keyColumns = List.copyOf(keyColumns);
+    }
+
+    /**
+     * Creates a destination that detects the format of keys.
+     *
+     * @param url the database
+     * @param table the table
+     * @param user the user to connect as
+     * @param accessKey the user's password
+     * @param keyColumns the columns of the key
+     */
+    public PostgresDestination(String url, String table, String user, String accessKey, List<String> keyColumns) {
+        this(url, table, user, accessKey, keyColumns, KeyFormat.AUTO);
     }
 
     /**

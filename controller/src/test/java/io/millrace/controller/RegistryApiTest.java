@@ -38,6 +38,7 @@ import io.millrace.proto.api.v1.SchemaReference;
 import io.millrace.proto.api.v1.SchemaServiceGrpc;
 import io.millrace.proto.api.v1.SchemaSource;
 import io.millrace.proto.api.v1.SchemaSpec;
+import io.millrace.proto.api.v1.SchemaType;
 import io.millrace.proto.api.v1.SchemaVersion;
 import io.millrace.proto.api.v1.SubjectVersion;
 import io.millrace.proto.api.v1.UpdateRegistryConfigRequest;
@@ -459,5 +460,23 @@ class RegistryApiTest {
         MillraceException known = GrpcErrors.fromStatus(failure);
         assertThat(RegistryError.of(known)).as(known.getMessage()).contains(reason);
         return known;
+    }
+
+    @Test
+    void edition2024WaitsForItsFeatureLevel() throws IOException {
+        cluster.close();
+        cluster = new ControllerCluster(directory.resolve("old"), Limits.UNLIMITED)
+                .madeAtLevel(FeatureLevels.PROTOBUF_2024 - 1)
+                .ready();
+        RegisterSchemaRequest request = RegisterSchemaRequest.newBuilder()
+                .setSubject("s")
+                .setSource(SchemaSource.newBuilder()
+                        .setType(SchemaType.SCHEMA_TYPE_PROTOBUF)
+                        .setText("// New.\nedition='2024'; message M {}"))
+                .build();
+        assertThat(GrpcErrors.fromStatus(catchThrowable(() -> at(2).registerSchema(request))))
+                .hasMessageContaining("finalize-upgrade");
+        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
+        assertThat(at(2).registerSchema(request).getVersion()).isEqualTo(1);
     }
 }

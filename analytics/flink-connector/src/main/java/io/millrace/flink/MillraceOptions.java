@@ -1,5 +1,6 @@
 package io.millrace.flink;
 
+import io.millrace.client.KeyFormat;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -44,6 +45,9 @@ public final class MillraceOptions {
     /** The units of numeric times, by column. Only tables have this option. */
     public static final ConfigOption<Map<String, String>> TIME_UNITS =
             ConfigOptions.key("time-units").mapType().defaultValue(Map.of());
+    /** How the keys of tombstones are encoded. Only tables have this option. */
+    public static final ConfigOption<KeyFormat> KEY_FORMAT = choice("scan.key-format", KeyFormat.AUTO);
+
     /** The subject of a table whose records are Avro, Protobuf or JSON Schema. */
     public static final ConfigOption<String> SUBJECT = text("subject");
 

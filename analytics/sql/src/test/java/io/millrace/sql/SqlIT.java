@@ -13,6 +13,7 @@ import io.millrace.testkit.cluster.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -395,5 +396,52 @@ class SqlIT {
                 .hasSize(18)
                 .allSatisfy(record -> assertThat(record.shardId())
                         .isEqualTo("shardId-00000000000" + Utils.toPositive(Utils.murmur2(record.key())) % 3));
+    }
+
+    @Test
+    void anAmbiguousKeyDeletesNoRow() {
+        server.streams().create("twins", 1);
+        try (Producer producer = server.client().producer("twins")) {
+            for (int id : new int[] {1234, 0x31323334}) {
+                producer.send(new NewRecord(
+                        ByteBuffer.allocate(4).putInt(id).array(), ("{\"id\":" + id + "}").getBytes(UTF_8), List.of()));
+            }
+            producer.send(new NewRecord("1234".getBytes(UTF_8), null, List.of()));
+        }
+        String query =
+                "CREATE TABLE t (id INT PRIMARY KEY NOT ENFORCED) WITH ('stream' = 'twins', 'format' = 'upsert-json'%s); SELECT SUM(id) AS n FROM t";
+
+        Sql detected = ok(query.formatted(""), "-o", "json");
+        assertThat(detected.err()).contains("set 'scan.key-format' to integer or text");
+        assertThat(detected.out()).last().asString().endsWith(":825374726}");
+        assertThat(ok(query.formatted(", 'scan.key-format' = 'integer'"), "-o", "json")
+                        .out())
+                .last()
+                .asString()
+                .endsWith(":1234}");
+    }
+
+    @Test
+    void anotherMessageIsReadButReplacesNoRow() {
+        server.streams().create("steps", 1);
+        int id = server.client()
+                .registry()
+                .register(
+                        "steps",
+                        new SchemaSource(
+                                SchemaFormat.PROTOBUF,
+                                "syntax = 'proto3'; message Placed { int32 id = 1; int32 total = 2; } message Shipped { int32 id = 1; }"))
+                .schema()
+                .id();
+        try (Producer producer = server.client().producer("steps")) {
+            for (String message : List.of("0008011009", "02020801")) {
+                producer.send("k", HexFormat.of().parseHex("00%08x%s".formatted(id, message)));
+            }
+        }
+
+        assertThat(ok("SELECT id, total FROM steps", "-o", "json").out()).hasSize(2);
+        Sql keyed = ok("SELECT id, total FROM steps /*+ OPTIONS('format' = 'upsert-json') */", "-o", "json");
+        assertThat(keyed.out()).singleElement().asString().endsWith("\"total\":9}");
+        assertThat(keyed.err()).contains("without the field 'total'");
     }
 }

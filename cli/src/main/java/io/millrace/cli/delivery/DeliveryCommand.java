@@ -163,7 +163,8 @@ public final class DeliveryCommand {
                             freshness),
                     remote.destination(stream, in),
                     Optional.ofNullable(tags).orElse(Map.of()),
-                    decoding.change(in).apply(Optional.empty()));
+                    decoding.change(in)
+                            .apply(Optional.of(RecordDecoding.BUILT_IN).filter(it -> remote.decodesKeys())));
         }
     }
 

@@ -4,6 +4,7 @@ import io.millrace.cli.input.DocumentFile;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.client.DeliveryFormat;
 import io.millrace.client.IcebergDestination;
+import io.millrace.client.KeyFormat;
 import io.millrace.client.PostgresDestination;
 import io.millrace.client.RemoteDestination;
 import io.millrace.client.SearchDestination;
@@ -101,6 +102,14 @@ final class RemoteOptions {
                             + " by commas (default: only insert rows).")
     private Optional<String> keyColumns = Optional.empty();
 
+    @Option(
+            names = "--key-format",
+            paramLabel = "FORMAT",
+            description =
+                    "With --primary-key, how the keys of tombstones are encoded: text, integer (binary), schema, or auto,"
+                            + " which rejects a key that could name two rows (default: auto).")
+    private Optional<KeyFormat> keyFormat = Optional.empty();
+
     @Mixin
     private final IcebergOptions iceberg = new IcebergOptions();
 
@@ -112,6 +121,10 @@ final class RemoteOptions {
     /** Whether the records become rows in a database. */
     boolean isDatabase() {
         return postgres.isPresent();
+    }
+
+    boolean decodesKeys() {
+        return keyFormat.equals(Optional.of(KeyFormat.SCHEMA));
     }
 
     /** Whether any of them is given. */
@@ -160,7 +173,7 @@ final class RemoteOptions {
         if (isGiven()) {
             throw CommandFailure.usage(
                     "--index, --rotation, --user and --access-key-file belong to --opensearch URL,"
-                            + " --table and --primary-key to --postgres URL, and --splunk-endpoint and --splunk-acks to --splunk URL; add that option too");
+                            + " --table, --primary-key and --key-format to --postgres URL, and --splunk-endpoint and --splunk-acks to --splunk URL; add that option too");
         }
         return Optional.empty();
     }
@@ -184,13 +197,14 @@ final class RemoteOptions {
                 return iceberg.change(it, user, key);
             }
             if (present instanceof PostgresDestination it) {
-                requireOnly("PostgreSQL", "--postgres", "--table", "--user", "--primary-key");
+                requireOnly("PostgreSQL", "--postgres", "--table", "--user", "--primary-key", "--key-format");
                 return new PostgresDestination(
                         postgres.orElse(it.url()),
                         table.orElse(it.table()),
                         user.orElse(it.user()),
                         key,
-                        keyColumns.map(RemoteOptions::columns).orElse(it.keyColumns()));
+                        keyColumns.map(RemoteOptions::columns).orElse(it.keyColumns()),
+                        keyFormat.orElse(it.keyFormat()));
             }
             if (present instanceof SplunkDestination it) {
                 requireOnly("Splunk", "--splunk", "--splunk-endpoint", "--splunk-acks");
@@ -229,6 +243,7 @@ final class RemoteOptions {
                 "--splunk-endpoint", splunkEndpoint));
         options.put("--splunk-acks", splunkAcks);
         options.put("--primary-key", keyColumns);
+        options.put("--key-format", keyFormat);
         options.putAll(iceberg.byName());
         return options;
     }

@@ -3,6 +3,7 @@ package io.millrace.delivery;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.schema.Column;
+import io.millrace.delivery.destination.postgres.PostgresDestination;
 import io.millrace.delivery.format.Decoder.NotYetException;
 import io.millrace.delivery.format.SchemaDecoder;
 import io.millrace.delivery.shard.Target;
@@ -13,6 +14,7 @@ import io.millrace.formats.registry.RegistryUnavailableException;
 import io.millrace.formats.registry.SchemaLoader;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.proto.api.v1.Delivery;
+import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.SchemaSpec;
 import io.millrace.workers.Stall;
 import io.millrace.workers.WatchedRegistry;
@@ -74,7 +76,19 @@ final class DeliveryDecoding {
     boolean isFor(Delivery other) {
         return delivery.getId().equals(other.getId())
                 && delivery.getVersion() == other.getVersion()
+                && delivery.getSpec()
+                        .getDecoding()
+                        .getMessage()
+                        .equals(other.getSpec().getDecoding().getMessage())
                 && delivery.getSchema().equals(other.getSchema());
+    }
+
+    /** Returns the Protobuf message that the subject has given a delivery which names none, once that is known. */
+    Optional<String> defaultMessage() {
+        return Optional.ofNullable(current)
+                .map(SubjectTable::message)
+                .filter(message -> !message.isEmpty()
+                        && delivery.getSpec().getDecoding().getMessage().isEmpty());
     }
 
     /** Returns the present revision. Returns empty while that is unknown, and fetches it in the background. */
@@ -107,26 +121,28 @@ final class DeliveryDecoding {
      * @throws NotYetException if the registry is unavailable, or the subject gives no columns
      */
     Target target(Function<Delivery, Target> targets) {
-        SubjectColumns.Times times = SubjectTable.times(delivery.getSpec());
+        SubjectColumns.Rules rules = SubjectTable.rules(delivery.getSpec());
         if (!followsSubject(delivery)) {
             return decoding(
-                    targets.apply(delivery),
+                    delivery,
+                    targets,
                     SchemaDecoder.Reader.fixed(
-                            Optional.empty(), delivery.getSpec().getDecoding().getMessage(), times));
+                            Optional.empty(), delivery.getSpec().getDecoding().getMessage(), rules));
         }
         SubjectTable known = current;
         SubjectTable table = known == null ? refresh() : known;
         SchemaSpec.Builder columns =
                 SchemaSpec.newBuilder().setColumns(table.columns().toString());
         return decoding(
-                targets.apply(delivery.toBuilder()
+                delivery.toBuilder()
                         .setSchema(columns)
                         .setColumnsFromSubject(true)
-                        .build()),
+                        .build(),
+                targets,
                 new SchemaDecoder.Reader(
                         Optional.of(table.version()),
                         table.message(),
-                        times,
+                        rules,
                         writer -> admit(writer, table),
                         new PlainJsonWatch(time, () -> requireCurrent(table))));
     }
@@ -145,8 +161,9 @@ final class DeliveryDecoding {
         }
     }
 
-    private Target decoding(Target target, SchemaDecoder.Reader reader) {
-        SchemaDecoder decoder = new SchemaDecoder(registry, time, reader, SubjectTable.isKeyed(delivery.getSpec()));
+    private Target decoding(Delivery withColumns, Function<Delivery, Target> targets, SchemaDecoder.Reader reader) {
+        Target target = targets.apply(withColumns);
+        SchemaDecoder decoder = new SchemaDecoder(registry, time, reader, PostgresDestination.keys(withColumns));
         return target.decoding(decoder.step(), decoder);
     }
 
@@ -199,7 +216,9 @@ final class DeliveryDecoding {
                         registry,
                         latest.orElseThrow(() -> failed("there is no schema " + subject + "; let a producer register"
                                 + " it, or create it with `millrace schema put`")));
-                known = SubjectTable.of(delivery.getSpec(), schema, registry);
+                DeliverySpec.Builder spec = delivery.getSpec().toBuilder();
+                defaultMessage().ifPresent(spec.getDecodingBuilder()::setMessage);
+                known = SubjectTable.of(spec.build(), schema, registry);
                 adopt(known);
             }
             unusable = null;

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -54,7 +55,25 @@ final class DeliveryDecodings implements AutoCloseable {
 
     /** See {@link DeliveryDecoding#target}. */
     Target target(Delivery delivery, Function<Delivery, Target> targets) {
-        return delivery.getSpec().hasDecoding() ? of(delivery).target(targets) : targets.apply(delivery);
+        return target(delivery, targets, message -> {});
+    }
+
+    /** Returns the same, and passes on the delivery's default message if it has one. */
+    Target target(Delivery delivery, Function<Delivery, Target> targets, Consumer<String> defaultMessage) {
+        if (!delivery.getSpec().hasDecoding()) {
+            return targets.apply(delivery);
+        }
+        DeliveryDecoding decoding = of(delivery);
+        Target target = decoding.target(targets);
+        decoding.defaultMessage().ifPresent(defaultMessage);
+        return target;
+    }
+
+    /** See {@link DeliveryDecoding#defaultMessage}. The delivery must be active. */
+    Optional<String> defaultMessage(Delivery delivery) {
+        return Optional.ofNullable(byName.get(delivery.getName()))
+                .filter(known -> known.isFor(delivery))
+                .flatMap(DeliveryDecoding::defaultMessage);
     }
 
     /** See {@link DeliveryDecoding#withTarget}. */

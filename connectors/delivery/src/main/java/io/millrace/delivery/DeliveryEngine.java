@@ -234,7 +234,29 @@ public final class DeliveryEngine implements AutoCloseable {
         workers.reconcile(active);
         decodings.retain(cluster.deliveries().get());
         if (!closing) {
-            unchecked.forEach(this::checkSoon);
+            unchecked.forEach(delivery -> soon(delivery, () -> check(delivery)));
+            for (Delivery delivery : cluster.deliveries().get()) {
+                decodings.defaultMessage(delivery).ifPresent(message -> soon(delivery, () -> pin(delivery, message)));
+            }
+        }
+    }
+
+    /** Stores a default message, because the version of the subject that has decided it can be deleted. */
+    private void pin(Delivery delivery, String message) {
+        if (!cluster.allows().test(FeatureLevels.TYPED_TABLES)) {
+            return;
+        }
+        try {
+            cluster.reports()
+                    .accept(ReportDeliveryRequest.newBuilder()
+                            .setName(delivery.getName())
+                            .setId(delivery.getId())
+                            .setVersion(delivery.getVersion())
+                            .setMessage(message)
+                            .build());
+        } catch (MillraceException e) {
+            LOG.warn(
+                    "The message of delivery {} could not be stored; retrying: {}", delivery.getName(), e.getMessage());
         }
     }
 
@@ -264,11 +286,11 @@ public final class DeliveryEngine implements AutoCloseable {
         return e instanceof IllegalArgumentException ? String.valueOf(e.getMessage()) : Reasons.of(e);
     }
 
-    private void checkSoon(Delivery delivery) {
+    private void soon(Delivery delivery, Runnable task) {
         if (checking.add(delivery.getName())) {
             writers.execute(() -> {
                 try {
-                    check(delivery);
+                    task.run();
                 } finally {
                     checking.remove(delivery.getName());
                 }
@@ -283,7 +305,7 @@ public final class DeliveryEngine implements AutoCloseable {
                 .setId(delivery.getId())
                 .setVersion(delivery.getVersion());
         try {
-            Target target = target(delivery);
+            Target target = decodings.target(delivery, this::targetWithoutDecoding, message -> pin(delivery, message));
             target.output().recipient().ifPresent(recipient -> recipient.check(endpoints));
             target.steps().forEach(this::check);
             decodings.check(delivery);

@@ -55,16 +55,16 @@ record SubjectTable(DeliverySpec spec, SchemaLoader.Loaded version, String messa
         return candidates.isEmpty() ? "" : candidates.get(0);
     }
 
-    static SubjectColumns.Times times(DeliverySpec spec) {
-        return spec.getTypedTables() ? SubjectColumns.Times.TYPED : SubjectColumns.Times.LEGACY;
+    static SubjectColumns.Rules rules(DeliverySpec spec) {
+        return spec.getTypedTables() ? SubjectColumns.Rules.TYPED : SubjectColumns.Rules.LEGACY;
     }
 
-    static boolean isKeyed(DeliverySpec spec) {
+    private static boolean isKeyed(DeliverySpec spec) {
         return spec.getHttp().getPostgres().getKeyColumnsCount() > 0;
     }
 
     private static Schema columns(DeliverySpec spec, ParsedSchema schema, ParsedSchema reader, String message) {
-        List<Column> fields = SubjectColumns.of(schema, reader, message, times(spec));
+        List<Column> fields = SubjectColumns.of(schema, reader, message, rules(spec));
         Optional<List<Column>> row = SubjectColumns.rowOfEvent(fields);
         List<Column> columns = row.isPresent() && !isKeyed(spec)
                 ? SubjectColumns.merged(row.get(), List.of(OPERATION))

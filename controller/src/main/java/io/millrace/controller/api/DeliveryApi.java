@@ -235,6 +235,19 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
             calls.read(DeliveryServiceGrpc.getReportDeliveryMethod(), request, caller, () -> hear(request));
             return;
         }
+        if (!request.getMessage().isEmpty()) {
+            calls.write(
+                    DeliveryServiceGrpc.getReportDeliveryMethod(),
+                    request,
+                    caller,
+                    new Change<>(
+                            it -> MetadataCommands.putDefinition(DeliveryRequests.pinMessage(
+                                    it, find(it.getName()), backend.image().cluster())),
+                            response -> response instanceof Response.Defined it
+                                    ? shown(it.definition())
+                                    : Delivery.getDefaultInstance()));
+            return;
+        }
         change(
                 DeliveryServiceGrpc.getReportDeliveryMethod(),
                 request,

@@ -21,6 +21,7 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.proto.api.v1.CreateDeliveryRequest;
 import io.millrace.proto.api.v1.CreateStreamRequest;
+import io.millrace.proto.api.v1.Decoding;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.DeliveryStatus;
 import io.millrace.proto.api.v1.ObjectCompression;
@@ -78,7 +79,8 @@ final class DeliveryRequests {
                 .setFirehoseLayout(cluster.allows(FeatureLevels.FIREHOSE_LAYOUT))
                 .setTypedTables(cluster.allows(FeatureLevels.TYPED_TABLES)
                         && (request.getSpec().hasDecoding()
-                                || request.getSpec().getHttp().hasIceberg()))
+                                || request.getSpec().getHttp().hasIceberg()
+                                || request.getSpec().getHttp().hasPostgres()))
                 .build();
         DeliverySpec spec = keys.sealed(id, checked(request.getName(), given, cluster), Optional.empty());
         checkQueries(spec, DeliverySpec.getDefaultInstance());
@@ -204,6 +206,24 @@ final class DeliveryRequests {
                 .setKind(Deliveries.KIND)
                 .setName(name)
                 .setStage(stage)
+                .build();
+    }
+
+    /** Writes out the default message of a delivery, so that nothing that later happens to its subject can change it. */
+    static PutDefinitionCommand pinMessage(
+            ReportDeliveryRequest request, DefinitionState present, ClusterInfo cluster) {
+        Decodings.check(Decoding.newBuilder().setMessage(request.getMessage()).build(), cluster);
+        DeliverySpec.Builder spec = Deliveries.spec(present.getSpec()).toBuilder();
+        if (present.getId().equals(request.getId())
+                && present.getVersion() == request.getVersion()
+                && spec.hasDecoding()
+                && spec.getDecoding().getMessage().isEmpty()) {
+            spec.getDecodingBuilder().setMessage(request.getMessage());
+        }
+        return put(present.getName(), spec.build())
+                .setId(present.getId())
+                .setSeenVersion(present.getVersion())
+                .setResealed(true)
                 .build();
     }
 

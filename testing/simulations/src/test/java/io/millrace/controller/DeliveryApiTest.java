@@ -47,8 +47,10 @@ import io.millrace.proto.api.v1.ListSchemasRequest;
 import io.millrace.proto.api.v1.ObjectCompression;
 import io.millrace.proto.api.v1.ObjectDestination;
 import io.millrace.proto.api.v1.PauseDeliveryRequest;
+import io.millrace.proto.api.v1.PostgresTable;
 import io.millrace.proto.api.v1.PutSchemaRequest;
 import io.millrace.proto.api.v1.RecordFormat;
+import io.millrace.proto.api.v1.RecordKeyFormat;
 import io.millrace.proto.api.v1.RecordProcessor;
 import io.millrace.proto.api.v1.RecordStep;
 import io.millrace.proto.api.v1.ReportDeliveryRequest;
@@ -795,5 +797,46 @@ class DeliveryApiTest {
         cluster.madeAtLevel(FeatureLevels.SPLUNK - 1);
         ready();
         refused(ErrorCode.RESOURCE_IN_USE, "finalize-upgrade", () -> create("d", splunk(it -> it)));
+    }
+
+    @Test
+    void typedTablesWaitForTheirFeatureLevel() {
+        cluster.madeAtLevel(FeatureLevels.TYPED_TABLES - 1);
+        ready();
+        DeliverySpec.Builder decoded =
+                spec().setDecoding(Decoding.getDefaultInstance()).setTypedTables(true);
+        DeliverySpec.Builder named = spec().setDecoding(Decoding.newBuilder().setMessage("Order"));
+        DeliverySpec.Builder keyed = endpoint(it -> it.setUrl("postgresql://db.example/shop")
+                        .setPostgres(PostgresTable.newBuilder()
+                                .setName("t")
+                                .setUser("u")
+                                .addKeyColumns("id")
+                                .setKeyFormat(RecordKeyFormat.KEY_FORMAT_INTEGER)))
+                .setFormat(RecordFormat.FORMAT_JSON)
+                .setSchemaName("s")
+                .setDecoding(Decoding.getDefaultInstance());
+        Delivery old = create("old", decoded);
+        ReportDeliveryRequest pin = ReportDeliveryRequest.newBuilder()
+                .setName("old")
+                .setId(old.getId())
+                .setVersion(old.getVersion())
+                .setMessage("Order")
+                .build();
+        assertThat(old.getSpec().getTypedTables()).isFalse();
+        refused(ErrorCode.RESOURCE_IN_USE, "Protobuf message", () -> create("named", named));
+        refused(
+                ErrorCode.RESOURCE_IN_USE,
+                "Protobuf message",
+                () -> deliveries(1).reportDelivery(pin));
+        refused(ErrorCode.RESOURCE_IN_USE, "key format", () -> create("keyed", keyed));
+
+        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
+        cluster.env.runFor(Duration.ofSeconds(5));
+        assertThat(deliveries(1).reportDelivery(pin))
+                .returns(old.getVersion(), Delivery::getVersion)
+                .returns("Order", it -> it.getSpec().getDecoding().getMessage());
+        assertThat(replace("old", decoded).getSpec().getTypedTables()).isFalse();
+        assertThat(create("named", named).getSpec().getTypedTables()).isTrue();
+        assertThat(create("keyed", keyed).getSpec().getTypedTables()).isTrue();
     }
 }

@@ -1,8 +1,8 @@
 package io.millrace.flink.table;
 
-import io.millrace.common.schema.ColumnType;
 import io.millrace.common.schema.RecordMetadata;
 import io.millrace.flink.Failures;
+import io.millrace.flink.MillraceOptions;
 import io.millrace.flink.json.JsonRowReader;
 import io.millrace.flink.json.JsonRowWriter;
 import io.millrace.flink.json.JsonTimes;
@@ -10,7 +10,9 @@ import io.millrace.flink.json.RowChange;
 import io.millrace.flink.json.RowChange.Kind;
 import io.millrace.flink.source.RecordDecoder;
 import io.millrace.flink.source.StreamRecord;
+import io.millrace.formats.value.MisfitException;
 import io.millrace.formats.value.RecordKeys;
+import io.millrace.formats.value.TombstoneKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -24,7 +26,6 @@ import org.apache.flink.table.data.GenericRowData;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.data.utils.ProjectedRowData;
-import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.types.RowKind;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,8 @@ final class ChangeDecoder implements RecordDecoder<RowData> {
     private final int width;
     private transient Converters converters;
 
-    private record Converters(JsonRowReader rows, JsonRowReader keys, JsonRowWriter identities) {}
+    private record Converters(
+            JsonRowReader rows, JsonRowReader keys, JsonRowWriter identities, TombstoneKeys tombstones) {}
 
     ChangeDecoder(Payload payload, List<RecordMetadata> metadata, TypeInformation<RowData> type) {
         this.payload = payload;
@@ -59,7 +61,8 @@ final class ChangeDecoder implements RecordDecoder<RowData> {
         return new Converters(
                 new JsonRowReader(payload.columns(), metadata.size() + 1, payload.times()),
                 new JsonRowReader(key, 0, new JsonTimes(payload.times().zone(), units)),
-                new JsonRowWriter(key, payload.times().zone()));
+                new JsonRowWriter(key, payload.times().zone()),
+                new TombstoneKeys(payload.keyFormat(), true, "'" + MillraceOptions.KEY_FORMAT.key() + "'"));
     }
 
     @Override
@@ -107,6 +110,12 @@ final class ChangeDecoder implements RecordDecoder<RowData> {
             rows.add(tracked(change, earlier != null ? earlier : identityInKey(record), record));
             return;
         }
+        GenericRowData written = change.after();
+        if (written != null
+                && payload.hasIntegerKey()
+                && written.getField(payload.primaryKey().get(0)) instanceof Number id) {
+            converters.tombstones.written(record.key(), id.longValue());
+        }
         if (earlier != null && !earlier.equals(later)) {
             rows.add(tracked(RowChange.TOMBSTONE, earlier, record));
         }
@@ -124,14 +133,15 @@ final class ChangeDecoder implements RecordDecoder<RowData> {
         if (key == null) {
             throw new IOException("it deletes a row but has no key");
         }
-        boolean isInteger = payload.keyType().getTypeAt(0).is(LogicalTypeFamily.INTEGER_NUMERIC);
         String column = payload.keyType().getFieldNames().get(0);
         try {
             RowData values = converters
                     .keys
-                    .read(RecordKeys.members(key, column, isInteger ? ColumnType.Plain.INTEGER : ColumnType.Plain.TEXT))
+                    .read(converters.tombstones.members(key, column, payload.hasIntegerKey()))
                     .after();
             return text(Objects.requireNonNull(values));
+        } catch (MisfitException e) {
+            throw new IOException(e.getMessage());
         } catch (IOException e) {
             throw new IOException("it deletes a row, but its key is not the primary key: " + e.getMessage());
         }

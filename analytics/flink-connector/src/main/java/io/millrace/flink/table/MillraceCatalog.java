@@ -117,10 +117,7 @@ public final class MillraceCatalog extends GenericInMemoryCatalog {
             options.put(MillraceOptions.SUBJECT.key(), subject);
             options.put(MillraceOptions.SCHEMA_ID.key(), Integer.toString(entry.id()));
             ParsedSchema schema = SchemaLoader.load(registry, entry).schema();
-            Optional<String> message =
-                    SubjectColumns.messages(registry, subject, schema).stream().findFirst();
-            message.ifPresent(name -> options.put(MillraceOptions.MESSAGE.key(), name));
-            return StreamTables.of(stream, columns(schema, message.orElse("")), options);
+            return StreamTables.of(stream, columns(schema), options);
         });
     }
 
@@ -138,11 +135,11 @@ public final class MillraceCatalog extends GenericInMemoryCatalog {
 
     /**
      * Without columns, the table has the JSON of each record as a string. The types are derived at each start, and existing queries and
-     * their saved state depend on them, so times keep the types of earlier releases.
+     * their saved state depend on them, so they stay those of earlier releases.
      */
-    static Optional<List<Column>> columns(ParsedSchema schema, String message) {
+    static Optional<List<Column>> columns(ParsedSchema schema) {
         try {
-            List<Column> fields = SubjectColumns.of(schema, schema, message, SubjectColumns.Times.LEGACY);
+            List<Column> fields = SubjectColumns.of(schema, schema, "", SubjectColumns.Rules.SQL);
             return SubjectColumns.rowOfEvent(fields).or(() -> Optional.of(fields));
         } catch (IllegalArgumentException noTable) {
             return Optional.empty();

@@ -1,6 +1,7 @@
 package io.millrace.flink.table;
 
 import io.grpc.Context;
+import io.millrace.client.KeyFormat;
 import io.millrace.common.schema.EpochUnit;
 import io.millrace.common.schema.RecordMetadata;
 import io.millrace.flink.MillraceOptions;
@@ -65,6 +66,7 @@ public final class MillraceTableFactory implements DynamicTableSourceFactory, Dy
         options.addAll(MillraceOptions.SINK);
         options.add(FactoryUtil.FORMAT);
         options.add(MillraceOptions.TIME_UNITS);
+        options.add(MillraceOptions.KEY_FORMAT);
         options.addAll(SUBJECT);
         options.addAll(MillraceOptions.REGISTRY);
         options.removeAll(requiredOptions());
@@ -184,7 +186,21 @@ public final class MillraceTableFactory implements DynamicTableSourceFactory, Dy
                         zone.equals(TableConfigOptions.LOCAL_TIME_ZONE.defaultValue())
                                 ? ZoneId.systemDefault()
                                 : ZoneId.of(zone),
-                        units));
+                        units),
+                keyFormat(options, format));
+    }
+
+    private static KeyFormat keyFormat(ReadableConfig options, Format format) {
+        KeyFormat keys = options.get(MillraceOptions.KEY_FORMAT);
+        if (keys != KeyFormat.AUTO && !format.isKeyed()) {
+            throw new ValidationException(
+                    "'scan.key-format' applies only to the formats 'upsert-json' and 'debezium-json'; remove it");
+        }
+        if (keys == KeyFormat.SCHEMA
+                && options.getOptional(MillraceOptions.SUBJECT).isEmpty()) {
+            throw new ValidationException("'scan.key-format' = 'schema' also needs the option 'subject'");
+        }
+        return keys;
     }
 
     /** Takes each option from the table or else, with the prefix "millrace.", from the session. */

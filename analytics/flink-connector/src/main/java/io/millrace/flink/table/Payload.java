@@ -1,8 +1,10 @@
 package io.millrace.flink.table;
 
+import io.millrace.client.KeyFormat;
 import io.millrace.flink.json.JsonTimes;
 import java.io.Serializable;
 import java.util.List;
+import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.RowType;
 
 /**
@@ -10,12 +12,17 @@ import org.apache.flink.table.types.logical.RowType;
  *
  * @param primaryKey the indexes of the key's columns; empty if the table declares none
  */
-record Payload(Format format, RowType columns, List<Integer> primaryKey, JsonTimes times) implements Serializable {
+record Payload(Format format, RowType columns, List<Integer> primaryKey, JsonTimes times, KeyFormat keyFormat)
+        implements Serializable {
     RowType keyType() {
         return new RowType(primaryKey.stream().map(columns.getFields()::get).toList());
     }
 
     int[] keyIndexes() {
         return primaryKey.stream().mapToInt(Integer::intValue).toArray();
+    }
+
+    boolean hasIntegerKey() {
+        return primaryKey.size() == 1 && columns.getTypeAt(primaryKey.get(0)).is(LogicalTypeFamily.INTEGER_NUMERIC);
     }
 }

@@ -143,10 +143,7 @@ final class StreamTableSource
     }
 
     private RecordDecoder<RowData> withSubject(RecordDecoder<RowData> format) {
-        return setup.subject == null
-                ? format
-                : new SubjectDecoder(
-                        setup.subject, format, setup.payload.format().isKeyed());
+        return setup.subject == null ? format : new SubjectDecoder(setup.subject, format, setup.payload);
     }
 
     private RecordDecoder<RowData> timed(RecordDecoder<RowData> decoder) {

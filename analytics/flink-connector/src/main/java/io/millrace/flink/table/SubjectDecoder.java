@@ -7,8 +7,11 @@ import io.millrace.flink.MillraceOptions;
 import io.millrace.flink.source.RecordDecoder;
 import io.millrace.flink.source.StreamRecord;
 import io.millrace.formats.record.BadRecordException;
+import io.millrace.formats.record.KeyDecoder;
 import io.millrace.formats.record.PlainJson;
 import io.millrace.formats.registry.Registry;
+import io.millrace.formats.schema.ParsedSchema;
+import io.millrace.formats.schema.ProtobufSchema;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -25,19 +28,20 @@ final class SubjectDecoder implements RecordDecoder<RowData> {
 
     private final Subject subject;
     private final RecordDecoder<RowData> format;
-    private final boolean decodesKeys;
+    private final Payload payload;
 
     private transient @Nullable Opened opened;
 
     private record Opened(
             MillraceClient client,
             io.millrace.formats.record.RecordDecoder values,
-            io.millrace.formats.record.RecordDecoder keys) {}
+            KeyDecoder keys,
+            List<String> replaced) {}
 
-    SubjectDecoder(Subject subject, RecordDecoder<RowData> format, boolean decodesKeys) {
+    SubjectDecoder(Subject subject, RecordDecoder<RowData> format, Payload payload) {
         this.subject = subject;
         this.format = format;
-        this.decodesKeys = decodesKeys;
+        this.payload = payload;
     }
 
     @Override
@@ -47,20 +51,53 @@ final class SubjectDecoder implements RecordDecoder<RowData> {
         try {
             Registry registry = Subject.registry(subject.options(), () -> client);
             var time = client.environment().time();
+            ParsedSchema schema = subject.load(registry).schema();
             opened = new Opened(
                     client,
                     new io.millrace.formats.record.RecordDecoder(
                             registry,
                             time,
-                            subject.load(registry).schema(),
+                            schema,
                             subject.options()
                                     .getOptional(MillraceOptions.MESSAGE)
                                     .orElse(""),
                             writer -> {}),
-                    new io.millrace.formats.record.RecordDecoder(registry, time));
+                    new KeyDecoder(
+                            registry,
+                            time,
+                            payload.format().isKeyed()
+                                    ? new KeyDecoder.Settings(
+                                            payload.keyFormat(),
+                                            subject.options().get(MillraceOptions.STREAM),
+                                            payload.hasIntegerKey())
+                                    : KeyDecoder.Settings.NONE),
+                    replacedFields(schema));
         } catch (RuntimeException e) {
             client.close();
             throw e;
+        }
+    }
+
+    /** A table that names no Protobuf message reads them all. Returns the fields that another message must not erase from a row. */
+    private List<String> replacedFields(ParsedSchema schema) {
+        if (payload.format() != Format.UPSERT
+                || subject.options().contains(MillraceOptions.MESSAGE)
+                || !(schema instanceof ProtobufSchema protobuf)) {
+            return List.of();
+        }
+        return protobuf.mainMessage().stream()
+                .flatMap(message -> message.getFields().stream())
+                .map(field -> field.getName())
+                .filter(payload.columns().getFieldNames()::contains)
+                .toList();
+    }
+
+    private static void requireFields(JsonNode value, List<String> fields) throws IOException {
+        for (String field : fields) {
+            if (!value.has(field)) {
+                throw new IOException("it is a message without the field '" + field
+                        + "', so it cannot replace a row; choose the message with 'subject.message'");
+            }
         }
     }
 
@@ -78,12 +115,21 @@ final class SubjectDecoder implements RecordDecoder<RowData> {
             byte[] data = record.isTombstone() || value != null
                     ? record.data()
                     : decoders.values().json(record.data(), headers);
-            byte[] key = decodesKeys ? record.key() : null;
-            Optional<JsonNode> decodedKey =
-                    key == null ? Optional.empty() : decoders.keys().key(key, headers);
+            if (value != null) {
+                requireFields(value, decoders.replaced());
+            }
+            Optional<JsonNode> decodedKey = payload.format().isKeyed()
+                    ? decoders.keys().decode(record.key(), headers, record.isTombstone())
+                    : Optional.empty();
             format.decode(
                     new DecodedRecord(
-                            record, data, value, decodedKey.isPresent() ? PlainJson.bytes(decodedKey.get()) : null),
+                            record,
+                            data,
+                            value,
+                            decodedKey.isPresent()
+                                    ? decoders.keys()
+                                            .unambiguous(PlainJson.bytes(decodedKey.get()), record.isTombstone())
+                                    : null),
                     rows);
         } catch (BadRecordException e) {
             throw new IOException(e.getMessage());

@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.common.schema.ColumnType;
+import io.millrace.client.KeyFormat;
 import io.millrace.common.schema.EpochUnit;
 import io.millrace.flink.json.RowChange.Kind;
+import io.millrace.formats.value.MisfitException;
 import io.millrace.formats.value.RecordKeys;
+import io.millrace.formats.value.TombstoneKeys;
 import java.io.IOException;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -110,11 +112,12 @@ class EnvelopesTest {
     }
 
     @Test
-    void keysAreComparedWithoutTheirEnvelopes() throws IOException {
+    void keysAreComparedWithoutTheirEnvelopes() throws MisfitException {
         assertThat(RecordKeys.identity(bytes("{'schema':{'type':'struct'},'payload':{'id': 1}}")))
                 .contains("{\"id\":1}");
         assertThat(RecordKeys.identity(bytes("7"))).isEmpty();
-        assertThat(RecordKeys.members(bytes("7 up"), "id", ColumnType.Plain.TEXT)
+        assertThat(new TombstoneKeys(KeyFormat.AUTO, true, "")
+                        .members(bytes("7 up"), "id", false)
                         .path("id")
                         .asText())
                 .isEqualTo("7 up");

@@ -19,12 +19,15 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.avro.Schema;
@@ -48,12 +51,19 @@ enum SampleFormat {
                                     fields,
                                     ",",
                                     field -> "{'name':'" + field.name() + "','aliases':['f" + field.number()
-                                            + "'],'type':['null',"
+                                            + "'],'default':null,'type':['null',"
+                                            + (field.shape() == SampleField.Shape.UNION
+                                                    ? "{'type':'record','name':'Other" + field.number()
+                                                            + "','fields':[{'name':'v','type':"
+                                                            + field.kind().avro.formatted(1000 + field.number())
+                                                            + "}]},"
+                                                    : "")
                                             + field.shaped(
                                                     field.kind().avro.formatted(field.number()),
                                                     "{'type':'array','items':?}",
                                                     "{'type':'record','name':'O" + field.number()
-                                                            + "','fields':[{'name':'v','type':?}]}")
+                                                            + "','fields':[{'name':'v','type':?}]}",
+                                                    "{'type':'map','values':?}")
                                             + "]}")
                             + "]}");
         }
@@ -72,7 +82,7 @@ enum SampleFormat {
                                                 .get(i)
                                                 .schema()
                                                 .getTypes()
-                                                .get(1),
+                                                .get(fields.get(i).shape() == SampleField.Shape.UNION ? 2 : 1),
                                         values.get(i)));
             }
             ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -94,7 +104,15 @@ enum SampleFormat {
                         Object value = row.get(field.pos());
                         value = value instanceof List<?> list
                                 ? list.get(0)
-                                : value instanceof GenericRecord object ? object.get(0) : value;
+                                : value instanceof GenericRecord object
+                                        ? object.get(0)
+                                        : value instanceof Map<?, ?> map
+                                                ? map.values().iterator().next()
+                                                : value;
+                        if (value instanceof Long micros
+                                && field.schema().toString().contains("MicroDuration")) {
+                            return Duration.of(micros, ChronoUnit.MICROS);
+                        }
                         return value instanceof ByteBuffer bytes
                                         && field.schema().toString().contains("decimal")
                                 ? new BigInteger(bytes.array())
@@ -109,18 +127,21 @@ enum SampleFormat {
             return parse(
                     SchemaType.PROTOBUF,
                     "syntax='proto3'; import 'google/protobuf/timestamp.proto'; import 'google/type/date.proto';"
-                            + " import 'confluent/type/decimal.proto'; import 'confluent/meta.proto';"
+                            + " import 'confluent/type/decimal.proto'; import 'confluent/meta.proto'; import 'google/protobuf/duration.proto';"
                             + " enum State { S0 = 0; S1 = 1; S2 = 2; } message Row {"
                             + joined(fields, "\n", field -> {
                                 String end = " = " + field.number()
                                         + (field.kind() == ValueKind.DECIMAL
                                                 ? " [(confluent.field_meta) = {params: [{key: 'precision', value: '18'}, {key: 'scale', value: '3'}]}];"
                                                 : ";");
-                                return field.shape() == SampleField.Shape.OBJECT
-                                        ? "message O%1$d { %2$s v%3$s } O%1$d %4$s = %1$d;"
-                                                .formatted(field.number(), field.kind().protobuf, end, field.name())
-                                        : (field.shape() == SampleField.Shape.LIST ? "repeated " : "optional ")
-                                                + field.kind().protobuf + " " + field.name() + end;
+                                String pattern = switch (field.shape()) {
+                                    case PLAIN -> "optional %2$s %4$s%3$s";
+                                    case LIST -> "repeated %2$s %4$s%3$s";
+                                    case MAP -> "map<string, %2$s> %4$s%3$s";
+                                    case OBJECT -> "message O%1$d { %2$s v%3$s } O%1$d %4$s = %1$d;";
+                                    case UNION -> "message O%1$d { %2$s v%3$s } oneof u%1$d { O%1$d %4$s = %1$d; }";
+                                };
+                                return pattern.formatted(field.number(), field.kind().protobuf, end, field.name());
                             })
                             + "}");
         }
@@ -162,7 +183,10 @@ enum SampleFormat {
                     + (values.get(i) == null
                             ? "null"
                             : field.shaped(
-                                    MAPPER.writeValueAsString(toJson(field.kind(), values.get(i))), "[?]", "{'v':?}")));
+                                    MAPPER.writeValueAsString(toJson(field.kind(), values.get(i))),
+                                    "[?]",
+                                    "{'v':?}",
+                                    "{'v':?}")));
         }
         String json = this == JSON
                 ? row.toString()
@@ -174,7 +198,8 @@ enum SampleFormat {
                                         + field.shaped(
                                                 "'name':'" + field.kind().connect + "','parameters':{'scale':'3'}",
                                                 "'items':{?}",
-                                                "'fields':[{'field':'v',?}]")
+                                                "'fields':[{'field':'v',?}]",
+                                                "'values':{?}")
                                         + "}")
                         + "]}}";
         return json.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
@@ -190,6 +215,7 @@ enum SampleFormat {
                 this == JSON
                         ? BigDecimal.valueOf((Long) value, 3)
                         : BigInteger.valueOf((Long) value).toByteArray();
+            case DURATION -> this == JSON ? value.toString() : TimeUnit.MICROSECONDS.convert((Duration) value);
             case DATE -> this == JSON ? LocalDate.ofEpochDay((Integer) value).toString() : value;
             case TIMESTAMP -> this == JSON ? Instant.ofEpochMilli((Long) value).toString() : value;
             default -> value;
@@ -198,6 +224,8 @@ enum SampleFormat {
 
     private static Object toAvro(Schema type, Object value) {
         return switch (type.getType()) {
+            case LONG -> value instanceof Duration length ? TimeUnit.MICROSECONDS.convert(length) : value;
+            case MAP -> Map.of("v", toAvro(type.getValueType(), value));
             case ARRAY -> List.of(toAvro(type.getElementType(), value));
             case RECORD -> {
                 GenericRecord object = new GenericData.Record(type);
@@ -240,7 +268,11 @@ enum SampleFormat {
                 LocalDate day = LocalDate.ofEpochDay((Integer) value);
                 yield List.of(day.getYear(), day.getMonthValue(), day.getDayOfMonth());
             }
-            default -> List.of(value);
+            case "Duration" -> {
+                long micros = TimeUnit.MICROSECONDS.convert((Duration) value);
+                yield List.<Object>of(micros / 1_000_000, (int) (micros % 1_000_000) * 1000);
+            }
+            default -> type.getOptions().getMapEntry() ? List.of("v", value) : List.of(value);
         };
     }
 
@@ -266,7 +298,13 @@ enum SampleFormat {
                 case "Date" ->
                     LocalDate.of((Integer) parts.get(0), (Integer) parts.get(1), (Integer) parts.get(2))
                             .toEpochDay();
-                default -> parts.get(0);
+                case "Duration" ->
+                    BigDecimal.valueOf((Long) parts.get(0))
+                                    .add(BigDecimal.valueOf((Integer) parts.get(1), 9))
+                                    .stripTrailingZeros()
+                                    .toPlainString()
+                            + "s";
+                default -> parts.get(parts.size() - 1);
             };
         }
         return value;

@@ -1,5 +1,7 @@
 package io.millrace.flink.values;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.delivery.parquet.ParquetContents;
@@ -12,14 +14,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.flink.table.data.DecimalData;
 import org.apache.flink.table.data.GenericArrayData;
+import org.apache.flink.table.data.GenericMapData;
 import org.apache.flink.table.data.GenericRowData;
+import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.data.TimestampData;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 import org.apache.parquet.example.data.Group;
 
 /** Reads the rows of each destination back, as the texts of {@link ValueKind#text}. */
-record StoredRows(List<SampleField> fields) {
+record StoredRows(List<SampleField> fields, boolean namesBranches) {
 
     List<List<String>> parquet(List<Path> files) throws IOException {
         List<List<String>> rows = new ArrayList<>();
@@ -33,17 +37,27 @@ record StoredRows(List<SampleField> fields) {
         return rows;
     }
 
-    private static Object parquet(Group row, SampleField field) {
+    private boolean hasBranch(SampleField field) {
+        return namesBranches && field.shape() == SampleField.Shape.UNION;
+    }
+
+    private Object parquet(Group row, SampleField field) {
+        if (!row.getType().containsField(field.name())) {
+            return null;
+        }
         int column = row.getType().getFieldIndex(field.name());
         if (row.getFieldRepetitionCount(column) == 0) {
             return null;
         }
         Group parent = switch (field.shape()) {
             case PLAIN -> row;
-            case LIST -> row.getGroup(column, 0).getGroup(0, 0);
-            case OBJECT -> row.getGroup(column, 0);
+            case LIST, MAP -> row.getGroup(column, 0).getGroup(0, 0);
+            case OBJECT, UNION -> row.getGroup(column, 0);
         };
-        int index = field.shape() == SampleField.Shape.PLAIN ? column : 0;
+        int index = field.shape() == SampleField.Shape.PLAIN ? column : field.shape() == SampleField.Shape.MAP ? 1 : 0;
+        if (hasBranch(field)) {
+            assertThat(parent.getString("_type", 0)).isEqualTo("O" + field.number());
+        }
         return switch (field.kind()) {
             case BYTES -> ByteBuffer.wrap(parent.getBinary(index, 0).getBytes());
             case TIMESTAMP -> parent.getLong(index, 0) / 1000;
@@ -73,10 +87,18 @@ record StoredRows(List<SampleField> fields) {
                 };
     }
 
-    private static String expression(SampleField field) {
-        String value = field.shaped(field.name(), "(? ->> 0)", "(? ->> 'v')");
+    private String expression(SampleField field) {
+        String value = field.shaped(
+                field.name(),
+                "(? ->> 0)",
+                hasBranch(field)
+                        ? "(CASE ? ->> '_type' WHEN 'O" + field.number() + "' THEN ? ->> 'v' END)"
+                        : "(? ->> 'v')",
+                "(? ->> 'v')");
         return switch (field.kind()) {
-            case BYTES -> "encode(" + field.shaped(value, "decode(?, 'base64')", "decode(?, 'base64')") + ", 'hex')";
+            case BYTES ->
+                "encode(" + (field.shape() == SampleField.Shape.PLAIN ? value : "decode(" + value + ", 'base64')")
+                        + ", 'hex')";
             case DECIMAL -> "trim_scale(" + value + "::numeric * 1000)";
             case DATE -> value + "::date - '1970-01-01'";
             case TIMESTAMP -> "trim_scale(extract(epoch FROM " + value + "::timestamptz) * 1000)";
@@ -90,12 +112,22 @@ record StoredRows(List<SampleField> fields) {
                         + SampleFormat.joined(
                                 fields,
                                 ",",
-                                field -> field.name() + " " + field.shaped(field.kind().sql, "ARRAY<?>", "ROW<v ?>"))
+                                field -> field.name() + " "
+                                        + field.shaped(
+                                                field.kind().sql,
+                                                "ARRAY<?>",
+                                                hasBranch(field) ? "ROW<v ?, _type STRING>" : "ROW<v ?>",
+                                                "MAP<STRING, ?>"))
                         + ">",
                 StoredRows.class.getClassLoader());
     }
 
     List<String> sql(GenericRowData row) {
+        for (SampleField field : fields) {
+            if (hasBranch(field) && row.getField(field.number() - 1) instanceof GenericRowData branch) {
+                assertThat(branch.getField(1)).hasToString("O" + field.number());
+            }
+        }
         return fields.stream()
                 .map(field -> ValueKind.text(unwrapped(row.getField(field.number() - 1))))
                 .toList();
@@ -106,6 +138,8 @@ record StoredRows(List<SampleField> fields) {
             return unwrapped(list.toObjectArray()[0]);
         } else if (value instanceof GenericRowData object) {
             return unwrapped(object.getField(0));
+        } else if (value instanceof GenericMapData map) {
+            return unwrapped(map.get(StringData.fromString("v")));
         } else if (value instanceof DecimalData decimal) {
             return decimal.toUnscaledLong();
         } else if (value instanceof TimestampData time) {

@@ -56,8 +56,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Needs(Tool.POSTGRESQL)
 class TypedValuesIT {
-    private static final int FIELDS = 66;
+    private static final int FIELDS = 72;
     private static final int RECORDS = 200;
+    private static final List<String> DESTINATIONS = List.of("parquet", "iceberg", "postgres");
     /** The records from here on have one extreme value each. */
     private static final int ORDINARY = 60;
 
@@ -106,13 +107,8 @@ class TypedValuesIT {
 
     private void run(int seed) throws IOException {
         Random random = new Random(seed);
-        List<SampleField> fields = IntStream.range(0, FIELDS)
-                .mapToObj(i -> new SampleField(
-                        i + 1,
-                        ValueKind.values()[i % ValueKind.values().length],
-                        SampleField.Shape.values()[i == 0 ? 0 : random.nextInt(3)],
-                        false))
-                .toList();
+        List<SampleField> fields =
+                IntStream.range(0, FIELDS).mapToObj(i -> field(i, seed)).toList();
         List<List<Object>> records = IntStream.range(0, RECORDS)
                 .mapToObj(id -> record(id, fields, random))
                 .toList();
@@ -125,18 +121,33 @@ class TypedValuesIT {
                     fields.stream().map(field -> changed(field, format, random)).toList(),
                     records));
         }
+        for (SampleFormat format : List.of(SampleFormat.AVRO, SampleFormat.PROTOBUF)) {
+            samples.add(
+                    writeAcrossChange("live" + format.name().toLowerCase(Locale.ROOT) + seed, format, fields, records));
+        }
         for (Sample sample : samples) {
-            for (String destination : List.of("parquet", "iceberg", "postgres")) {
+            for (String destination : DESTINATIONS) {
                 verifyDelivery(sample, sample.name() + destination);
             }
         }
+    }
+
+    /** Every kind gets every shape, except that a Protobuf map cannot declare the scale of its decimals. */
+    private static SampleField field(int index, int seed) {
+        ValueKind kind = ValueKind.values()[index % ValueKind.values().length];
+        SampleField.Shape shape =
+                SampleField.Shape.values()[Math.floorMod(index + seed, SampleField.Shape.values().length)];
+        boolean isPlain = index == 0 || (kind == ValueKind.DECIMAL && shape == SampleField.Shape.MAP);
+        return new SampleField(index + 1, kind, isPlain ? SampleField.Shape.PLAIN : shape, false);
     }
 
     private static List<Object> record(int id, List<SampleField> fields, Random random) {
         List<Object> values = new ArrayList<>(List.of(id));
         for (SampleField field : fields.subList(1, FIELDS)) {
             values.add(
-                    field.shape() != SampleField.Shape.LIST && random.nextInt(10) == 0
+                    field.shape() != SampleField.Shape.LIST
+                                    && field.shape() != SampleField.Shape.MAP
+                                    && random.nextInt(10) == 0
                             ? null
                             : field.kind().value(random, id >= ORDINARY && id % FIELDS == field.number() - 1));
         }
@@ -152,6 +163,7 @@ class TypedValuesIT {
         List<SampleField> accepted = Stream.of(ValueKind.values())
                 .filter(kind -> kind == field.kind()
                         || (kind != ValueKind.DECIMAL
+                                && field.kind() != ValueKind.DURATION
                                 && (field.kind().connect.isEmpty()
                                         || (kind.connect.isEmpty() && kind != ValueKind.TEXT))))
                 .map(kind -> new SampleField(field.number(), kind, field.shape(), random.nextBoolean()))
@@ -178,7 +190,7 @@ class TypedValuesIT {
         register(name + "-value", reader);
         client.admin().createStream(name, 1);
         client.admin().awaitActive(name, Await.LIMIT);
-        Sample sample = new Sample(name, new StoredRows(later), new ArrayList<>());
+        Sample sample = new Sample(name, new StoredRows(later, format == SampleFormat.AVRO), new ArrayList<>());
         List<byte[]> payloads = new ArrayList<>();
         for (List<Object> values : records) {
             byte[] data = format.write(writer, fields, values);
@@ -205,8 +217,57 @@ class TypedValuesIT {
                         SampleFormat.joined(
                                 later,
                                 ",",
-                                field -> field.name() + " " + field.shaped(field.kind().column, "[?]", "{v ?}")));
-        String schema = format.evolves() ? name + "-value" : name;
+                                field -> field.name() + " "
+                                        + field.shaped(field.kind().column, "[?]", "{v ?}", "map<text, ?>")));
+        deliver(name, format.evolves() ? name + "-value" : name);
+        verifySql(sample, reader, payloads);
+        return sample;
+    }
+
+    /** The tables have rows of the first version before the second one widens their integers and adds the other half of the fields. */
+    private Sample writeAcrossChange(
+            String name, SampleFormat format, List<SampleField> fields, List<List<Object>> records) throws IOException {
+        List<SampleField> narrow = fields.subList(0, FIELDS / 2).stream()
+                .map(it -> it.kind() == ValueKind.LONG
+                        ? new SampleField(it.number(), ValueKind.INT, it.shape(), false)
+                        : it)
+                .toList();
+        Sample sample = new Sample(name, new StoredRows(fields, format == SampleFormat.AVRO), new ArrayList<>());
+        client.admin().createStream(name, 1);
+        client.admin().awaitActive(name, Await.LIMIT);
+        append(sample, format, narrow, records.subList(0, ORDINARY / 2));
+        deliver(name, name + "-value");
+        DESTINATIONS.forEach(destination -> awaitDelivered(name + destination));
+        append(sample, format, fields, records.subList(ORDINARY / 2, RECORDS));
+        return sample;
+    }
+
+    private void append(Sample sample, SampleFormat format, List<SampleField> fields, List<List<Object>> records)
+            throws IOException {
+        ParsedSchema schema = format.schema(fields);
+        byte[] prefix = ByteBuffer.allocate(5)
+                .putInt(1, register(sample.name() + "-value", schema))
+                .array();
+        try (Producer producer = client.producer(sample.name())) {
+            for (List<Object> record : records) {
+                List<Object> values = IntStream.range(0, fields.size())
+                        .mapToObj(i -> fields.get(i).kind() == ValueKind.INT && record.get(i) instanceof Long wide
+                                ? wide.intValue()
+                                : record.get(i))
+                        .toList();
+                byte[] data = format.write(schema, fields, values);
+                producer.send("key", Bytes.concat(prefix, data));
+                sample.expected()
+                        .add(Stream.concat(
+                                        format.read(schema, schema, data, values).stream(), Stream.generate(() -> null))
+                                .limit(FIELDS)
+                                .map(ValueKind::text)
+                                .toList());
+            }
+        }
+    }
+
+    private void deliver(String name, String schema) {
         deliver(name, "parquet", schema, Optional.empty());
         deliver(
                 name,
@@ -219,8 +280,6 @@ class TypedValuesIT {
                 schema,
                 Optional.of(new PostgresDestination(
                         postgres.url(), name, LocalPostgres.USER, LocalPostgres.PASSWORD, List.of())));
-        verifySql(sample, reader, payloads);
-        return sample;
     }
 
     private int register(String subject, ParsedSchema schema) {
@@ -268,12 +327,16 @@ class TypedValuesIT {
         verify(sample, sample.name() + " in SQL", rows, errors);
     }
 
-    private void verifyDelivery(Sample sample, String delivery) throws IOException {
+    private void awaitDelivered(String delivery) {
         Await.until(
                 delivery + " has delivered everything",
                 Duration.ofMinutes(2),
                 () -> hasNoLag(delivery),
                 () -> client.deliveries().describe(delivery).reason());
+    }
+
+    private void verifyDelivery(Sample sample, String delivery) throws IOException {
+        awaitDelivered(delivery);
         client.deliveries().delete(delivery);
         List<Path> files;
         try (Stream<Path> all = Files.walk(directory.resolve("lake").resolve(delivery))) {

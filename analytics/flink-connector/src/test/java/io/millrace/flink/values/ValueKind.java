@@ -3,6 +3,8 @@ package io.millrace.flink.values;
 import io.millrace.common.schema.ConnectTypes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
@@ -29,7 +31,13 @@ enum ValueKind {
             "TIMESTAMP_LTZ(6)",
             "{'type':'long','logicalType':'timestamp-millis'}",
             "google.protobuf.Timestamp",
-            "io.debezium.time.Timestamp");
+            "io.debezium.time.Timestamp"),
+    DURATION(
+            "text",
+            "STRING",
+            "{'type':'long','connect.name':'io.debezium.time.MicroDuration'}",
+            "google.protobuf.Duration",
+            "io.debezium.time.MicroDuration");
 
     /** Texts that could be mistaken for another type. */
     private static final List<String> TEXTS = List.of(
@@ -58,6 +66,7 @@ enum ValueKind {
             case FLOAT -> isExtreme ? Float.NaN : random.nextFloat() * 1000;
             case DOUBLE ->
                 isExtreme ? Double.NEGATIVE_INFINITY : Math.scalb(random.nextGaussian(), random.nextInt(-90, 90));
+            case DURATION -> Duration.of(random.nextLong() >> random.nextInt(10, 60), ChronoUnit.MICROS);
             case BOOLEAN -> random.nextBoolean();
             case TEXT -> text;
             case BYTES -> ByteBuffer.wrap(isExtreme ? new byte[] {-1, 0} : text.getBytes(StandardCharsets.UTF_8));

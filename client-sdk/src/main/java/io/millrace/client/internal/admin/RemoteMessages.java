@@ -1,6 +1,7 @@
 package io.millrace.client.internal.admin;
 
 import io.millrace.client.IcebergDestination;
+import io.millrace.client.KeyFormat;
 import io.millrace.client.PostgresDestination;
 import io.millrace.client.RemoteDestination;
 import io.millrace.client.SearchDestination;
@@ -10,10 +11,13 @@ import io.millrace.client.SplunkDestination.EndpointType;
 import io.millrace.proto.api.v1.HttpDestination;
 import io.millrace.proto.api.v1.IcebergTable;
 import io.millrace.proto.api.v1.PostgresTable;
+import io.millrace.proto.api.v1.RecordKeyFormat;
 import java.util.Optional;
 
 /** Converts remote destinations to and from the protocol's messages. Pure. */
 final class RemoteMessages {
+
+    private static final String KEY_FORMAT = "KEY_FORMAT_";
 
     private RemoteMessages() {}
 
@@ -40,6 +44,8 @@ final class RemoteMessages {
             http.getPostgresBuilder()
                     .setName(postgres.table())
                     .setUser(postgres.user())
+                    .setKeyFormat(RecordKeyFormat.valueOf(
+                            KEY_FORMAT + postgres.keyFormat().name()))
                     .clearKeyColumns()
                     .addAllKeyColumns(postgres.keyColumns());
         }
@@ -62,7 +68,12 @@ final class RemoteMessages {
         if (http.hasPostgres()) {
             PostgresTable table = http.getPostgres();
             return Optional.of(new PostgresDestination(
-                    http.getUrl(), table.getName(), table.getUser(), http.getAccessKey(), table.getKeyColumnsList()));
+                    http.getUrl(),
+                    table.getName(),
+                    table.getUser(),
+                    http.getAccessKey(),
+                    table.getKeyColumnsList(),
+                    keyFormat(table)));
         }
         if (http.hasSplunk()) {
             EndpointType endpoint = http.getSplunk().getEvents() ? EndpointType.EVENT : EndpointType.RAW;
@@ -71,5 +82,12 @@ final class RemoteMessages {
             return Optional.of(new SplunkDestination(http.getUrl(), endpoint, http.getAccessKey(), acks));
         }
         return http.hasIndex() ? Optional.of(SearchMessages.of(http)) : Optional.empty();
+    }
+
+    private static KeyFormat keyFormat(PostgresTable table) {
+        if (table.getKeyFormat() == RecordKeyFormat.UNRECOGNIZED) {
+            throw NewerCluster.delivery("key format " + table.getKeyFormatValue());
+        }
+        return KeyFormat.valueOf(table.getKeyFormat().name().substring(KEY_FORMAT.length()));
     }
 }

@@ -6,6 +6,7 @@ import io.millrace.client.RecordDetails;
 import io.millrace.common.env.TimeSource;
 import io.millrace.formats.column.SubjectColumns;
 import io.millrace.formats.record.BadRecordException;
+import io.millrace.formats.record.KeyDecoder;
 import io.millrace.formats.record.PlainJson;
 import io.millrace.formats.record.RecordDecoder;
 import io.millrace.formats.registry.Registry;
@@ -24,10 +25,11 @@ public final class SchemaDecoder implements Decoder {
     private final TimeSource time;
     private final Reader reader;
     private final boolean decodesKeys;
+    private final KeyDecoder keys;
     private final RecordStep ownStep;
     private final RecordDecoder own;
 
-    /** For keys, which have subjects of their own. */
+    /** For interrupted ranges that began without a subject. */
     private final RecordDecoder plain;
 
     /** For interrupted ranges, which are written again with the version that they began with. There is at most one a shard. */
@@ -44,21 +46,22 @@ public final class SchemaDecoder implements Decoder {
     public record Reader(
             Optional<SchemaLoader.Loaded> version,
             String message,
-            SubjectColumns.Times times,
+            SubjectColumns.Rules rules,
             RecordDecoder.SchemaCheck beforeNewSchema,
             Consumer<ConsumerRecord> beforePlainJson) {
 
         /** Returns a reader whose columns do not change. */
-        public static Reader fixed(Optional<SchemaLoader.Loaded> version, String message, SubjectColumns.Times times) {
-            return new Reader(version, message, times, writer -> {}, record -> {});
+        public static Reader fixed(Optional<SchemaLoader.Loaded> version, String message, SubjectColumns.Rules rules) {
+            return new Reader(version, message, rules, writer -> {}, record -> {});
         }
     }
 
-    public SchemaDecoder(Registry registry, TimeSource time, Reader reader, boolean decodesKeys) {
+    public SchemaDecoder(Registry registry, TimeSource time, Reader reader, KeyDecoder.Settings keySettings) {
         this.reader = reader;
         this.registry = registry;
         this.time = time;
-        this.decodesKeys = decodesKeys;
+        decodesKeys = keySettings.decodes();
+        keys = new KeyDecoder(registry, time, keySettings);
         ownStep = RecordStep.decode(
                 reader.version().map(it -> Integer.toString(it.id())).orElse(""));
         own = new RecordDecoder(
@@ -97,7 +100,7 @@ public final class SchemaDecoder implements Decoder {
 
     @Override
     public byte[] jsonForColumns(JsonNode value) throws BadRecordException {
-        return reader.times() == SubjectColumns.Times.TYPED ? PlainJson.bytesWithUnits(value) : PlainJson.bytes(value);
+        return reader.rules() == SubjectColumns.Rules.TYPED ? PlainJson.bytesWithUnits(value) : PlainJson.bytes(value);
     }
 
     static UnprocessableException undecodable(BadRecordException e) {
@@ -125,11 +128,12 @@ public final class SchemaDecoder implements Decoder {
             return record;
         }
         byte[] key = details.key();
-        Optional<JsonNode> decodedKey =
-                decodesKeys && key != null ? plain.key(key, details.headers()) : Optional.empty();
+        Optional<JsonNode> decodedKey = keys.decode(key, details.headers(), details.hasNullValue());
         return RecordOrigin.with(
                 record,
-                decodedKey.isPresent() ? jsonForColumns(decodedKey.get()) : key,
+                decodedKey.isPresent()
+                        ? keys.unambiguous(jsonForColumns(decodedKey.get()), details.hasNullValue())
+                        : key,
                 header -> !header.name().equals(RecordDecoder.VALUE_HEADER)
                         && !(decodedKey.isPresent() && header.name().equals(RecordDecoder.KEY_HEADER)));
     }

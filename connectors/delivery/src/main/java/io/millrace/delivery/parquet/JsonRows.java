@@ -35,12 +35,12 @@ public final class JsonRows implements PayloadFormat.OfTrees {
     private final ChangeRule rule;
 
     public JsonRows(Schema schema) {
-        this(schema, ChangeRule.NONE);
+        this(schema, ChangeRule.NONE, Conversions.FINITE);
     }
 
-    JsonRows(Schema schema, ChangeRule rule) {
+    JsonRows(Schema schema, ChangeRule rule, Conversions conversions) {
         this.rule = rule;
-        conversion = Conversions.FINITE.row(schema.columns());
+        conversion = conversions.row(schema.columns());
         columns = new ObjectCell(schema.columns());
         envelopes = new Envelopes(schema);
         mapper = new RowMapper(schema);

@@ -11,6 +11,7 @@ import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.format.UnprocessableException;
 import io.millrace.delivery.row.ChangeRule;
+import io.millrace.formats.value.Conversions;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ public final class TableRows implements PayloadFormat.OfTrees {
      * @param typeInTable adds the table's field IDs and constraints to the type of a file
      */
     public TableRows(Schema schema, boolean hasMetadata, ChangeRule rule, UnaryOperator<MessageType> typeInTable) {
-        data = new JsonRows(schema, rule);
+        data = new JsonRows(schema, rule, Conversions.EXACT);
         this.hasMetadata = hasMetadata;
         columns = new ObjectCell(
                 Stream.concat(hasMetadata ? Stream.of(METADATA) : Stream.empty(), schema.columns().stream())

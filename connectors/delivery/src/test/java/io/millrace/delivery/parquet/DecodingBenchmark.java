@@ -13,6 +13,7 @@ import io.millrace.delivery.format.SchemaDecoder;
 import io.millrace.delivery.format.TestRecords;
 import io.millrace.formats.column.SubjectColumns;
 import io.millrace.formats.record.BadRecordException;
+import io.millrace.formats.record.KeyDecoder;
 import io.millrace.formats.record.RecordEncoder;
 import io.millrace.formats.registry.RestRegistry;
 import io.millrace.formats.schema.ParsedSchema;
@@ -64,8 +65,8 @@ public final class DecodingBenchmark {
             SchemaDecoder decoder = new SchemaDecoder(
                     registry,
                     environment.time(),
-                    SchemaDecoder.Reader.fixed(Optional.empty(), "", SubjectColumns.Times.TYPED),
-                    false);
+                    SchemaDecoder.Reader.fixed(Optional.empty(), "", SubjectColumns.Rules.TYPED),
+                    KeyDecoder.Settings.NONE);
             for (int round = 1; round <= 10; round++) {
                 System.out.printf(
                         "JSON %,9.0f rows/s, Avro %,9.0f rows/s%n",

@@ -16,6 +16,7 @@ import io.millrace.delivery.format.SchemaDecoder;
 import io.millrace.delivery.parquet.ReadParquet;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.formats.column.SubjectColumns;
+import io.millrace.formats.record.KeyDecoder;
 import io.millrace.formats.registry.Registry;
 import io.millrace.formats.registry.RegistryUnavailableException;
 import io.millrace.formats.registry.SchemaLoader;
@@ -82,8 +83,8 @@ class DecodedDeliveryTest {
                 SchemaDecoder.Reader.fixed(
                         registry.byId(version).map(entry -> SchemaLoader.load(registry, entry)),
                         "",
-                        SubjectColumns.Times.TYPED),
-                false);
+                        SubjectColumns.Rules.TYPED),
+                KeyDecoder.Settings.NONE);
         return TestShard.parquetTarget(fields.get(version - 1) + " integer").decoding(decoder.step(), decoder);
     }
 
@@ -144,8 +145,8 @@ class DecodedDeliveryTest {
         SchemaDecoder decoder = new SchemaDecoder(
                 registry,
                 environment.time(),
-                SchemaDecoder.Reader.fixed(Optional.empty(), "", SubjectColumns.Times.TYPED),
-                false);
+                SchemaDecoder.Reader.fixed(Optional.empty(), "", SubjectColumns.Rules.TYPED),
+                KeyDecoder.Settings.NONE);
         List<RecordStep> steps = List.of(decoder.step(), new RecordStep(RecordStep.Kind.APPEND_DELIMITER, ";"));
 
         RecordContents contents = RecordContents.of(record(5, 2), steps, RecordFormat.BYTES, "arn", decoder);

@@ -520,4 +520,18 @@ class IcebergDeliveryTest {
         environment.runFor(Duration.ofHours(2));
         assertThat(lake.objects.keySet()).contains(foreign).doesNotContain(own).containsAll(lake.usedKeys());
     }
+
+    @Test
+    void anExistingFloatingPointColumnRoundsNoInteger() {
+        lake = new TestLake("");
+        createTable(optional(1, "d", Types.DoubleType.get()), optional(2, "f", Types.FloatType.get()));
+        start();
+        deliver(
+                "{'d': 9007199254740993}",
+                "{'d': '9007199254740993'}",
+                "{'f': 16777217}",
+                "{'d': 9007199254740992, 'f': 0.1}");
+        assertThat(lake.values("d")).containsExactly("9.007199254740992E15");
+        assertThat(errorMessages()).hasSize(3).allMatch(message -> message.contains("would be rounded"));
+    }
 }

@@ -11,7 +11,7 @@ import java.util.Objects;
 import org.apache.avro.Schema;
 
 /** The column types of Avro's types. Fields have the names that a reader's version gives them. */
-record AvroColumns(Nesting nesting, SubjectColumns.Times times) {
+record AvroColumns(Nesting nesting, SubjectColumns.Rules rules) {
 
     ColumnType type(Schema type, Schema reader) {
         return Nesting.common(AvroResolution.branches(type).stream()
@@ -20,6 +20,7 @@ record AvroColumns(Nesting nesting, SubjectColumns.Times times) {
                     ColumnType column =
                             single(branch, AvroResolution.type(branch, reader).orElse(branch));
                     return AvroResolution.branchMember(branch, type)
+                            .filter(name -> rules != SubjectColumns.Rules.SQL)
                             .map(name -> Nesting.merged(column, Nesting.group(List.of(new Column(name, Plain.TEXT)))))
                             .orElse(column);
                 })
@@ -31,7 +32,7 @@ record AvroColumns(Nesting nesting, SubjectColumns.Times times) {
         AvroMeaning meaning = AvroMeaning.of(type);
         return switch (meaning.kind()) {
             case TIME -> time(Objects.requireNonNull(meaning.time()));
-            case ZONED_TIMESTAMP -> times == SubjectColumns.Times.TYPED ? Plain.TIMESTAMP : Plain.TEXT;
+            case ZONED_TIMESTAMP -> rules == SubjectColumns.Rules.TYPED ? Plain.TIMESTAMP : Plain.TEXT;
             case DECIMAL -> Nesting.decimal(meaning.precision(), meaning.scale());
             case JSON, UUID, VARIABLE_DECIMAL -> Plain.TEXT;
             case PLAIN -> plain(type, reader);
@@ -40,7 +41,7 @@ record AvroColumns(Nesting nesting, SubjectColumns.Times times) {
 
     /** The unit of a timestamp's column applies to the numbers of plain JSON records. */
     private ColumnType time(TimeType time) {
-        boolean isTyped = times == SubjectColumns.Times.TYPED;
+        boolean isTyped = rules == SubjectColumns.Rules.TYPED;
         return switch (time.kind()) {
             case DATE -> Plain.DATE;
             case TIME -> Plain.TEXT;

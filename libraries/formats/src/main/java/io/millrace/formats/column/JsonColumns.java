@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** The column types of JSON Schemas. */
-record JsonColumns(Nesting nesting, SubjectColumns.Times times) {
+record JsonColumns(Nesting nesting, SubjectColumns.Rules rules) {
 
     private static final int MAX_PARTS = 100;
 
@@ -31,6 +31,12 @@ record JsonColumns(Nesting nesting, SubjectColumns.Times times) {
 
     /** An object has the properties that always apply, followed by those of its alternatives. */
     private ColumnType object(List<Target> parts) {
+        if (rules == SubjectColumns.Rules.SQL) {
+            return Nesting.group(properties(parts).entrySet().stream()
+                    .map(property ->
+                            new Column(property.getKey(), property.getValue().get(0)))
+                    .toList());
+        }
         List<Column> always = new ArrayList<>();
         properties(parts)
                 .forEach((name, types) -> always.add(
@@ -146,19 +152,13 @@ record JsonColumns(Nesting nesting, SubjectColumns.Times times) {
         return switch (name) {
             case "boolean" -> Plain.BOOLEAN;
             case "number" -> Plain.DOUBLE;
-            case "integer" ->
-                ConnectTypes.time(title)
-                        .filter(TimeType::isSinceEpoch)
-                        .map(TimeType::unit)
-                        .<ColumnType>map(unit ->
-                                new ColumnType.NumericTime(unit == EpochUnit.DAYS ? Plain.DATE : Plain.TIMESTAMP, unit))
-                        .orElse(Plain.INTEGER);
+            case "integer" -> ConnectTypes.time(title).map(this::time).orElse(Plain.INTEGER);
             case "string" ->
                 switch (owner(parts, "format").node().path("format").asText()) {
                     case "date-time" -> Plain.TIMESTAMP;
                     case "date" -> Plain.DATE;
                     default ->
-                        times == SubjectColumns.Times.TYPED && title.equals(ConnectTypes.ZONED_TIMESTAMP)
+                        rules == SubjectColumns.Rules.TYPED && title.equals(ConnectTypes.ZONED_TIMESTAMP)
                                 ? Plain.TIMESTAMP
                                 : Plain.TEXT;
                 };
@@ -167,6 +167,14 @@ record JsonColumns(Nesting nesting, SubjectColumns.Times times) {
                 container(parts, "additionalProperties", value -> new ColumnType.Mapping(Plain.TEXT, value));
             default -> Plain.TEXT;
         };
+    }
+
+    private ColumnType time(TimeType time) {
+        if (time.isSinceEpoch()) {
+            return new ColumnType.NumericTime(
+                    time.unit() == EpochUnit.DAYS ? Plain.DATE : Plain.TIMESTAMP, time.unit());
+        }
+        return rules == SubjectColumns.Rules.TYPED ? Plain.TEXT : Plain.INTEGER;
     }
 
     private ColumnType container(List<Target> parts, String keyword, UnaryOperator<ColumnType> wrap) {

@@ -20,9 +20,14 @@ public final class SubjectColumns {
 
     private static final Set<String> EVENT_MEMBERS = Set.of("before", "after", "op", "source");
 
-    /** Which columns the time types get. */
-    public enum Times {
-        /** Those of SQL, and of deliveries from before feature level 8, in which Debezium's durations are integers and its zoned timestamps text. */
+    /** Which columns a schema gives. Tables keep the rules with which they began. */
+    public enum Rules {
+        /**
+         * Those of a stream's own table in SQL, on whose row type queries and their saved state depend. They are like {@link #LEGACY}, but add
+         * no member for the branch of a union or for the alternatives of a JSON Schema.
+         */
+        SQL,
+        /** Those of deliveries from before feature level 8, in which Debezium's durations are integers and its zoned timestamps text. */
         LEGACY,
         TYPED
     }
@@ -62,7 +67,7 @@ public final class SubjectColumns {
      * @throws IllegalArgumentException with a clause that names the cause, if the schema does not describe a table
      */
     public static List<Column> of(ParsedSchema schema) {
-        return of(schema, schema, "", Times.TYPED);
+        return of(schema, schema, "", Rules.TYPED);
     }
 
     /**
@@ -70,11 +75,11 @@ public final class SubjectColumns {
      *
      * @param message the Protobuf message, or an empty string for the file's main message
      */
-    public static List<Column> of(ParsedSchema schema, ParsedSchema reader, String message, Times times) {
+    public static List<Column> of(ParsedSchema schema, ParsedSchema reader, String message, Rules rules) {
         Nesting nesting = new Nesting();
         ColumnType type;
         if (schema instanceof AvroSchema avro) {
-            type = new AvroColumns(nesting, times)
+            type = new AvroColumns(nesting, rules)
                     .type(avro.schema(), (reader instanceof AvroSchema it ? it : avro).schema());
         } else if (schema instanceof ProtobufSchema protobuf) {
             Descriptor written = (message.isEmpty() ? protobuf.mainMessage() : protobuf.message(message))
@@ -87,7 +92,7 @@ public final class SubjectColumns {
                                     : written);
         } else {
             JsonSchema json = (JsonSchema) schema;
-            type = new JsonColumns(nesting, times).row(new JsonSchema.Target(json, json.root()));
+            type = new JsonColumns(nesting, rules).row(new JsonSchema.Target(json, json.root()));
         }
         if (!(type instanceof ColumnType.Group group)) {
             throw new IllegalArgumentException("its schema is not a single record, message or object with fields");

@@ -12,6 +12,7 @@ import io.millrace.formats.registry.RegistryUnavailableException;
 import io.millrace.formats.registry.SchemaLoader;
 import io.millrace.formats.schema.AvroSchema;
 import io.millrace.formats.schema.InvalidSchemaException;
+import io.millrace.formats.schema.JsonSchema;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.ProtobufSchema;
 import java.time.Duration;
@@ -184,6 +185,8 @@ public final class RecordDecoder {
                 return ProtoReader.read(frame.data(), written, later);
             };
         }
-        return frame -> PlainJson.parseAsWritten(frame.data().bytes(frame.data().remaining()));
+        JsonSchemaTimes times = new JsonSchemaTimes((JsonSchema) writer);
+        return frame -> times.typed(
+                PlainJson.parseAsWritten(frame.data().bytes(frame.data().remaining())));
     }
 }

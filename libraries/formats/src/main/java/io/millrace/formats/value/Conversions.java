@@ -32,7 +32,9 @@ import org.jspecify.annotations.Nullable;
 public enum Conversions {
     /** Rejects infinite dates and timestamps. */
     FINITE,
-    /** Gives an {@link Infinity} for them. */
+    /** Also rejects the integers and decimals that floating-point columns would round, because a table has prescribed its types. */
+    EXACT,
+    /** Gives an {@link Infinity} for infinite dates and timestamps. */
     WITH_INFINITY;
 
     private static final int NANOS_PER_MICRO = 1000;
@@ -63,8 +65,8 @@ public enum Conversions {
             case INT -> narrow(Integer.SIZE);
             case SMALLINT -> narrow(Short.SIZE);
             case TINYINT -> narrow(Byte.SIZE);
-            case DOUBLE -> optional((value, budget) -> Numbers.toDouble(value));
-            case FLOAT -> optional((value, budget) -> Numbers.toFloat(value));
+            case DOUBLE -> optional((value, budget) -> Numbers.toDouble(value, this == EXACT));
+            case FLOAT -> optional((value, budget) -> Numbers.toFloat(value, this == EXACT));
             case TIMESTAMP, DATE -> time((Plain) type, null);
         };
     }

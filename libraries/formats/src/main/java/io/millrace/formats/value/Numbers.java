@@ -39,22 +39,22 @@ final class Numbers {
                 bits == Long.SIZE ? "is not a 64-bit integer" : "is not a whole number from " + ~max + " to " + max);
     }
 
-    static double toDouble(JsonNode value) throws MisfitException {
+    static double toDouble(JsonNode value, boolean isExact) throws MisfitException {
         // Widening 0.1f directly would give 0.10000000149011612.
         if (value.isFloat() || isNotFinite(value)) {
             return Double.parseDouble(value.asText());
         }
         double number = value.isNumber() ? value.doubleValue() : read(value).doubleValue();
-        checkFraction(value, number, "double");
+        checkFraction(value, number, "double", isExact);
         return number;
     }
 
-    static float toFloat(JsonNode value) throws MisfitException {
+    static float toFloat(JsonNode value, boolean isExact) throws MisfitException {
         if (isNotFinite(value)) {
             return Float.parseFloat(value.asText());
         }
         float number = value.isNumber() ? value.floatValue() : read(value).floatValue();
-        checkFraction(value, number, "float");
+        checkFraction(value, number, "float", isExact);
         return number;
     }
 
@@ -62,14 +62,35 @@ final class Numbers {
         return value.isTextual() && NOT_FINITE.contains(value.textValue());
     }
 
-    private static void checkFraction(JsonNode value, double number, String type) throws MisfitException {
+    private static void checkFraction(JsonNode value, double number, String type, boolean isExact)
+            throws MisfitException {
         if (Double.isInfinite(number)) {
             throw new MisfitException(value, "is too large for a " + type);
+        }
+        if (isExact && losesDigits(value, number)) {
+            throw new MisfitException(
+                    value,
+                    "would be rounded in a " + type + "; give the table an integer, decimal or text column for it");
         }
         if (value instanceof ExactInteger && new BigDecimal(number).compareTo(value.decimalValue()) != 0) {
             throw new MisfitException(
                     value, "would be rounded in a " + type + "; use a column list with the type text");
         }
+    }
+
+    /** An integer must stay the same, and a decimal must read back with all its digits. Other fractions are approximate anyway. */
+    private static boolean losesDigits(JsonNode value, double number) throws MisfitException {
+        boolean isDecimal = JsonTrees.isDeclaredDecimal(value);
+        if (value.isFloatingPointNumber() && !isDecimal) {
+            return false;
+        }
+        BigDecimal stored = new BigDecimal(number);
+        BigDecimal given = read(value);
+        BigDecimal digits = given.stripTrailingZeros();
+        if (given.scale() == 0 || (isDecimal && digits.scale() <= 0)) {
+            return stored.compareTo(given) != 0;
+        }
+        return isDecimal && stored.round(new MathContext(digits.precision())).compareTo(given) != 0;
     }
 
     static BigDecimal decimal(JsonNode value, ColumnType.Decimal type) throws MisfitException {

@@ -1,13 +1,9 @@
 package io.millrace.formats.value;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.base.Utf8;
-import io.millrace.common.schema.ColumnType;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
@@ -21,32 +17,8 @@ public final class RecordKeys {
         return value.isObject() ? value : MissingNode.getInstance();
     }
 
-    /**
-     * Returns the members of a key. One that is not an object is the value of a column.
-     *
-     * @param type that of the column, which decides whether the key can be binary
-     */
-    public static JsonNode members(byte[] key, String column, ColumnType type) {
-        JsonNode value = value(key);
-        if (value.isObject()) {
-            return value;
-        }
-        return JsonNodeFactory.instance
-                .objectNode()
-                .set(
-                        column,
-                        type.widened() == ColumnType.Plain.INTEGER && isBinaryInteger(key)
-                                ? LongNode.valueOf(new BigInteger(key).longValue())
-                                : value);
-    }
-
-    /** Kafka's serializers write integers in big-endian order. Printable characters, and digits with a line end, are text. */
-    private static boolean isBinaryInteger(byte[] key) {
-        return (key.length == Short.BYTES || key.length == Integer.BYTES || key.length == Long.BYTES)
-                && !new String(key, StandardCharsets.ISO_8859_1).matches("[ -~]+|-?\\d+[\\r\\n]+");
-    }
-
-    private static JsonNode value(byte[] key) {
+    /** Reads a key as text, or returns a missing node if it is not UTF-8. */
+    static JsonNode value(byte[] key) {
         if (!Utf8.isWellFormed(key)) {
             return MissingNode.getInstance();
         }

@@ -49,10 +49,21 @@ public final class TimeValue extends ValueNode {
 
     private final transient TimeType type;
     private final long count;
+    private final boolean isNumberInJson;
 
     public TimeValue(TimeType type, long count) {
+        this(type, count, type.kind() == Kind.DURATION);
+    }
+
+    private TimeValue(TimeType type, long count, boolean isNumberInJson) {
         this.type = type;
         this.count = count;
+        this.isNumberInJson = isNumberInJson;
+    }
+
+    /** Returns a value of a JSON record, which remains a number when the record is written as JSON again. */
+    public static TimeValue writtenAsNumber(TimeType type, long count) {
+        return new TimeValue(type, count, true);
     }
 
     /** Returns the number in the unit in which the record has it. */
@@ -78,7 +89,7 @@ public final class TimeValue extends ValueNode {
     }
 
     /** Returns {@code infinity}, {@code -infinity} or null. */
-    @Nullable String infinity() {
+    public @Nullable String infinity() {
         return type.isSinceEpoch()
                 ? (type.kind() == Kind.DATE ? INFINITE_DATES : INFINITE_TIMESTAMPS).get(count)
                 : null;
@@ -139,7 +150,7 @@ public final class TimeValue extends ValueNode {
 
     @Override
     public void serialize(JsonGenerator json, SerializerProvider provider) throws IOException {
-        if (type.kind() == Kind.DURATION && provider.getAttribute(DURATIONS_AS_TEXT) == null) {
+        if (isNumberInJson && provider.getAttribute(DURATIONS_AS_TEXT) == null) {
             json.writeNumber(count);
         } else {
             json.writeString(asText());

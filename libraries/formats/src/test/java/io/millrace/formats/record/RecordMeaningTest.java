@@ -76,7 +76,18 @@ class RecordMeaningTest {
                             .get(0))
                     .hasToString(expected);
         }
-        assertThat(SubjectColumns.of(schema, schema, "", SubjectColumns.Times.LEGACY)
+        int described = schemas.add(
+                JSON,
+                "{'properties':{'v':{'oneOf':[{'type':'null'},{'type':'" + (type.equals("string") ? type : "integer")
+                        + "','title':'io.debezium.time." + name + "'}]}}}");
+        byte[] record = schemas.encode(described, "{'v':" + value + "}");
+        assertThat(schemas.decode(record)).isEqualTo("{'v':" + value + "}");
+        assertThat(Conversions.WITH_INFINITY
+                        .row(SubjectColumns.of(schemas.parsed(described)))
+                        .convert(schemas.decoder.value(record, List.of()).orElseThrow(), new ValueBudget())
+                        .get(0))
+                .hasToString(expected);
+        assertThat(SubjectColumns.of(schema, schema, "", SubjectColumns.Rules.LEGACY)
                         .get(0)
                         .type())
                 .hasToString(earlierColumn);

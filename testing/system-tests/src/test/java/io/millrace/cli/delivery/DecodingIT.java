@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -297,6 +298,12 @@ class DecodingIT {
             }
             Await.until(
                     "the other message is reported", () -> files("other").contains("it is the message shop.OrderKey"));
+            run("delivery pause grown");
+            run("schema delete grown 1");
+            run("schema delete grown 1 --permanent");
+            run("delivery resume grown");
+            run("put orders {'id':3,'customer':'Cy'} --schema grown --message Order");
+            awaitRows(postgres, "grown", "SELECT * FROM grown WHERE id = 3", "3|Cy");
             run("delivery delete named");
             run("delivery delete grown");
         }
@@ -354,6 +361,36 @@ class DecodingIT {
             run("delivery retry-errors retried");
             assertThat(postgres.sql("SELECT state FROM retried")).isEqualTo("\\x70616964");
             run("delivery delete retried");
+        }
+    }
+
+    @Test
+    @Needs(Tool.POSTGRESQL)
+    void aKeyThatNamesTwoRowsDeletesOneOnlyIfItsFormatIsKnown() throws IOException, BadRecordException {
+        byte[] key = encode(register("numbers", "'long'"), "'long'", "10000");
+        long binary = ByteBuffer.wrap(key).getLong();
+        register("twins-value", "{'type':'record','name':'Twin','fields':[{'name':'id','type':'long'}]}");
+        run("stream create twins --shards 1");
+        run("put twins {'id':10000}");
+        run("put twins {'id':" + binary + "}");
+        put("twins", withKey(key, null));
+        run("put twins {'id':1}");
+        try (LocalPostgres postgres = new LocalPostgres()) {
+            String create =
+                    "delivery create %1$s --table %1$s --stream twins --schema twins-value --primary-key id --error-prefix twins/"
+                            + toPostgres(postgres);
+            Map<String, String> left =
+                    Map.of("auto", "1\n10000\n" + binary, "integer", "1\n10000", "schema", "1\n" + binary);
+            left.keySet().forEach(format -> run(create.formatted("by_" + format) + " --key-format " + format));
+            left.forEach((format, ids) ->
+                    awaitRows(postgres, "by_" + format, "SELECT id FROM by_" + format + " ORDER BY id", ids));
+            Await.until("the key is reported", () -> files("twins").contains("set --key-format to integer or schema"));
+
+            register("twins-key", "'long'");
+            run(create.formatted("by_subject"));
+            awaitRows(postgres, "by_subject", "SELECT id FROM by_subject ORDER BY id", "1\n" + binary);
+            Stream.of("auto", "integer", "schema", "subject")
+                    .forEach(name -> client.deliveries().delete("by_" + name));
         }
     }
 }

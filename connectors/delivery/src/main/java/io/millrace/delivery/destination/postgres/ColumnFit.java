@@ -82,10 +82,9 @@ record ColumnFit(Predicate<String> holds, Optional<String> wider) {
     private static boolean readsBack(String text, boolean isReal) {
         BigDecimal number = new BigDecimal(text);
         double stored = isReal ? number.floatValue() : number.doubleValue();
-        return new BigDecimal(stored)
-                        .round(new MathContext(number.stripTrailingZeros().precision()))
-                        .compareTo(number)
-                == 0;
+        BigDecimal digits = number.stripTrailingZeros();
+        MathContext compared = digits.scale() <= 0 ? MathContext.UNLIMITED : new MathContext(digits.precision());
+        return new BigDecimal(stored, compared).compareTo(number) == 0;
     }
 
     private static boolean isDecimal(String text, ColumnType field, int precision, int scale) {

@@ -1,8 +1,10 @@
 package io.millrace.delivery.destination.postgres;
 
 import io.millrace.common.schema.Column;
+import io.millrace.common.schema.ColumnType;
 import io.millrace.common.schema.Schema;
 import java.util.List;
+import java.util.OptionalInt;
 
 /**
  * The table of a delivery, and how records fill it.
@@ -25,6 +27,15 @@ record Layout(Table table, Schema schema, List<Integer> key) {
 
     boolean isKeyed() {
         return !key.isEmpty();
+    }
+
+    /** Returns the position of the column that a plain key fills, if there is one and it holds integers. */
+    OptionalInt integerKey() {
+        List<Integer> plain =
+                key.stream().filter(it -> column(it).metadata().isEmpty()).toList();
+        return plain.size() == 1 && column(plain.get(0)).type().widened() == ColumnType.Plain.INTEGER
+                ? OptionalInt.of(plain.get(0))
+                : OptionalInt.empty();
     }
 
     int width() {

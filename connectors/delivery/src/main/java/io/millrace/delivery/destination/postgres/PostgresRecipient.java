@@ -1,5 +1,6 @@
 package io.millrace.delivery.destination.postgres;
 
+import io.millrace.client.KeyFormat;
 import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.format.Failure;
 import io.millrace.delivery.format.ObjectBytes;
@@ -8,6 +9,7 @@ import io.millrace.delivery.format.Receipt;
 import io.millrace.delivery.format.RecordFormat;
 import io.millrace.delivery.format.RecordOrigin;
 import io.millrace.delivery.format.UndeliveredLine;
+import io.millrace.formats.value.TombstoneKeys;
 import io.millrace.workers.http.EndpointCaller;
 import io.millrace.workers.http.EndpointCalls;
 import io.millrace.workers.http.EndpointException;
@@ -63,12 +65,21 @@ final class PostgresRecipient implements Recipient {
     }
 
     PostgresRecipient(String delivery, Database database, Layout layout, Changes changes) {
+        this(
+                delivery,
+                database,
+                layout,
+                changes,
+                new TombstoneKeys(KeyFormat.AUTO, false, PostgresDestination.KEY_FORMAT_OPTION));
+    }
+
+    PostgresRecipient(String delivery, Database database, Layout layout, Changes changes, TombstoneKeys tombstones) {
         this.addsColumns = changes != Changes.NONE;
         this.widensColumns = changes == Changes.ADD_AND_WIDEN_COLUMNS;
         this.delivery = delivery;
         this.database = database;
         this.layout = layout;
-        this.encoder = new RowEncoder(layout);
+        this.encoder = new RowEncoder(layout, tombstones);
         this.ledger = new Ledger(layout.table());
         this.evolution = new TableEvolution(delivery, layout, ledger);
     }

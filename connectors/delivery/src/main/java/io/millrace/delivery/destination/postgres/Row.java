@@ -20,7 +20,7 @@ import java.util.Optional;
  * A converted record in the buffer of a batch. Its bytes are read only when they are needed.
  *
  * <p>The buffer has the kind (1 byte), the lengths of the three parts (4 bytes each), and then the parts: a byte for the
- * state of each column (none if all have a value), the text, and the record itself for the error output.
+ * state of each column (none if all have a plain value), the text, and the record itself for the error output.
  */
 final class Row {
 
@@ -41,6 +41,9 @@ final class Row {
 
     /** The state of a column that keeps its value. */
     static final byte UNCHANGED = 2;
+
+    /** The state of a column whose text is the name of an enum's value. */
+    static final byte SYMBOL = 3;
 
     static final byte[] ALL_PRESENT = {};
 

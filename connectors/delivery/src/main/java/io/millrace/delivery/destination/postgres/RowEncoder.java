@@ -15,11 +15,15 @@ import io.millrace.formats.value.JsonTrees;
 import io.millrace.formats.value.MisfitException;
 import io.millrace.formats.value.RecordKeys;
 import io.millrace.formats.value.RowConversion;
+import io.millrace.formats.value.Symbol;
+import io.millrace.formats.value.TombstoneKeys;
 import io.millrace.formats.value.ValueBudget;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,8 +44,12 @@ final class RowEncoder implements PayloadFormat.OfTrees {
     private final RowMapper mapper;
     private final RowConversion converter;
     private final boolean hasDeletedColumn;
+    private final TombstoneKeys tombstones;
+    private final OptionalInt integerKey;
 
-    RowEncoder(Layout layout) {
+    RowEncoder(Layout layout, TombstoneKeys tombstones) {
+        this.tombstones = tombstones;
+        integerKey = layout.integerKey();
         this.layout = layout;
         envelopes = new Envelopes(layout.schema());
         mapper = new RowMapper(layout.schema());
@@ -117,6 +125,9 @@ final class RowEncoder implements PayloadFormat.OfTrees {
         byte[] states = states(members);
         List<@Nullable String> values = literals(members);
         List<@Nullable String> key = required(key(values));
+        if (integerKey.isPresent()) {
+            tombstones.written(record.key(), Long.parseLong(Objects.requireNonNull(values.get(integerKey.getAsInt()))));
+        }
         if (change.before().isObject()) {
             List<@Nullable String> old = key(literalsOfKey(mapper.values(change.before(), record)));
             if (!old.contains(null) && !old.equals(key)) {
@@ -141,7 +152,7 @@ final class RowEncoder implements PayloadFormat.OfTrees {
         }
         Column first = layout.column(lacking.get(0));
         JsonNode key = isTombstone && lacking.size() == 1
-                ? RecordKeys.members(bytes, first.name(), first.type())
+                ? tombstones.members(bytes, first.name(), integerKey.isPresent())
                 : RecordKeys.members(bytes);
         JsonNode[] ofKey = mapper.values(key, record);
         lacking.forEach(column -> members[column] = ofKey[column]);
@@ -156,6 +167,9 @@ final class RowEncoder implements PayloadFormat.OfTrees {
                 states = states.length == 0 ? new byte[members.length] : states;
                 states[i] = isUnchanged ? Row.UNCHANGED : Row.MISSING;
                 members[i] = NONE;
+            } else if (members[i] instanceof Symbol) {
+                states = states.length == 0 ? new byte[members.length] : states;
+                states[i] = Row.SYMBOL;
             }
         }
         return states;

@@ -87,12 +87,25 @@ record TableEvolution(String delivery, Layout layout, Ledger ledger) {
                 int position = row.kind() == Row.Kind.DELETE ? layout.key().get(i) : i;
                 ColumnFit fit = doubtful.get(position);
                 String value = values.get(i);
-                if (fit != null && value != null && !fit.holds().test(value)) {
+                if (fit != null
+                        && value != null
+                        && !fit.holds().test(value)
+                        && !isLeftToDatabase(row, position, present.get(position))) {
                     misfits.put(position, fit);
                 }
             }
         }
         return misfits;
+    }
+
+    /**
+     * A string that is not a number says nothing about the next one, so the database rejects only its row. An enum's names never fit, and
+     * {@code bytea} would accept any string.
+     */
+    private boolean isLeftToDatabase(Row row, int position, TableColumn column) {
+        return layout.column(position).type() == ColumnType.Plain.TEXT
+                && !row.has(position, Row.SYMBOL)
+                && !column.type().equals("bytea");
     }
 
     private void alter(Connection connection, String change) throws SQLException {

@@ -12,6 +12,7 @@ class ColumnFitTest {
     @CsvSource(delimiter = '|', textBlock = """
             integer       | double precision | 9007199254740992      | kept
             integer       | double precision | 9007199254740993      | stalled
+            integer       | double precision | 1700000000123457000   | stalled
             int           | real             | 16777217              | stalled
             int           | real             | 0                     | kept
             decimal(20,9) | real             | 19.990000000          | kept

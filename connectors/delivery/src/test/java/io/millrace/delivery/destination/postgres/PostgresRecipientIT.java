@@ -4,6 +4,7 @@ import static io.millrace.delivery.format.TestRecords.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.env.Timers;
@@ -14,6 +15,8 @@ import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.Receipt;
 import io.millrace.delivery.format.RecordContents;
 import io.millrace.delivery.format.TestRecords;
+import io.millrace.delivery.format.UnprocessableException;
+import io.millrace.formats.value.Symbol;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.LocalPostgres;
 import io.millrace.testkit.Needs;
@@ -554,8 +557,8 @@ class PostgresRecipientIT {
                                 kafka(1, "\0".repeat(7) + "\2", null),
                                 kafka(2, "1234", null),
                                 kafka(3, "abcd", null))))
-                .hasSize(1);
-        assertThat(postgres.sql("SELECT id FROM counted")).isEqualTo("3");
+                .hasSize(2);
+        assertThat(postgres.sql("SELECT id FROM counted ORDER BY id")).isEqualTo("3\n1234");
     }
 
     private PostgresRecipient ofSubject(String table, String columns) {
@@ -576,11 +579,9 @@ class PostgresRecipientIT {
             c | real         | double       | 0.1234567891 | 0.1234567891
             d | numeric(4,1) | decimal(6,3) | 1.255        | 1.255
             e | bigint       | text         | '7'          | 7
-            f | integer      | text         | 'PAID'       |
             g | text         | binary       | 'AP8='       |
             h | interval     | integer      | 90000000     |
             i | bigint       | timestamp    | '1971-01-01' |
-            j | real         | text         | 'unknown'    |
             """)
     void aColumnFollowsItsSubjectOrStallsTheDelivery(
             String name, String column, String field, String value, String stored) {
@@ -605,5 +606,29 @@ class PostgresRecipientIT {
         assertThat(postgres.sql("SELECT * FROM people")).isEqualTo("1|Ann|x");
         postgres.sql("ALTER TABLE people DROP ssn");
         assertThatThrownBy(() -> ofSubject("people", columns)).hasMessageContaining("'ssn' was renamed or dropped");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"integer", "real", "numeric", "boolean"})
+    void aStringThatDoesNotFitIsRejectedButAnEnumStalls(String column) throws UnprocessableException {
+        String table = "strings_" + column;
+        postgres.sql("CREATE TABLE " + table + " (id int PRIMARY KEY, v " + column + ")");
+        PostgresRecipient recipient = ofSubject(table, "id int, v text");
+        assertThat(send(recipient, table, "{'id':1,'v':'unknown'}", "{'id':2,'v':'1'}"))
+                .singleElement()
+                .asString()
+                .contains("unknown");
+        assertThat(postgres.sql("SELECT id FROM " + table)).isEqualTo("2");
+
+        ConsumerRecord record = TestRecords.plain(2, "");
+        ObjectBytes rows = new ObjectBytes();
+        rows.write(((RowEncoder) recipient.payloads().orElseThrow())
+                .pieces(
+                        JsonNodeFactory.instance.objectNode().put("id", 3).set("v", new Symbol("PAID", 1)),
+                        record,
+                        record));
+        assertThatThrownBy(() -> recipient.send(
+                        caller, new Recipient.Batch("enum", MissingNode.getInstance(), rows, 1), rows, () -> 0))
+                .hasMessageContaining("cannot hold");
     }
 }
