@@ -2,11 +2,13 @@ package io.millrace.cli.backup;
 
 import io.millrace.backup.Backup;
 import io.millrace.backup.BackupJob;
+import io.millrace.backup.BackupSource;
 import io.millrace.backup.GrpcBackupSource;
 import io.millrace.backup.Narrator;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.PlaceOptions;
 import io.millrace.backup.place.Scratch;
+import io.millrace.backup.salvage.Salvage;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.server.SettingsOptions;
 import io.millrace.cli.terminal.CommandFailure;
@@ -30,7 +32,7 @@ import picocli.CommandLine.Option;
 /** {@code millrace cluster backup}. */
 @Command(
         name = "backup",
-        description = "Back up the metadata and records of a running cluster to a directory or an S3 store.",
+        description = "Back up the metadata and records of a running or lost cluster to a directory or an S3 store.",
         footer = {
             "",
             "The backup contains everything that was acknowledged before the command started. Each "
@@ -47,6 +49,7 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  millrace cluster backup --config /etc/millrace/millrace.yaml --to /backups/orders",
+            "  millrace cluster backup --config millrace.yaml --from-data-dir /var/lib/millrace --to /backups/rescue",
             "  millrace cluster backup --config millrace.yaml --to s3://backups/orders --s3-endpoint https://store:9000"
         })
 public final class BackupCommand implements Callable<Integer> {
@@ -67,12 +70,16 @@ public final class BackupCommand implements Callable<Integer> {
     @Mixin
     private final PlaceOptions places = new PlaceOptions();
 
+    @Mixin
+    private final SalvageOptions remains = new SalvageOptions();
+
     @Option(
             names = "--scratch",
             paramLabel = "DIR",
-            description = "Directory in which files are staged for upload to s3://. It must have room for the "
-                    + "largest replica group (default: data.dir on a server, otherwise the system's temporary "
-                    + "directory).")
+            description =
+                    "Directory in which files are staged for upload to s3://. It must have room for the "
+                            + "largest replica group (default: data.dir on a server, otherwise the system's temporary "
+                            + "directory). For a lost cluster, it needs room for all groups (default: --to, if that is a directory).")
     private @Nullable Path scratch;
 
     @Option(
@@ -97,23 +104,48 @@ public final class BackupCommand implements Callable<Integer> {
             throw CommandFailure.usage("--with-tier needs the setting tier.place; use the settings of a node");
         }
         Narrator narrator = new TerminalNarrator(context, settings.verbosity());
-        ExecutorService callbacks = Executors.newCachedThreadPool(DaemonThreads.numbered("millrace-backup-"));
-        try (ServerChannels channels = ServerChannels.ofCommand(config, context.environment(), callbacks);
-                BackupPlace place = places.open(to, scratch(config.data()))) {
-            Backup made = new BackupJob(
-                            config.cluster().name(),
-                            new GrpcBackupSource(config, channels, narrator),
-                            place,
-                            config.tier().place().filter(tier -> withTier),
-                            narrator)
-                    .run();
-            narrator.result("backed up " + Human.bytes(made.manifest().bytes()) + " in "
-                    + Human.count(made.manifest().groups().size(), "group") + " to " + made.location());
+        try {
+            if (remains.isWanted()) {
+                backUpLost(config, narrator);
+            } else {
+                backUpRunning(config, narrator);
+            }
             return ExitCode.OK;
         } catch (ObjectStoreException e) {
             throw CommandFailure.refused(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void backUpRunning(ServerConfig config, Narrator narrator) throws IOException {
+        ExecutorService callbacks = Executors.newCachedThreadPool(DaemonThreads.numbered("millrace-backup-"));
+        try (ServerChannels channels = ServerChannels.ofCommand(config, context.environment(), callbacks);
+                BackupPlace place = places.open(to, scratch(config.data()))) {
+            backUp(config, new GrpcBackupSource(config, channels, narrator), place, narrator);
         } finally {
             callbacks.shutdownNow();
         }
+    }
+
+    /** Nothing is staged in data.dir, which may be the last copy. */
+    private void backUpLost(ServerConfig config, Narrator narrator) throws IOException {
+        Path work =
+                scratch != null ? scratch : Path.of(to.startsWith("s3://") ? System.getProperty("java.io.tmpdir") : to);
+        try (BackupPlace place = places.open(to, Scratch.chosen(work));
+                Salvage salvage = new Salvage(config, work, narrator)) {
+            backUp(config, remains.source(salvage, places), place, narrator);
+        }
+    }
+
+    private void backUp(ServerConfig config, BackupSource source, BackupPlace place, Narrator narrator)
+            throws IOException {
+        Backup made = new BackupJob(
+                        config.cluster().name(),
+                        source,
+                        place,
+                        config.tier().place().filter(tier -> withTier),
+                        narrator)
+                .run();
+        narrator.result("backed up " + Human.bytes(made.manifest().bytes()) + " in "
+                + Human.count(made.manifest().groups().size(), "group") + " to " + made.location());
     }
 }

@@ -65,7 +65,7 @@ public final class PartitionChains {
      * @param stream the stream before the round, with partitions
      * @param ends the offset after the last record of each parent, by its number
      */
-    static List<MetadataRecord> afterRound(
+    public static List<MetadataRecord> afterRound(
             StreamInfo stream, List<ProcessInfo.ReshardStep> steps, Map<Integer, Long> ends) {
         PartitionChains chains = new PartitionChains(stream, ends);
         steps.forEach(step -> step.children().forEach(chains::add));

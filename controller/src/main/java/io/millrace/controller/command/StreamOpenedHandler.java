@@ -10,11 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Shards enter the image all at once, and the stream is ACTIVE. */
-final class StreamOpenedHandler {
+public final class StreamOpenedHandler {
 
     private StreamOpenedHandler() {}
 
-    static Outcome handle(MetadataImage image, long processId) {
+    public static Outcome handle(MetadataImage image, long processId) {
         if (!(image.processes().get(processId) instanceof ProcessInfo.Creating creating)) {
             return Outcome.UNCHANGED;
         }

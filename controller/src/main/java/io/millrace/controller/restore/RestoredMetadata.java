@@ -77,6 +77,12 @@ public final class RestoredMetadata {
                 == later.balance().state().getReleases();
     }
 
+    /** Returns the later copy with the consumers and transactions of the cut, whose positions are not beyond the records. */
+    public MetadataSnapshot latest() {
+        return new MetadataSnapshot(
+                later, cut.coordination().withEpochsFrom(laterGroups.nextEpoch()), laterRegistry, cut.position());
+    }
+
     /** The metadata as they were cut. */
     public MetadataImage cut() {
         return cut.image();

@@ -4,6 +4,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.log.LogPosition;
+import io.millrace.common.log.ReplicatedStateMachine;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.node.queuestate.QueueStates;
 import io.millrace.node.shard.OffsetRange;
@@ -14,6 +15,7 @@ import io.millrace.node.store.GroupStore;
 import io.millrace.node.store.StorageFailedException;
 import io.millrace.node.store.StoreBatch;
 import io.millrace.proto.storage.v1.ObjectRow;
+import io.millrace.raft.StoppedLog;
 import io.millrace.raft.checkpoint.DirectoryCheckpoint;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,6 +58,25 @@ public final class OfflineReplica {
     /** Takes over the files of a checkpoint that lie in another directory and stay as they are; most become second names. */
     public void adopt(Path checkpoint) throws IOException {
         CheckpointStaging.fill(files(), new DirectoryCheckpoint(checkpoint, LogPosition.NONE, () -> {}));
+    }
+
+    /**
+     * Takes over a stopped server's store, which stays as it is, and applies the rest of its log. Durable when it returns.
+     *
+     * @param stopped the server's directory of the group
+     * @throws MillraceException CORRUPT if the store cannot be opened
+     */
+    public StoppedLog.Replayed adoptStopped(Path stopped, StoppedLog log) throws IOException {
+        adopt(GroupStore.filesOfStopped(stopped));
+        GroupStore.forgetDamage(directory);
+        try (RocksGroupReplica replica = storage.replica(group, directory, new ThrownAnyway())) {
+            StoppedLog.Replayed replayed = log.replay(
+                    replica,
+                    replica.open(ReplicatedStateMachine.OnDamage.KEEP_FILES),
+                    Files.createDirectories(directory.resolve("replay")));
+            var unused = replica.flush();
+            return replayed;
+        }
     }
 
     /** Hashes of all shards, by unique number. Reads every record; blocks that fail their checksums are an error. */

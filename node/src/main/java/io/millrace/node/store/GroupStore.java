@@ -65,6 +65,16 @@ public final class GroupStore implements AutoCloseable {
         return name.endsWith(".sst") || name.endsWith(".blob") || name.startsWith(EntryFiles.DIRECTORY + "/");
     }
 
+    /** Returns the directory with the files that a stopped store would open. */
+    public static Path filesOfStopped(Path directory) {
+        return new StoreDirectories(directory).newest();
+    }
+
+    /** Lets the copy of a store open although corruption was found in it, because no other replica is left. */
+    public static void forgetDamage(Path directory) throws IOException {
+        new StoreDirectories(directory).unmarkDamaged();
+    }
+
     /**
      * Finishes any operation that a crash interrupted, and opens the store. A new store is empty.
      *

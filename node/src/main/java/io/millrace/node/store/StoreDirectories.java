@@ -108,6 +108,15 @@ final class StoreDirectories {
         DurableFiles.sync(live());
     }
 
+    void unmarkDamaged() throws IOException {
+        Files.deleteIfExists(damageMark());
+    }
+
+    /** Returns the directory that {@link #recover} would make the live one. */
+    Path newest() {
+        return Files.exists(next()) ? next() : live();
+    }
+
     boolean isMarkedDamaged() {
         return Files.exists(damageMark());
     }

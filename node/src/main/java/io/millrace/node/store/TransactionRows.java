@@ -1,11 +1,13 @@
 package io.millrace.node.store;
 
+import io.millrace.node.queuestate.Rows;
 import io.millrace.node.shard.OffsetRange;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -17,6 +19,8 @@ import org.rocksdb.Slice;
  * transaction's number. Readers never need these rows: they tell an abort and a restore which blocks to hide.
  */
 public final class TransactionRows {
+
+    private static final int PAGE = 4096;
 
     private final RocksDatabase database;
     private final StoreBatch batch;
@@ -89,6 +93,17 @@ public final class TransactionRows {
 
     public void deleteAllEnded() {
         batch.deleteState(Keys.endedTransactions(0), Keys.endedTransactions(Long.MAX_VALUE));
+    }
+
+    /** Visits the number of the transaction of each block of a shard that has a row. */
+    public static void visitNumbers(Rows rows, long shardUid, LongConsumer visitor) {
+        byte[] end = Keys.transactionalBlock(shardUid, Long.MAX_VALUE);
+        List<Rows.Row> page = rows.scan(Keys.transactionalBlock(shardUid, 0), end, PAGE);
+        while (!page.isEmpty()) {
+            page.forEach(row -> visitor.accept(ByteBuffer.wrap(row.value()).getLong(Long.BYTES)));
+            page = rows.scan(
+                    Keys.transactionalBlock(shardUid, MoveRows.endOf(page.get(page.size() - 1)) + 1), end, PAGE);
+        }
     }
 
     /** Visits what {@link #putEnded} has stored, in the order of the log. */

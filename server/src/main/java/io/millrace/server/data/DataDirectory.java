@@ -21,8 +21,8 @@ public final class DataDirectory implements AutoCloseable {
     /** Grows when an older version could no longer read what this one writes. */
     static final int FORMAT = 1;
 
-    private static final String LABEL = "millrace.properties";
-    private static final String LOCK = "millrace.lock";
+    static final String LABEL = "millrace.properties";
+    static final String LOCK = "millrace.lock";
 
     /** Exists while a backup is being restored into the directory. */
     private static final String UNFINISHED = "restore-unfinished";

@@ -7,18 +7,24 @@ import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.KeptFiles;
 import io.millrace.backup.place.StoredFile;
 import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.terminal.ProgressDisplay;
+import io.millrace.common.file.DurableFiles;
 import io.millrace.common.hash.MessageDigests;
+import io.millrace.controller.restore.RestoredMetadata;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -203,6 +209,43 @@ public record Backup(BackupPlace place, String folder, BackupManifest manifest, 
         if (bytes != file.bytes() || !hash.equals(file.sha256())) {
             throw CommandFailure.refused("the backup is corrupt: " + source + " has " + bytes + " bytes and SHA-256 "
                     + hash + " instead of " + file.bytes() + " and " + file.sha256());
+        }
+    }
+
+    /** Reads the two copies of the metadata. */
+    public RestoredMetadata metadata() throws IOException {
+        byte[] cut = bytes(metadataFile(BackupJob.CUT));
+        byte[] later = bytes(metadataFile(BackupJob.LATER));
+        try {
+            return RestoredMetadata.read(cut, later);
+        } catch (IllegalArgumentException e) {
+            throw CommandFailure.refused(location() + ": " + e.getMessage());
+        }
+    }
+
+    private StoredFile metadataFile(String directory) {
+        return manifest().files().stream()
+                .filter(file -> file.name().startsWith(directory + "/"))
+                .findFirst()
+                .orElseThrow(() -> CommandFailure.refused(
+                        "the backup is corrupt: no file of " + directory + " in " + manifestLocation()));
+    }
+
+    /** Copies the files of a group into a directory, and verifies them. */
+    public void copy(BackupManifest.Group group, Path to, Narrator narrator) throws IOException {
+        String prefix = "group-" + group.group() + "/";
+        AtomicLong done = new AtomicLong();
+        try (ProgressDisplay progress = narrator.bytes("group " + group.group())) {
+            for (StoredFile file : group.files()) {
+                Path target = to.resolve(file.name().substring(prefix.length())).normalize();
+                if (!file.name().startsWith(prefix) || !target.startsWith(to)) {
+                    throw CommandFailure.refused("the backup is corrupt: '" + file.name() + "' in " + manifestLocation()
+                            + " is not a valid file name");
+                }
+                Files.createDirectories(target.resolveSibling("."));
+                DurableFiles.write(target, out -> copy(file, out));
+                progress.update(done.addAndGet(file.bytes()), group.bytes(), "");
+            }
         }
     }
 }

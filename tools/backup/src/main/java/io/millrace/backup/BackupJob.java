@@ -101,7 +101,7 @@ public final class BackupJob {
     private BackupManifest copy(BackupDraft draft, BackupLease lease, Optional<Backup> before) throws IOException {
         List<StoredFile> files = new ArrayList<>();
         Metadata cut = metadata(draft, CUT);
-        while (lease.hold(cut.image())) {
+        while (cluster.stoppedAt().isEmpty() && lease.hold(cut.image())) {
             cut = metadata(draft, CUT);
         }
         files.addAll(keep(draft, CUT, cut));
@@ -127,7 +127,7 @@ public final class BackupJob {
         return new BackupManifest(
                 BackupManifest.FORMAT,
                 Version.current(),
-                began.toString(),
+                cluster.stoppedAt().orElse(began).toString(),
                 image.cluster().clusterId(),
                 clusterName,
                 image.cluster().featureLevel(),

@@ -10,9 +10,16 @@ import io.millrace.raft.checkpoint.CheckpointCopy.Copied;
 import io.millrace.raft.checkpoint.CheckpointCopy.Earlier;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
 
-/** The running cluster of which a backup is taken. Calls block, and throw {@link CommandFailure} if no leader serves them. Thread-safe. */
+/** The cluster of which a backup is taken. Calls block, and throw {@link CommandFailure} if no leader serves them. Thread-safe. */
 public interface BackupSource {
+
+    /** Returns, for a cluster that no longer runs, the time from which it may have given out numbers that the backup lacks. */
+    default Optional<Instant> stoppedAt() {
+        return Optional.empty();
+    }
 
     /** Tells the controllers how far a backup is, and returns whether they list it. Below feature level 7, they never do. */
     boolean announce(BackupAnnouncement announcement) throws IOException;

@@ -1,9 +1,7 @@
 package io.millrace.backup;
 
-import io.millrace.backup.place.StoredFile;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Human;
-import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.file.DurableFiles;
@@ -50,7 +48,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -61,9 +58,9 @@ import java.util.stream.Stream;
  */
 public final class RestoreJob {
 
-    private static final String METADATA = "metadata";
-    private static final String GROUPS = "groups";
-    private static final String RAFT = "raft";
+    public static final String METADATA = "metadata";
+    public static final String GROUPS = "groups";
+    public static final String RAFT = "raft";
     private static final int CLUSTER_ID_BYTES = 8;
 
     private final ServerConfig config;
@@ -79,26 +76,8 @@ public final class RestoreJob {
         this.backup = backup;
         this.narrator = narrator;
         self = config.node().id();
-        metadata = metadata();
+        metadata = backup.metadata();
         names = NodeNames.of(nodeMap, holders());
-    }
-
-    private RestoredMetadata metadata() throws IOException {
-        byte[] cut = backup.bytes(metadataFile(BackupJob.CUT));
-        byte[] later = backup.bytes(metadataFile(BackupJob.LATER));
-        try {
-            return RestoredMetadata.read(cut, later);
-        } catch (IllegalArgumentException e) {
-            throw CommandFailure.refused(backup.location() + ": " + e.getMessage());
-        }
-    }
-
-    private StoredFile metadataFile(String directory) {
-        return backup.manifest().files().stream()
-                .filter(file -> file.name().startsWith(directory + "/"))
-                .findFirst()
-                .orElseThrow(() -> CommandFailure.refused(
-                        "the backup is corrupt: no file of " + directory + " in " + backup.manifestLocation()));
     }
 
     private Set<NodeId> holders() {
@@ -258,7 +237,7 @@ public final class RestoreJob {
         GroupId id = new GroupId(group.group());
         Path dir = config.data().dir().resolve(GROUPS).resolve("group-" + id.value());
         OfflineReplica replica = new OfflineReplica(id, dir, storage);
-        copy(group, replica.files());
+        backup.copy(group, replica.files(), narrator);
         compare(group, replica);
         replica.settleHolds(restored.image());
         ShardCorrections corrections = ShardCorrections.between(restored.image(), id, replica.shards());
@@ -331,23 +310,6 @@ public final class RestoreJob {
                         + Human.count(corrections.drop().size(), "new shard")
                         + " omitted, " + corrections.reopen().size() + " reopened, "
                         + corrections.missing().size() + " created empty";
-    }
-
-    private void copy(BackupManifest.Group group, Path to) throws IOException {
-        String prefix = "group-" + group.group() + "/";
-        AtomicLong done = new AtomicLong();
-        try (ProgressDisplay progress = narrator.bytes("group " + group.group())) {
-            for (StoredFile file : group.files()) {
-                Path target = to.resolve(file.name().substring(prefix.length())).normalize();
-                if (!file.name().startsWith(prefix) || !target.startsWith(to)) {
-                    throw CommandFailure.refused("the backup is corrupt: '" + file.name() + "' in "
-                            + backup.manifestLocation() + " is not a valid file name");
-                }
-                Files.createDirectories(target.resolveSibling("."));
-                DurableFiles.write(target, out -> backup.copy(file, out));
-                progress.update(done.addAndGet(file.bytes()), group.bytes(), "");
-            }
-        }
     }
 
     /** Verifies that the restored records equal those that were backed up. */

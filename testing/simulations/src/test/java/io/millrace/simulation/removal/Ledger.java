@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -189,6 +190,21 @@ final class Ledger {
 
     /** Accounts for every record in a cluster that must be as this one was at a moment, apart from later writes. */
     void check(SimulatedCluster checked, Moment moment, String subject) {
+        check(checked, moment, moment, partition -> Long.MAX_VALUE, subject);
+    }
+
+    /**
+     * Accounts for every record in a cluster that was recovered from parts of different ages.
+     *
+     * @param oldest what was removed before this moment must be gone
+     * @param promisedBelow returns the offset from which the records of a partition may be missing
+     */
+    void check(
+            SimulatedCluster checked,
+            Moment oldest,
+            Moment moment,
+            ToLongFunction<Partition> promisedBelow,
+            String subject) {
         for (Partition partition : partitions) {
             ShardInfo shard = checked.shard(partition.topic(), partition.number());
             ShardView view =
@@ -208,12 +224,18 @@ final class Ledger {
                         && offset < view.offsets().end();
                 String fault = "";
                 if (text == null) {
-                    fault = due && !obsolete && !waits && record.mayGo > moment.event() ? "is lost" : "";
+                    fault = due
+                                    && offset < promisedBelow.applyAsLong(partition)
+                                    && !obsolete
+                                    && !waits
+                                    && record.mayGo > moment.event()
+                            ? "is lost"
+                            : "";
                 } else if (!text.equals(record.text)) {
                     fault = "has become " + text;
                 } else if (!committed) {
                     fault = "was not committed";
-                } else if (record.mustGo < moment.event()) {
+                } else if (record.mustGo < oldest.event()) {
                     fault = "was removed and is back";
                 }
                 if (!fault.isEmpty()) {

@@ -51,9 +51,9 @@ final class RemovalWorld implements AutoCloseable {
     private final Path directory;
     private final SimulatedEnvironment env;
     private final RandomSource random;
-    private final SimulatedCluster cluster;
-    private final Ledger ledger;
-    private final SimulatedBackups backups;
+    final SimulatedCluster cluster;
+    final Ledger ledger;
+    final SimulatedBackups backups;
     private final MoveRunner moves;
     private final List<SimulatedBackups.Taken> taken = new ArrayList<>();
     private final List<String> erasedFromTier = new ArrayList<>();
@@ -124,7 +124,7 @@ final class RemovalWorld implements AutoCloseable {
                 .noneMatch(name -> name.matches("millrace_audit_(divergent|damaged|undecided)_.*(total|ranges)"));
     }
 
-    private void tick() {
+    void tick() {
         Ledger.Partition partition = any(ledger.partitions);
         ledger.write(
                 partition,

@@ -7,6 +7,7 @@ import io.millrace.backup.BackupSource;
 import io.millrace.backup.Narrator;
 import io.millrace.backup.RestoreJob;
 import io.millrace.backup.place.PlaceOptions;
+import io.millrace.backup.salvage.Salvage;
 import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
@@ -44,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** Runs the real backup and restore against a {@link SimulatedCluster}, which goes on working between their calls. */
 final class SimulatedBackups implements BackupSource, Narrator, Environment {
@@ -82,6 +84,28 @@ final class SimulatedBackups implements BackupSource, Narrator, Environment {
         return new Taken(backup, cut);
     }
 
+    /** Makes a backup from remains, restores it beside the cluster, and has it checked. */
+    void recover(Salvage.Remains remains, boolean acceptsLoss, Consumer<SimulatedCluster> check) throws IOException {
+        Path place = directory.resolve("salvaged");
+        try (Salvage salvage = new Salvage(config(cluster.tier), place, this)) {
+            Backup backup = new BackupJob(
+                            "test",
+                            salvage.run(remains, acceptsLoss),
+                            new PlaceOptions().open(place.toString()),
+                            Optional.empty(),
+                            this)
+                    .run();
+            restore(new Taken(backup, ledger.now()), cluster.tier, false);
+            try (SimulatedCluster restored = new SimulatedCluster(
+                    cluster.env, RemovalRules.STANDARD, directory.resolve("rehearsal"), cluster.tier)) {
+                check.accept(restored);
+            }
+        } finally {
+            FileTree.delete(place);
+            FileTree.delete(directory.resolve("rehearsal"));
+        }
+    }
+
     /** Restores a backup beside the cluster, and accounts for every record. */
     void rehearse(Taken taken, Path tier) throws IOException {
         Path target = directory.resolve("rehearsal");
@@ -93,7 +117,11 @@ final class SimulatedBackups implements BackupSource, Narrator, Environment {
     }
 
     void restore(Taken taken, Path tier, boolean acceptsLoss) throws IOException {
-        ServerConfig config = ConfigLoader.of(Map.of(
+        new RestoreJob(config(tier), taken.backup(), new TreeMap<>(), this).run(acceptsLoss);
+    }
+
+    private ServerConfig config(Path tier) {
+        return ConfigLoader.of(Map.of(
                 "node.id",
                 "n1",
                 "data.dir",
@@ -104,7 +132,6 @@ final class SimulatedBackups implements BackupSource, Narrator, Environment {
                 "1",
                 "cluster.controllers",
                 "n1@127.0.0.1:7400:7401"));
-        new RestoreJob(config, taken.backup(), new TreeMap<>(), this).run(acceptsLoss);
     }
 
     /** The lease renews itself on a thread of its own, which must not enter the simulation. */

@@ -13,7 +13,7 @@ import java.nio.file.StandardOpenOption;
  * A directory for the files of one backup, for their owner only. It is locked while it is in use, so that what a killed command left can be
  * told apart, and deleted by the next one.
  */
-final class ScratchDirectory implements AutoCloseable {
+public final class ScratchDirectory implements AutoCloseable {
 
     private static final String PREFIX = "millrace-backup-";
     private static final String LOCK = "in-use";
@@ -27,7 +27,7 @@ final class ScratchDirectory implements AutoCloseable {
     }
 
     /** Makes one in another directory, which is made when missing. */
-    static ScratchDirectory in(Path parent) throws IOException {
+    public static ScratchDirectory in(Path parent) throws IOException {
         Files.createDirectories(parent);
         try (DirectoryStream<Path> others = Files.newDirectoryStream(parent, PREFIX + "*")) {
             for (Path other : others) {
@@ -55,7 +55,7 @@ final class ScratchDirectory implements AutoCloseable {
         }
     }
 
-    Path path() {
+    public Path path() {
         return path;
     }
 

@@ -1,0 +1,54 @@
+package io.millrace.cli.backup;
+
+import io.millrace.backup.Backup;
+import io.millrace.backup.BackupSource;
+import io.millrace.backup.place.BackupPlace;
+import io.millrace.backup.place.PlaceOptions;
+import io.millrace.backup.salvage.Salvage;
+import io.millrace.cli.terminal.CommandFailure;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The options with which {@code millrace cluster backup} reads the remains of a lost cluster. */
+final class SalvageOptions {
+    @Option(
+            names = "--from-data-dir",
+            paramLabel = "DIR",
+            arity = "1..*",
+            description =
+                    "Read the data directories of stopped servers instead of a running cluster. They are not changed.")
+    private List<Path> directories = new ArrayList<>();
+
+    @Option(
+            names = "--base",
+            paramLabel = "PLACE",
+            description = "An earlier backup of the lost cluster, which supplies what the other sources lack.")
+    private String base = "";
+
+    @Option(
+            names = "--accept-missing-records",
+            description = "Make the backup of a lost cluster although records are known to be missing.")
+    private boolean acceptMissingRecords;
+
+    /** Returns whether the cluster is lost, and rejects options that would have no effect. */
+    boolean isWanted() {
+        boolean wanted = !directories.isEmpty();
+        if (!wanted && (!base.isEmpty() || acceptMissingRecords)) {
+            throw CommandFailure.usage("--base and --accept-missing-records need --from-data-dir");
+        }
+        return wanted;
+    }
+
+    BackupSource source(Salvage salvage, PlaceOptions places) throws IOException {
+        try (BackupPlace earlier = base.isEmpty() ? null : places.open(base)) {
+            return salvage.run(
+                    new Salvage.Remains(
+                            directories, earlier == null ? Optional.empty() : Optional.of(Backup.open(earlier))),
+                    acceptMissingRecords);
+        }
+    }
+}

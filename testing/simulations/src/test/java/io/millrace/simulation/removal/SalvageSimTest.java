@@ -1,0 +1,110 @@
+package io.millrace.simulation.removal;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.backup.salvage.Salvage;
+import io.millrace.common.file.FileTree;
+import io.millrace.common.id.GroupId;
+import io.millrace.common.id.NodeId;
+import io.millrace.common.removal.RemovalRules;
+import io.millrace.raft.checkpoint.CheckpointCopy.Earlier;
+import io.millrace.server.data.DataDirectory;
+import io.millrace.testkit.Seeds;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Recovers a {@link RemovalWorld} from remains of different ages, while partitions move and records are aborted, erased and deleted. */
+class SalvageSimTest {
+    private static final int ROUNDS = 8;
+
+    @TempDir
+    Path directory;
+
+    private Sabotage sabotage = remains -> {};
+
+    private interface Sabotage {
+        void on(Path remains) throws IOException;
+    }
+
+    private interface Round {
+        void run(RemovalWorld world, Random random) throws IOException;
+    }
+
+    @Test
+    void survivorsKeepEveryRecordWhetherTheMetadataIsOlderOrNewer() throws IOException {
+        run(this::fromSurvivors);
+    }
+
+    @Test
+    @Tag("planted-bugs")
+    void aGroupThatIsIgnoredIsFound() {
+        sabotage = remains -> FileTree.delete(remains.resolve("groups/group-2"));
+        assertThatThrownBy(() -> run(this::fromSurvivors)).hasMessageContaining("is lost");
+    }
+
+    private void run(Round round) throws IOException {
+        for (int seed = Seeds.shifted(1); seed <= Seeds.shifted(Seeds.count("salvage.seeds", 1, 1)); seed++) {
+            Random random = new Random(seed);
+            try (RemovalWorld world = new RemovalWorld(seed, RemovalRules.STANDARD, directory.resolve("world"))) {
+                world.backups.meanwhile = () -> {};
+                for (int i = 0; i < ROUNDS; i++) {
+                    work(world, random);
+                    round.run(world, random);
+                }
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("Seed " + seed + ": " + e.getMessage(), e);
+            }
+            FileTree.delete(directory.resolve("world"));
+        }
+    }
+
+    private static void work(RemovalWorld world, Random random) {
+        IntStream.range(0, 5 + random.nextInt(60)).forEach(second -> world.tick());
+    }
+
+    /** One part of the remains is copied again later, or all but one are. If the groups differ in age, any record may be missing. */
+    private void fromSurvivors(RemovalWorld world, Random random) throws IOException {
+        Path remains = directory.resolve("survivor");
+        NodeId node = SimulatedCluster.NODES.get(0);
+        try (DataDirectory data = DataDirectory.open(remains, node)) {
+            data.joined("first", node);
+        }
+        copy(world, remains, List.of(0, 1, 2));
+        Ledger.Moment early = world.ledger.now();
+        work(world, random);
+        List<Integer> later = List.of(List.of(0), List.of(1, 2), List.of(0, 1, 2), List.of(1), List.of(0, 2))
+                .get(random.nextInt(5));
+        copy(world, remains, later);
+        Ledger.Moment newest = later.equals(List.of(0)) ? early : world.ledger.now();
+        boolean even = later.contains(1) == later.contains(2);
+        sabotage.on(remains);
+        // The simulated servers have no log files, which counts as a loss.
+        world.backups.recover(
+                new Salvage.Remains(List.of(remains), Optional.empty()),
+                true,
+                restored -> world.ledger.check(
+                        restored,
+                        even ? newest : early,
+                        newest,
+                        partition -> even ? Long.MAX_VALUE : 0,
+                        "a recovery with later " + later));
+    }
+
+    private static void copy(RemovalWorld world, Path remains, List<Integer> groups) throws IOException {
+        for (int group : groups) {
+            Path target = remains.resolve(group == 0 ? "metadata" : "groups/group-" + group + "/db");
+            FileTree.delete(target);
+            var unused = group == 0
+                    ? world.backups.copyMetadata(target)
+                    : world.backups.copyGroup(
+                            world.cluster.image(), new GroupId(group), target, Earlier.NONE, bytes -> {});
+        }
+    }
+}

@@ -1,0 +1,186 @@
+package io.millrace.backup.salvage;
+
+import io.millrace.backup.Backup;
+import io.millrace.backup.BackupSource;
+import io.millrace.backup.Narrator;
+import io.millrace.backup.RestoreJob;
+import io.millrace.backup.place.ScratchDirectory;
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.terminal.Human;
+import io.millrace.common.id.GroupId;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.ShardInfo;
+import io.millrace.common.metadata.StreamInfo;
+import io.millrace.common.metadata.StreamStatus;
+import io.millrace.controller.codec.MetadataSnapshot;
+import io.millrace.controller.coordination.transactionstate.Transactions;
+import io.millrace.node.replica.NodeStorage;
+import io.millrace.node.replica.SalvagedGroup;
+import io.millrace.node.store.StoreConfig;
+import io.millrace.server.config.ServerConfig;
+import io.millrace.server.data.DataDirectoryException;
+import io.millrace.server.data.StoppedDirectory;
+import io.prometheus.client.CollectorRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Turns what is left of a lost cluster into the source of an ordinary backup (ADR 0122). It only reads the remains, and works on copies
+ * in a scratch directory. One use, on one thread.
+ */
+public final class Salvage implements AutoCloseable {
+    private final ServerConfig config;
+    private final Narrator narrator;
+    private final ScratchDirectory scratch;
+    private final NodeStorage storage;
+    private final List<StoppedDirectory> servers = new ArrayList<>();
+    private final Map<GroupId, SalvagedGroup> groups = new TreeMap<>();
+    private final Findings findings = new Findings();
+
+    /**
+     * What is left of a cluster.
+     *
+     * @param directories the data directories of stopped servers
+     * @param base an earlier backup
+     */
+    public record Remains(List<Path> directories, Optional<Backup> base) {}
+
+    /** @param scratch the directory below which the copies are kept until this is closed */
+    public Salvage(ServerConfig config, Path scratch, Narrator narrator) throws IOException {
+        this.config = config;
+        this.narrator = narrator;
+        this.scratch = ScratchDirectory.in(scratch.toAbsolutePath().normalize());
+        storage = new NodeStorage(StoreConfig.DEFAULT, narrator.environment(), new CollectorRegistry());
+    }
+
+    /**
+     * Puts the remains together, and reports what they lack.
+     *
+     * @throws CommandFailure if records are known to be missing, unless the operator accepts that
+     */
+    public BackupSource run(Remains remains, boolean acceptsLoss) throws IOException {
+        Replicas replicas = collect(remains);
+        MetadataSnapshot found = replicas.metadata()
+                .orElseThrow(
+                        () -> CommandFailure.refused(
+                                "no directory has readable metadata; add the data directory of a controller, or an earlier backup with --base"));
+        Set<GroupId> ids = new TreeSet<>(replicas.groups());
+        ids.addAll(found.image().groups().keySet());
+        for (GroupId id : ids) {
+            groups.put(id, replicas.open(id));
+        }
+        Transactions transactions =
+                TransactionOutcomes.settle(found.coordination().transactions(), groups.values(), findings);
+        Reconciliation reconciliation = new Reconciliation(groups, findings);
+        MetadataImage image = reconciliation.complete(found.image());
+        replicas.assess(image, config.cluster().controllers().size(), findings);
+        long millis = remains.base()
+                .map(base -> Instant.parse(base.manifest().created()).toEpochMilli())
+                .orElse(narrator.environment().time().wallMillis());
+        if (image.cluster().time().isKnown()) {
+            millis = Math.min(millis, image.cluster().time().millis());
+        }
+        for (StreamInfo stream : streams(image)) {
+            narrator.say("stream " + stream.name() + ": verifying "
+                    + Human.count(stream.shards().size(), "shard"));
+            for (ShardInfo shard : stream.allShards()) {
+                reconciliation.gather(stream, shard);
+                if (!replicas.groups().contains(shard.group())) {
+                    // The gap of the restore must pass every offset that the shard has ever had.
+                    millis = Math.min(millis, shard.createdMillis());
+                    if (shard.isOpen() && image.cluster().restore().startedMillis() > 0) {
+                        reconciliation
+                                .owner(shard)
+                                .extend(shard, image.cluster().restore().skippedOffsets());
+                    }
+                }
+            }
+            reconciliation.seal(stream);
+        }
+        report(acceptsLoss);
+        return new SalvagedSource(
+                new MetadataSnapshot(
+                        image, found.coordination().with(transactions), found.registry(), found.position()),
+                groups,
+                Instant.ofEpochMilli(millis));
+    }
+
+    /** Returns the streams that a restore brings back. */
+    static List<StreamInfo> streams(MetadataImage image) {
+        return image.streams().values().stream()
+                .filter(stream -> stream.status() != StreamStatus.DELETING)
+                .toList();
+    }
+
+    private Replicas collect(Remains remains) throws IOException {
+        Map<String, String> clusters = new TreeMap<>();
+        remains.base()
+                .ifPresent(base -> clusters.put(base.location(), base.manifest().clusterId()));
+        for (Path directory : new LinkedHashSet<>(remains.directories())) {
+            try {
+                servers.add(StoppedDirectory.open(directory));
+            } catch (DataDirectoryException e) {
+                throw CommandFailure.refused(String.valueOf(e.getMessage()), e);
+            }
+        }
+        servers.forEach(server -> clusters.put(server.path().toString(), server.clusterId()));
+        if (Set.copyOf(clusters.values()).size() > 1) {
+            throw CommandFailure.refused(
+                    "these belong to different clusters: " + clusters + "; name only those of one cluster");
+        }
+        for (StoppedDirectory server : servers) {
+            if (servers.size() > 1 && hasDiverged(server)) {
+                throw CommandFailure.refused(
+                        server.path()
+                                + " has diverged from the other servers, so each side may have records that the other lacks; back up this directory alone, and the others to another place");
+            }
+        }
+        Replicas replicas = new Replicas(scratch.path(), storage, narrator);
+        for (StoppedDirectory server : servers) {
+            replicas.add(server, config.cluster().name());
+        }
+        if (remains.base().isPresent()) {
+            replicas.add(remains.base().get());
+        }
+        return replicas;
+    }
+
+    private static boolean hasDiverged(StoppedDirectory server) throws IOException {
+        Path raft = server.path().resolve(RestoreJob.RAFT);
+        try (Stream<Path> files = Files.isDirectory(raft) ? Files.list(raft) : Stream.empty()) {
+            return files.anyMatch(file -> String.valueOf(file.getFileName()).startsWith("diverged-"));
+        }
+    }
+
+    private void report(boolean acceptsLoss) {
+        findings.doubts().forEach(narrator::result);
+        findings.losses().forEach(narrator::result);
+        if (!findings.losses().isEmpty() && !acceptsLoss) {
+            throw CommandFailure.refused(
+                    "no backup was made, because records would be missing. "
+                            + findings.losses().get(0)
+                            + " They may still be on other servers (--from-data-dir) or in an earlier backup (--base). To go on without them, add --accept-missing-records.");
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        groups.values().forEach(SalvagedGroup::close);
+        storage.close();
+        for (StoppedDirectory server : servers) {
+            server.close();
+        }
+        scratch.close();
+    }
+}
