@@ -10,6 +10,7 @@ import io.millrace.cli.backup.TierCheckCommand;
 import io.millrace.cli.backup.VerifyBackupCommand;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.demo.DemoCommand;
+import io.millrace.cli.live.BundleCommand;
 import io.millrace.cli.live.LogLevelCommand;
 import io.millrace.cli.live.ReloadCommand;
 import io.millrace.cli.server.ConfigCommand;
@@ -72,6 +73,7 @@ public final class MillraceCommand {
                 .addSubcommand(new RestoreCommand(context))
                 .addSubcommand(new VerifyBackupCommand(context))
                 .addSubcommand(new LogLevelCommand(context))
+                .addSubcommand(new BundleCommand(context))
                 .addSubcommand(new ReloadCommand(context));
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.server.health.DiagnosticsApi;
 import io.grpc.ServerServiceDefinition;
 import io.millrace.access.service.PublicService.Handler;
 import io.millrace.access.service.PublicServices;
@@ -152,6 +153,7 @@ public final class Server implements AutoCloseable {
         List<ServerServiceDefinition> internal = new ArrayList<>(roles.internalServices());
         internal.add(raft.checkpointService().bindService());
         internal.add(new SettingsApi(live, certificates::reload, executor).bindService());
+        internal.add(new DiagnosticsApi(Version.current(), live, this::readiness, context.metrics(), roles.image(cluster)).bindService());
         roles.node().ifPresent(role -> closing.push(role::close));
         List<ServerServiceDefinition> open = roles.openServices(controllers, channels);
         if (config.has(Role.GATEWAY)) {

@@ -33,7 +33,7 @@ public record SettingChanges(List<String> live, List<String> needRestart) {
     }
 
     /** The value at a dotted key. */
-    private static Object value(Record config, String key) {
+    static Object value(Record config, String key) {
         int dot = key.indexOf('.');
         String name = dot < 0 ? key : key.substring(0, dot);
         for (RecordComponent component : config.getClass().getRecordComponents()) {

@@ -6,6 +6,7 @@ import io.millrace.common.env.DaemonThreads;
 import io.millrace.server.config.ListenConfig;
 import io.millrace.web.PageServer;
 import io.millrace.web.PageServer.Page;
+import io.prometheus.client.Collector.MetricFamilySamples;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.exporter.common.TextFormat;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -112,14 +114,18 @@ public final class AdminHttp implements AutoCloseable {
     }
 
     private Page metrics() {
+        return new Page(
+                OK, TextFormat.CONTENT_TYPE_004, format(limits.apply(Collections.list(metrics.metricFamilySamples()))));
+    }
+
+    static String format(List<MetricFamilySamples> families) {
         StringWriter text = new StringWriter();
         try {
-            TextFormat.write004(
-                    text, Collections.enumeration(limits.apply(Collections.list(metrics.metricFamilySamples()))));
+            TextFormat.write004(text, Collections.enumeration(families));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new Page(OK, TextFormat.CONTENT_TYPE_004, text.toString());
+        return text.toString();
     }
 
     private static Page health(Readiness state, String word) {

@@ -74,6 +74,16 @@ public final class LiveSettings {
         inForce = InForce.of(started);
     }
 
+    /** Returns the settings as they were last loaded, including those that need a restart. */
+    public ServerConfig loaded() {
+        return inForce.config();
+    }
+
+    /** Returns the keys of the loaded settings that do not apply yet. */
+    public List<String> needRestart() {
+        return SettingChanges.between(started, loaded()).needRestart();
+    }
+
     /** Limits in force. */
     public Limits limits() {
         return inForce.limits();

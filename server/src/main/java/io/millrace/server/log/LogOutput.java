@@ -44,6 +44,10 @@ public final class LogOutput extends ContextAwareBase implements Configurator {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             context.reset();
             install(context, config, "System.out");
+            RecentLog recent = new RecentLog();
+            recent.setContext(context);
+            recent.start();
+            context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).addAppender(recent);
         }
     }
 
