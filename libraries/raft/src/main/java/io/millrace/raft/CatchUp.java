@@ -24,10 +24,18 @@ final class CatchUp {
 
     /** Describes the lag if it has lasted longer than the limit. */
     Optional<String> problem(long reached, long committed, long nowNanos) {
+        return lag(reached, nowNanos)
+                .map(lag -> "is " + (Math.max(committed, target) - reached) + " log entries and " + lag.toSeconds()
+                        + " s behind its leader");
+    }
+
+    /** Returns the lag if it has lasted longer than the limit. */
+    Optional<Duration> lag(long reached, long nowNanos) {
         Duration lag = Duration.ofNanos(nowNanos - sinceNanos);
-        return reached < target && lag.compareTo(MAX_LAG) > 0
-                ? Optional.of("is " + (Math.max(committed, target) - reached) + " log entries and " + lag.toSeconds()
-                        + " s behind its leader")
-                : Optional.empty();
+        return reached < target && lag.compareTo(MAX_LAG) > 0 ? Optional.of(lag) : Optional.empty();
+    }
+
+    void reset() {
+        target = -1;
     }
 }

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -240,6 +241,15 @@ final class DivisionHandle implements LogReader {
                     ErrorCode.UNAVAILABLE,
                     "entry " + index + " of " + id + " cannot be read now: " + closing.getMessage(),
                     closing);
+        }
+    }
+
+    /** Returns an entry, or empty if the log does not have it or cannot read it now. */
+    Optional<LogEntryProto> entry(long index) {
+        try {
+            return Optional.ofNullable(log().get(index));
+        } catch (IOException | IllegalStateException | MillraceException unreadable) {
+            return Optional.empty();
         }
     }
 

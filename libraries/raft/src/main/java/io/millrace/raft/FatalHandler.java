@@ -16,4 +16,12 @@ public interface FatalHandler {
      * @param cause what was thrown, if anything
      */
     void fatal(String message, @Nullable Throwable cause);
+
+    /**
+     * Ends a process whose threads may be stuck in the kernel. Such a process keeps its sockets open even after it has
+     * halted, so they should be closed first. This may block for seconds.
+     */
+    default void hung(String message) {
+        fatal(message, null);
+    }
 }

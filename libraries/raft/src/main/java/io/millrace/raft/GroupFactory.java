@@ -60,7 +60,17 @@ final class GroupFactory {
         RatisErrors errors = new RatisErrors(group, node -> endpoint(node, membership.current()));
         RatisCommandLog<R> log = new RatisCommandLog<>(
                 group, handle, leadership, check, lag, errors, config.tuning().sizes());
-        return new HostedGroup<>(group, membership, machine, log, leadership, check, progress, handle, lag);
+        return new HostedGroup<>(
+                group,
+                membership,
+                machine,
+                log,
+                leadership,
+                check,
+                progress,
+                handle,
+                lag,
+                new CommitMark(progress.directory()));
     }
 
     /** The cluster's image knows best; a member that it does not list yet is taken from the group's creation. */

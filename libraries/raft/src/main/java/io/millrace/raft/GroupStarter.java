@@ -8,7 +8,6 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.ReplicatedStateMachine.OnDamage;
-import io.millrace.proto.internal.v1.DescribeReplicaResponse;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -17,13 +16,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Starts groups so that a corrupt one does not keep the others from starting. A log that fails the {@link LogCheck}, or
@@ -31,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * fills.
  *
  * <p>Such a replica has forgotten what it once acknowledged ({@link ForgottenLogs}), so it rejoins only when all other
- * members run and have those entries ({@link Rejoin}). The stored state is kept: it holds only committed entries, and
+ * members run and have those entries ({@link Admission}). The stored state is kept: it holds only committed entries, and
  * saves the transfer if the leader's log still reaches back to it.
  *
  * <p>A group with one replica has nobody to copy from. Its files stay where they are, and the start fails.
@@ -47,7 +44,8 @@ final class GroupStarter {
     private final Environment env;
     private final PeerProbe probe;
     private final BiFunction<NodeId, List<RaftMember>, Optional<String>> endpoints;
-    private final Map<HostedGroup<?>, Rejoin> waiting = new ConcurrentHashMap<>();
+    private final Map<HostedGroup<?>, Admission> waiting = new ConcurrentHashMap<>();
+    private final MemberFiles memberFiles;
     private final RestoredGroups restored;
     private final ForgottenLogs forgotten;
     private final FoundFiles found = new FoundFiles(DurableFiles::sync, DurableFiles::rewrite);
@@ -55,10 +53,12 @@ final class GroupStarter {
     GroupStarter(
             RatisServer server,
             RaftHostConfig config,
+            MemberFiles memberFiles,
             Environment env,
             PeerProbe probe,
             BiFunction<NodeId, List<RaftMember>, Optional<String>> endpoints) {
         this.server = server;
+        this.memberFiles = memberFiles;
         this.storageDir = config.storageDir();
         this.quarantine = storageDir.resolve("quarantine");
         this.restored = new RestoredGroups(storageDir);
@@ -74,15 +74,21 @@ final class GroupStarter {
         found.makeNamesDurable(storageDir);
     }
 
-    /** Starts a replica, new or stored. */
-    void start(HostedGroup<?> group) throws IOException {
+    /**
+     * Starts a replica, new or stored. Its member file is written only once it has a log or is marked as forgotten, so a
+     * member file without a log means that the log was lost.
+     *
+     * @param founding present if the members come from the settings; otherwise the caller knows whether the group is new
+     */
+    void start(HostedGroup<?> group, Optional<Founding> founding) throws IOException {
+        ForkGuard.requireNoFork(storageDir, group.group());
+        boolean hasRun = memberFiles.contains(group.group());
         LogFiles files = LogFiles.list(group.progress().directory());
         LogCheck check = LogCheck.of(group.progress().directory(), files);
         LogPosition state = open(group, files, check);
         // All members of a restored group begin with the state of the backup: nobody has forgotten anything.
-        boolean remembers =
-                Files.isDirectory(group.progress().directory()) || restored.contains(group.group(), state.index());
-        if (!remembers && state.index() >= 0) {
+        boolean remembers = hasLog(group, files, check) || restored.contains(group.group(), state.index());
+        if (!remembers && (state.index() >= 0 || (hasRun && !forgotten.contains(group.group())))) {
             String gone = "the log at " + group.progress().directory() + " is gone";
             requireOthers(group, gone);
             LOG.error("{}: {}", group.group(), gone);
@@ -90,6 +96,10 @@ final class GroupStarter {
         } else if (!remembers && forgotten.contains(group.group())) {
             requireOthers(group, "its log and its records are gone");
             waitForOthers(group, state);
+        } else if (!remembers && founding.isPresent() && (hasOthers(group) || founding.get() == Founding.NEVER)) {
+            requireOthers(group, "the data directory belongs to a cluster, but the metadata is gone");
+            waiting.put(group, new Admission(self, state, founding.get()));
+            return;
         } else {
             Optional<String> problem =
                     check.corruption().isPresent() ? check.corruption() : mismatch(group, state, files, check);
@@ -100,6 +110,25 @@ final class GroupStarter {
                 noteLogStart(group, state, files);
             }
         }
+        if (!hasRun) {
+            recordMembers(group);
+        }
+    }
+
+    /** Ratis would format an emptied directory, and vote as if it had never acknowledged anything. */
+    private static boolean hasLog(HostedGroup<?> group, LogFiles files, LogCheck check) {
+        return !files.segments().isEmpty()
+                || check.corruption().isPresent()
+                || Files.exists(group.progress().directory().resolve("current").resolve("raft-meta"));
+    }
+
+    private void recordMembers(HostedGroup<?> group) throws IOException {
+        Path log = group.progress().directory();
+        if (Files.isDirectory(log)) {
+            found.makeNamesDurable(log);
+            DurableFiles.sync(log.resolve(".."));
+        }
+        memberFiles.write(group.group(), group.members());
     }
 
     /** An entry is applied only after it is in the log, so the log must reach from the state's position onwards. */
@@ -129,8 +158,9 @@ final class GroupStarter {
                 requireOthers(group, String.valueOf(e.getMessage()));
                 throw new IOException(
                         group.group() + ": " + e.getMessage()
-                                + ". If the other members are healthy, move that file away (the metadata"
-                                + " snapshot is in the directory metadata) and start this server again; it then copies theirs",
+                                + ". This may be the last copy, so do not delete it. If 'millrace cluster status' shows that the other"
+                                + " members run, move that file elsewhere (the metadata snapshot is in the directory metadata) and"
+                                + " start this server again; it then copies theirs",
                         e);
             }
             throw e;
@@ -149,8 +179,8 @@ final class GroupStarter {
         if (!hasOthers(group)) {
             throw new IOException(
                     group.group() + ": " + damage + ". There is no other replica to copy it from. Nothing was moved"
-                            + " or deleted: keep the files of this server, and restore the last backup into an empty directory"
-                            + " (`millrace cluster restore`)");
+                            + " or deleted. A restore loses what was written after its backup, so keep the files of this server, and"
+                            + " restore the last backup into another directory (`millrace cluster restore`)");
         }
     }
 
@@ -225,7 +255,8 @@ final class GroupStarter {
         Files.move(group.progress().directory(), target);
         LOG.error(
                 "{}: the log at {} was moved to {}, because {}. The replica rejoins with an empty log when the other"
-                        + " members are healthy; the moved log may be deleted then",
+                        + " members are healthy. It may hold the last copy of records, so keep the moved log until"
+                        + " 'millrace cluster status' reports no problem",
                 group.group(),
                 group.progress().directory(),
                 target,
@@ -236,7 +267,7 @@ final class GroupStarter {
     private void waitForOthers(HostedGroup<?> group, LogPosition state) throws IOException {
         forgotten.add(group.group());
         group.machine().recordsMayBeLost();
-        waiting.put(group, new Rejoin(state));
+        waiting.put(group, new Admission(self, state, Founding.NEVER));
     }
 
     /** The group has run elsewhere, and its replica here begins anew. Before {@link #start}. */
@@ -249,54 +280,54 @@ final class GroupStarter {
         return waiting.containsKey(group);
     }
 
+    /** Is present while a replica waits. */
+    Optional<Admission> admission(HostedGroup<?> group) {
+        return Optional.ofNullable(waiting.get(group));
+    }
+
     void forget(HostedGroup<?> group) throws IOException {
         waiting.remove(group);
         forgotten.remove(group.group());
     }
 
-    /** Tries to bring waiting groups back; every few seconds, on the maintenance thread. */
+    /** Tries to start the waiting replicas, on the maintenance thread. */
     synchronized void run() {
-        waiting.forEach((group, rejoin) -> {
-            if (othersAreWell(group, rejoin)) {
-                joinAgain(group);
-            }
-        });
+        waiting.forEach(this::tryToAdmit);
     }
 
-    private void joinAgain(HostedGroup<?> group) {
+    private void tryToAdmit(HostedGroup<?> group, Admission admission) {
+        List<RaftMember> others = group.members().stream()
+                .filter(member -> !member.id().equals(self))
+                .toList();
+        List<NodeId> ids = others.stream().map(RaftMember::id).toList();
+        Admission.Decision decision = admission.next(
+                ids,
+                probe.describeAll(ids, id -> endpoints.apply(id, others), group.group())
+                        .join());
+        // Waiting is a normal part of a controller's first start.
+        Level level = forgotten.contains(group.group()) ? Level.WARN : Level.INFO;
+        if (decision.step() == Admission.Step.WAIT) {
+            if (group.lag().waits(decision.reason())) {
+                LOG.atLevel(level).log("{}: the replica waits, because {}", group.group(), decision.reason());
+            }
+            return;
+        }
         try {
+            if (decision.step() == Admission.Step.JOIN) {
+                group.membership().replace(others);
+                memberFiles.write(group.group(), others);
+            }
             group.machine().logIsLost();
             server.add(group);
             forget(group);
-            LOG.warn("{}: rejoined as an empty replica", group.group());
+            recordMembers(group);
+            LOG.atLevel(level)
+                    .log(
+                            "{}: {} as an empty replica",
+                            group.group(),
+                            decision.step() == Admission.Step.REJOIN ? "rejoined" : "started");
         } catch (IOException e) {
             LOG.error("{}: cannot join again", group.group(), e);
-        }
-    }
-
-    private boolean othersAreWell(HostedGroup<?> group, Rejoin rejoin) {
-        List<CompletableFuture<@Nullable DescribeReplicaResponse>> others = group.members().stream()
-                .filter(member -> !member.id().equals(self))
-                .map(member -> endpoints.apply(member.id(), group.members()))
-                .map(endpoint -> probe.describe(endpoint, group.group()).exceptionally(unreachable -> null))
-                .toList();
-        List<DescribeReplicaResponse> answers =
-                others.stream().map(GroupStarter::get).flatMap(Optional::stream).toList();
-        boolean all = !others.isEmpty()
-                && answers.size() == others.size()
-                && answers.stream().allMatch(DescribeReplicaResponse::getRunning);
-        boolean safe = all && rejoin.isSafe(answers);
-        if (!safe) {
-            LOG.warn("{}: waiting for the other members before rejoining", group.group());
-        }
-        return safe;
-    }
-
-    private static Optional<DescribeReplicaResponse> get(CompletableFuture<@Nullable DescribeReplicaResponse> answer) {
-        try {
-            return Optional.ofNullable(answer.join());
-        } catch (CompletionException unreachable) {
-            return Optional.empty();
         }
     }
 }

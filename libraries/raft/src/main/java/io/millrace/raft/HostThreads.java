@@ -12,29 +12,35 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The host's own threads: {@code raft-events-…} for short things (leadership events, the watchdog), {@code raft-flush-…} for
  * what waits for disks and other servers, and {@code raft-connect-…} for what waits for a connection and must not wait for disks.
+ * {@code raft-probe-…} only measures the disk.
  */
 final class HostThreads {
 
     private static final Logger LOG = LoggerFactory.getLogger(HostThreads.class);
     private static final Duration ROUND = Duration.ofSeconds(1);
+    private static final Duration EAGER_ROUND = Duration.ofMillis(100);
 
     private final Timers timers;
     private final ExecutorService events;
     private final ExecutorService flush;
     private final ExecutorService connect;
+    private final ExecutorService probe;
     private final List<Timer> rounds = new ArrayList<>();
+    private volatile boolean stopped;
 
     HostThreads(NodeId self, Timers timers) {
         this.timers = timers;
         events = Executors.newSingleThreadExecutor(DaemonThreads.named("raft-events-" + self));
         flush = Executors.newSingleThreadExecutor(DaemonThreads.named("raft-flush-" + self));
         connect = Executors.newSingleThreadExecutor(DaemonThreads.named("raft-connect-" + self));
+        probe = Executors.newSingleThreadExecutor(DaemonThreads.named("raft-probe-" + self));
     }
 
     /** For short tasks, in order. */
@@ -50,6 +56,20 @@ final class HostThreads {
     /** For tasks that wait for disks. */
     Executor flushing() {
         return task -> execute(flush, task);
+    }
+
+    /** For the task that measures the disk. */
+    Executor probing() {
+        return task -> execute(probe, task);
+    }
+
+    /** Runs a task that may wait at short intervals, until it returns true or the attempts are used up. */
+    void eagerly(BooleanSupplier task, int attempts) {
+        execute(flush, () -> {
+            if (!stopped && !task.getAsBoolean() && attempts > 1) {
+                timers.after(EAGER_ROUND, () -> eagerly(task, attempts - 1));
+            }
+        });
     }
 
     /** Runs a short task once a second. */
@@ -77,8 +97,8 @@ final class HostThreads {
     private static void execute(ExecutorService executor, Runnable task) {
         try {
             executor.execute(() -> logged(task));
-        } catch (RejectedExecutionException stopped) {
-            LOG.debug("stopped", stopped);
+        } catch (RejectedExecutionException closed) {
+            LOG.debug("stopped", closed);
         }
     }
 
@@ -91,6 +111,7 @@ final class HostThreads {
     }
 
     void stopRounds() {
+        stopped = true;
         rounds.forEach(Timer::cancel);
     }
 
@@ -99,5 +120,6 @@ final class HostThreads {
         events.shutdown();
         flush.shutdownNow();
         connect.shutdownNow();
+        probe.shutdownNow();
     }
 }

@@ -17,7 +17,8 @@ record HostedGroup<R>(
         LeadershipCheck check,
         GroupProgress progress,
         DivisionHandle handle,
-        LagMonitor lag) {
+        LagMonitor lag,
+        CommitMark committed) {
 
     List<RaftMember> members() {
         return membership.current();

@@ -10,13 +10,26 @@ import io.millrace.common.log.Leadership;
 import io.millrace.common.log.LogStatus;
 import io.millrace.proto.internal.v1.DescribeReplicaResponse;
 import io.millrace.raft.checkpoint.Replicas;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /** This host's groups, as other members' calls see them. */
-record HostedReplicas(Map<GroupId, HostedGroup<?>> groups) implements Replicas {
+record HostedReplicas(
+        Map<GroupId, HostedGroup<?>> groups,
+        GroupStarter starter,
+        HostHealth health,
+        Supplier<List<RaftMember>> configured)
+        implements Replicas {
+    @Override
+    public Duration worstDelay() {
+        return health.reading().worst();
+    }
 
     @Override
     public Checkpoint checkpoint(GroupId group) {
@@ -39,7 +52,21 @@ record HostedReplicas(Map<GroupId, HostedGroup<?>> groups) implements Replicas {
     @Override
     public DescribeReplicaResponse describe(GroupId group) {
         HostedGroup<?> hosted = groups.get(group);
-        return hosted == null ? DescribeReplicaResponse.getDefaultInstance() : describe(hosted);
+        if (hosted == null) {
+            return DescribeReplicaResponse.getDefaultInstance();
+        }
+        Optional<Admission> admission = starter.admission(hosted);
+        DescribeReplicaResponse.Builder response = describe(hosted).toBuilder()
+                .setWaiting(admission.isPresent())
+                .setUnused(admission.filter(Admission::mayFound).isPresent());
+        if (group.equals(GroupId.METADATA)) {
+            configured
+                    .get()
+                    .forEach(member -> response.addConfiguredMembers(member.id().value()));
+            hosted.members()
+                    .forEach(member -> response.putMemberEndpoints(member.id().value(), member.grpcEndpoint()));
+        }
+        return response.build();
     }
 
     static DescribeReplicaResponse describe(HostedGroup<?> hosted) {
@@ -76,5 +103,12 @@ record HostedReplicas(Map<GroupId, HostedGroup<?>> groups) implements Replicas {
         if (hosted != null) {
             hosted.log().proposeNothing();
         }
+    }
+
+    @Override
+    public Optional<String> origin(GroupId group, long index) {
+        return Optional.ofNullable(groups.get(group))
+                .flatMap(hosted -> hosted.handle().entry(index))
+                .map(ForkGuard::origin);
     }
 }

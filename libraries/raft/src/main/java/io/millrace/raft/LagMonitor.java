@@ -34,9 +34,15 @@ final class LagMonitor {
     private final AtomicLong firstCommit = new AtomicLong(-1);
 
     private volatile Map<NodeId, String> lagging = Map.of();
+    private volatile Map<NodeId, String> pending = Map.of();
+    private volatile Optional<String> slowServer = Optional.empty();
+    private volatile Optional<String> stall = Optional.empty();
 
     // Guarded by this.
     private final CatchUp own = new CatchUp();
+    private final CatchUp commits = new CatchUp();
+    private long ledNanos;
+    private String waitsBecause = "";
     private Map<NodeId, CatchUp> followers = Map.of();
 
     LagMonitor(NodeId self, DivisionHandle handle, GroupProgress progress, TimeSource time) {
@@ -52,6 +58,22 @@ final class LagMonitor {
         leaderCommit.accumulateAndGet(index, Math::max);
     }
 
+    /** Records why the replica cannot start yet, and returns whether that is news. */
+    synchronized boolean waits(String reason) {
+        boolean news = !reason.equals(waitsBecause);
+        waitsBecause = reason;
+        return news;
+    }
+
+    /** Records what keeps the voters from matching the settings. */
+    void membersPending(Map<NodeId, String> reasons) {
+        pending = reasons;
+    }
+
+    void serverIsSlow(Optional<String> reason) {
+        slowServer = reason;
+    }
+
     /** Takes a sample. This is called once a second. */
     synchronized void sample(Division division) {
         long now = time.monotonicNanos();
@@ -62,13 +84,16 @@ final class LagMonitor {
         }
         Map<NodeId, CatchUp> sampled = new HashMap<>();
         Map<NodeId, String> behind = new TreeMap<>();
+        stall = findStall(division, committed, now);
         if (division.getInfo().isLeader()) {
+            behind.putAll(pending);
+            stall.ifPresent(reason -> behind.put(self, reason));
             firstCommit.compareAndSet(-1, committed);
-            Map<String, Long> commits = DivisionHandle.commitIndexes(division);
+            Map<String, Long> reported = DivisionHandle.commitIndexes(division);
             for (RaftPeer peer : handle.voters()) {
                 NodeId member = new NodeId(peer.getId().toString());
                 if (!member.equals(self)) {
-                    long reached = commits.getOrDefault(member.value(), -1L);
+                    long reached = reported.getOrDefault(member.value(), -1L);
                     CatchUp follower = followers.getOrDefault(member, new CatchUp());
                     follower.observe(reached, committed, now);
                     follower.problem(reached, committed, now).ifPresent(problem -> behind.put(member, problem));
@@ -80,12 +105,39 @@ final class LagMonitor {
         lagging = Collections.unmodifiableMap(behind);
     }
 
+    private Optional<String> findStall(Division division, long committed, long now) {
+        if (division.getInfo().isLeader()) {
+            commits.observe(committed, division.getRaftLog().getNextIndex() - 1, now);
+        } else {
+            commits.reset();
+        }
+        if (ledNanos == 0 || division.getInfo().getLeaderId() != null || !handle.isVoter()) {
+            ledNanos = now;
+        }
+        Duration leaderless = Duration.ofNanos(now - ledNanos);
+        return leaderless.compareTo(CatchUp.MAX_LAG) > 0
+                ? Optional.of("has had no leader for " + leaderless.toSeconds() + " s")
+                : commits.lag(committed, now)
+                        .map(lag -> "leads, but has been unable to commit a write for " + lag.toSeconds() + " s");
+    }
+
+    /**
+     * Says why the group cannot commit through this replica. Unlike a {@link #problem}, this need not be the replica's
+     * fault, so it is no reason to move leaders or clients.
+     */
+    Optional<String> stall() {
+        return handle.division() == null ? Optional.empty() : stall;
+    }
+
     /** See {@link io.millrace.common.log.CommandLog#problem}. */
     synchronized Optional<String> problem() {
         Division division = handle.division();
         if (division == null) {
-            return Optional.of(
-                    "is not running; a replica that lost its log rejoins when all other members are healthy");
+            return Optional.of(waitsBecause.isEmpty() ? "is not running" : "is not running, because " + waitsBecause);
+        }
+        Optional<String> slow = slowServer;
+        if (slow.isPresent()) {
+            return Optional.of("is on a slow server: " + slow.get());
         }
         Optional<CopyStatus> copy = progress.copy();
         if (copy.isPresent()) {

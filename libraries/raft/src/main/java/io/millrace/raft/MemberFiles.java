@@ -48,6 +48,10 @@ final class MemberFiles {
         }
     }
 
+    boolean contains(GroupId group) {
+        return Files.exists(file(group)) && isReadable(group);
+    }
+
     /** A corrupt file counts as missing: the settings or the controllers name the members again, and the log is kept. */
     private boolean isReadable(GroupId group) {
         try {
@@ -70,7 +74,7 @@ final class MemberFiles {
         return members;
     }
 
-    void write(GroupId group, List<RaftMember> members) throws IOException {
+    synchronized void write(GroupId group, List<RaftMember> members) throws IOException {
         Files.createDirectories(dir);
         List<String> lines = members.stream()
                 .map(m -> m.id() + " " + m.raftAddress() + " " + m.grpcEndpoint())

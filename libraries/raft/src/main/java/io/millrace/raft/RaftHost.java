@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +52,9 @@ public final class RaftHost implements AutoCloseable {
     private static final Duration FETCH_PAUSE = Duration.ofMillis(500);
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(20);
 
+    /** A first start waits for the other controllers, so they are asked often for this many rounds. */
+    private static final int EAGER_ATTEMPTS = 100;
+
     private final RaftHostConfig config;
     private final Map<GroupId, HostedGroup<?>> groups = new ConcurrentHashMap<>();
     private final SpaceBudget space;
@@ -67,6 +71,10 @@ public final class RaftHost implements AutoCloseable {
     private final GracefulStop gracefulStop;
     private final MemberChange memberChange;
     private final DeadLeaders deadLeaders;
+    private final PeerProbe probe;
+    private final HostHealth health;
+    private final ForkGuard forks;
+    private Optional<Founding> founding = Optional.empty();
     private boolean started;
     private volatile List<RaftMember> configured = List.of();
     private volatile Supplier<Stream<String>> registered = Stream::empty;
@@ -98,15 +106,18 @@ public final class RaftHost implements AutoCloseable {
         server = new RatisServer(config, this::machine);
         threads = new HostThreads(self, env.timers());
         fetcher = new CheckpointFetcher(self, storage.resolve("staging"), space, env, channels, FETCH_PAUSE);
+
+        factory = new GroupFactory(config, env, server, fetcher, endpoints, threads, fatal);
+        probe = new PeerProbe(channels);
+        starter = new GroupStarter(server, config, memberFiles, env, probe, factory::endpoint);
+        health = new HostHealth(config, groups::values, probe, factory::endpoint, env.time(), threads.probing(), fatal);
+        forks = new ForkGuard(storage, probe, factory::endpoint, env.time(), fatal);
         checkpointServer = new CheckpointServer(
                 self.value(),
-                new HostedReplicas(groups),
+                new HostedReplicas(groups, starter, health, () -> configured),
                 env,
                 tuning.checkpoints().bytesPerSecond(),
                 tuning.checkpoints().forgetAfter());
-        factory = new GroupFactory(config, env, server, fetcher, endpoints, threads, fatal);
-        PeerProbe probe = new PeerProbe(channels);
-        starter = new GroupStarter(server, config, env, probe, factory::endpoint);
         keeper = new LogKeeper(groups::values, tuning.flush(), space, env, fatal, checkpointServer::logNeededFrom);
         watchdog = new Watchdog(
                 groups::values, tuning.timeouts(), env.time(), fatal, new RemovalCheck(self, probe, factory::endpoint));
@@ -115,7 +126,7 @@ public final class RaftHost implements AutoCloseable {
         memberChange = new MemberChange(self, probe, gracefulStop, threads.events());
         deadLeaders =
                 new DeadLeaders(self, groups::values, probe, factory::endpoint, env.timers(), threads.connecting());
-        new RaftMetrics(groups).register(metrics);
+        new RaftMetrics(groups, health).register(metrics);
     }
 
     /** Returns the budget that the state machines' background jobs must share with this host. */
@@ -161,6 +172,29 @@ public final class RaftHost implements AutoCloseable {
         } catch (IOException e) {
             throw new MillraceException(ErrorCode.UNAVAILABLE, "cannot read the members of " + group, e);
         }
+    }
+
+    /**
+     * Registers the metadata group before the start. Its members are those of {@link #useAddresses}. Without a stored log,
+     * the replica asks them whether the group exists. If they differ from the voters, the leader changes the voters.
+     */
+    public synchronized <R> CommandLog<R> registerMetadata(ReplicatedStateMachine<R> state, Founding permission) {
+        founding = Optional.of(permission);
+        return memberFiles.contains(GroupId.METADATA)
+                ? register(GroupId.METADATA, state)
+                : create(GroupId.METADATA, configured, state);
+    }
+
+    /** Returns a sentence for each reason why data groups cannot commit here, beyond the problems that their logs report. */
+    public List<String> stalls() {
+        List<String> stalls = new ArrayList<>();
+        health.stall().ifPresent(stalls::add);
+        new TreeMap<>(groups)
+                .tailMap(GroupId.METADATA, false)
+                .forEach((id, hosted) -> hosted.lag()
+                        .stall()
+                        .ifPresent(stall -> stalls.add("Its replica of group " + id.value() + " " + stall + ".")));
+        return stalls;
     }
 
     /**
@@ -272,9 +306,8 @@ public final class RaftHost implements AutoCloseable {
     private <R> CommandLog<R> begin(GroupId group, List<RaftMember> members, ReplicatedStateMachine<R> state) {
         try {
             HostedGroup<R> hosted = add(group, members, state);
-            memberFiles.write(group, members);
             if (started) {
-                starter.start(hosted);
+                starter.start(hosted, Optional.empty());
             }
             return hosted.log();
         } catch (IOException e) {
@@ -292,12 +325,28 @@ public final class RaftHost implements AutoCloseable {
         Files.createDirectories(config.storageDir());
         fetcher.recover(groups.keySet());
         starter.makeNamesDurable();
-        server.start(deadLeaders::suspect, new PeersOnly(this::peerAddresses));
+        server.start(deadLeaders::suspect, new PeersOnly(this::peerAddresses), forks);
         started = true;
         server.useAddresses(configured);
         for (HostedGroup<?> hosted : new TreeMap<>(groups).values()) {
-            starter.start(hosted);
+            starter.start(hosted, founding.filter(given -> hosted.group().equals(GroupId.METADATA)));
         }
+        HostedGroup<?> metadata = groups.get(GroupId.METADATA);
+        if (metadata != null && founding.isPresent()) {
+            threads.eagerly(
+                    () -> {
+                        retryWaiting();
+                        return !starter.isWaiting(metadata);
+                    },
+                    EAGER_ATTEMPTS);
+            threads.everySecondSlowly(new ConfiguredVoters(
+                    config.self(), metadata, configured, probe, memberChange, gracefulStop, memberFiles)::run);
+        }
+        // With relaxed durability, the operator has accepted that a power failure takes committed entries back.
+        if (config.tuning().durability() == RaftTuning.Durability.FSYNC) {
+            threads.everySecondSlowly(this::markCommits);
+        }
+        threads.everySecond(health::run);
         threads.everySecond(watchdog::run);
         threads.everySecond(nudge::run);
         threads.everySecondSlowly(this::dropUnneededCopies);
@@ -311,6 +360,7 @@ public final class RaftHost implements AutoCloseable {
         if (hosted == null) {
             return;
         }
+        hosted.committed().close();
         try {
             if (starter.isWaiting(hosted)) {
                 starter.forget(hosted);
@@ -437,6 +487,14 @@ public final class RaftHost implements AutoCloseable {
     @Override
     public void close() {
         stop();
+    }
+
+    private void markCommits() {
+        for (HostedGroup<?> hosted : groups.values()) {
+            if (hosted.handle().division() != null) {
+                hosted.committed().advance(hosted.machine().applied());
+            }
+        }
     }
 
     /** The files of an unfinished copy take space, and may hold records that have been deleted since. */

@@ -23,8 +23,10 @@ final class RaftMetrics extends Collector {
     private static final List<Double> QUANTILES = List.of(0.5, 0.99);
 
     private final Map<GroupId, HostedGroup<?>> groups;
+    private final HostHealth health;
 
-    RaftMetrics(Map<GroupId, HostedGroup<?>> groups) {
+    RaftMetrics(Map<GroupId, HostedGroup<?>> groups, HostHealth health) {
+        this.health = health;
         this.groups = groups;
     }
 
@@ -69,6 +71,18 @@ final class RaftMetrics extends Collector {
                         "copy_stalled",
                         "1 when this replica needs a checkpoint and cannot get it",
                         g -> g.progress().copy().filter(CopyStatus::stalled).isPresent() ? 1 : 0),
+                gauge(
+                        "stalled",
+                        "1 when this replica has had no leader, or has led without committing, for 10 s",
+                        g -> g.lag().stall().isPresent() ? 1 : 0),
+                new GaugeMetricFamily(
+                        "millrace_server_slow",
+                        "1 while this server is so much slower than the others that it does not lead",
+                        health.reading().problem().isPresent() ? 1 : 0),
+                new GaugeMetricFamily(
+                        "millrace_server_delay_seconds",
+                        "typical time of a sync or of a call to the nearest server, whichever is longer",
+                        health.reading().median().delay().toNanos() / 1e9),
                 flushSeconds());
     }
 

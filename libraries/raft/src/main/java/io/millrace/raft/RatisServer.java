@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,7 +39,8 @@ final class RatisServer {
     private final RaftHostConfig config;
     private final Function<GroupId, StateMachine> machines;
     private final Map<RaftGroupId, LeadershipCheck> checks = new ConcurrentHashMap<>();
-    private final Map<RaftGroupId, LagMonitor> monitors = new ConcurrentHashMap<>();
+    private final Map<RaftGroupId, HostedGroup<?>> added = new ConcurrentHashMap<>();
+
     private final Set<RaftGroupId> starting = ConcurrentHashMap.newKeySet();
     private final GroupUuid uuids;
     private final ClientId admin = ClientId.randomId();
@@ -65,15 +67,18 @@ final class RatisServer {
     }
 
     /** @param ended hears when a leader's stream of appends ends */
-    synchronized void start(EndedStreams.Heard ended, PeersOnly peers) throws IOException {
+    synchronized void start(EndedStreams.Heard ended, PeersOnly peers, ForkGuard forks) throws IOException {
         keepRatisFromEndingTheProcess();
         ReplacedClasses.load();
         Files.createDirectories(logs());
         RaftProperties properties = RatisSettings.properties(config);
         RatisSettings.storageDir(properties, config.storageDir().resolve("none"));
         RatisSettings.removedDir(properties, config.storageDir().resolve("removed"));
-        Parameters parameters =
-                RatisSettings.parameters(config, peers, new EndedStreams(ended, monitors::get), starting::contains);
+        Parameters parameters = RatisSettings.parameters(
+                config,
+                peers,
+                new EndedStreams(ended, this::monitor),
+                new LeaderGate((id, message) -> objection(id, message, forks)));
         ObservedGrpc.checks(parameters, checks);
         RaftServer built = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(config.self().value()))
@@ -90,6 +95,25 @@ final class RatisServer {
             throw new IOException("cannot listen for Raft on " + config.listenHost() + ":" + config.listenPort(), e);
         }
         server = built;
+    }
+
+    private @Nullable LagMonitor monitor(RaftGroupId id) {
+        HostedGroup<?> hosted = added.get(id);
+        return hosted == null ? null : hosted.lag();
+    }
+
+    /**
+     * A group that is starting cannot be checked for forks yet. Ratis would also accept a checkpoint before the log is open,
+     * after which the start fails as if the log could not be read.
+     */
+    private Optional<String> objection(RaftGroupId id, Object message, ForkGuard forks) {
+        HostedGroup<?> hosted = added.get(id);
+        if (starting.contains(id)) {
+            return Optional.of("is starting");
+        }
+        return hosted == null || forks.admits(hosted, message)
+                ? Optional.empty()
+                : Optional.of("has committed entries that the leader lacks");
     }
 
     /** Ratis exits on a port that is taken, and makes itself the handler of all uncaught exceptions. */
@@ -111,19 +135,19 @@ final class RatisServer {
         List<RaftPeer> voters = hosted.membership().ids().contains(config.self()) ? peers(hosted.members()) : List.of();
         RaftGroup group = RaftGroup.valueOf(ratisId(hosted.group()), voters);
         checks.put(group.getGroupId(), hosted.check());
-        monitors.put(group.getGroupId(), hosted.lag());
+        added.put(group.getGroupId(), hosted);
         starting.add(group.getGroupId());
         try {
             running.groupManagementAsync(GroupManagementRequest.newAdd(
                             admin, running.getId(), calls.incrementAndGet(), group, false))
                     .join();
+            hosted.handle().opened(running);
         } catch (CompletionException e) {
             hosted.machine().releaseStorage();
             throw new IOException("cannot start " + hosted.group(), RatisErrors.unwrap(e));
         } finally {
             starting.remove(group.getGroupId());
         }
-        hosted.handle().opened(running);
     }
 
     synchronized void remove(HostedGroup<?> hosted) throws IOException {
@@ -137,7 +161,7 @@ final class RatisServer {
             throw new IOException("cannot remove " + hosted.group(), RatisErrors.unwrap(e));
         }
         checks.remove(ratisId(hosted.group()));
-        monitors.remove(ratisId(hosted.group()));
+        added.remove(ratisId(hosted.group()));
     }
 
     /** Closes all groups; may take very long. */

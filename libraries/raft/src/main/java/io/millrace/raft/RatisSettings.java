@@ -10,13 +10,11 @@ import io.millrace.raft.RaftTuning.Timeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Predicate;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys.Log;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
@@ -51,16 +49,12 @@ final class RatisSettings {
         RaftServerConfigKeys.setRemovedGroupsDir(p, dir.toFile());
     }
 
-    /** @param isStarting groups whose logs are being opened */
-    static Parameters parameters(
-            RaftHostConfig config, PeersOnly peers, EndedStreams appends, Predicate<RaftGroupId> isStarting) {
+    static Parameters parameters(RaftHostConfig config, PeersOnly peers, EndedStreams appends, LeaderGate gate) {
         Parameters parameters = new Parameters();
         RaftTls tls = config.tls();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             // The last one is asked first.
-            builder.intercept(new InstallsAfterStart(isStarting))
-                    .intercept(appends)
-                    .intercept(peers);
+            builder.intercept(gate).intercept(appends).intercept(peers);
             return aged(builder, tls);
         });
         if (tls != null) {

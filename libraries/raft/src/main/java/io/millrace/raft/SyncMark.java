@@ -3,13 +3,11 @@ package io.millrace.raft;
 import io.millrace.common.file.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * Records how much of a group's open log file is known to be on disk. Without it, a file that lost its end looks like
@@ -21,7 +19,6 @@ import java.util.zip.CRC32C;
  */
 public final class SyncMark implements Closeable {
     private static final String NAME = "log-synced";
-    private static final int FIELDS = 2 * Long.BYTES;
 
     private final FileChannel file;
     private final long firstIndex;
@@ -64,30 +61,12 @@ public final class SyncMark implements Closeable {
 
     /** Records that the log file is on disk up to a length. */
     public void advance(long bytes) throws IOException {
-        ByteBuffer mark =
-                ByteBuffer.allocate(FIELDS + Integer.BYTES).putLong(firstIndex).putLong(bytes);
-        mark.putInt(checksum(mark)).flip();
-        while (mark.hasRemaining()) {
-            file.write(mark, mark.position());
-        }
+        CheckedPair.write(file, firstIndex, bytes);
     }
 
     /** Returns the mark of a group; empty if it is missing or fails its checksum. */
     static Optional<Synced> read(Path groupDir) throws IOException {
-        Path path = groupDir.resolve(NAME);
-        if (!Files.exists(path)) {
-            return Optional.empty();
-        }
-        ByteBuffer mark = ByteBuffer.wrap(Files.readAllBytes(path));
-        return mark.limit() >= FIELDS + Integer.BYTES && mark.getInt(FIELDS) == checksum(mark)
-                ? Optional.of(new Synced(mark.getLong(), mark.getLong()))
-                : Optional.empty();
-    }
-
-    private static int checksum(ByteBuffer mark) {
-        CRC32C crc = new CRC32C();
-        crc.update(mark.slice(0, FIELDS));
-        return (int) crc.getValue();
+        return CheckedPair.read(groupDir.resolve(NAME), Synced::new);
     }
 
     @Override

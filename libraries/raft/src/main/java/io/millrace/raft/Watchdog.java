@@ -1,6 +1,7 @@
 package io.millrace.raft;
 
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.Leadership;
 import java.util.Collection;
@@ -67,11 +68,10 @@ final class Watchdog {
         refresh(group, info);
         group.lag().sample(division);
         boolean waiting = info.isLeader() && group.log().pendingBytes() > 0;
-        if (commits.isStuck(group.group(), waiting, division.getRaftLog().getLastCommittedIndex())) {
-            fail(
-                    group,
-                    group.group() + " leads but has committed nothing for "
-                            + timeouts.stuckCommit().toSeconds() + " s with commands waiting: restart the server");
+        if (commits.isStuck(group.group(), waiting, division.getRaftLog().getLastCommittedIndex())
+                && group.progress().failed()) {
+            fatal.hung(group.group() + " leads but has committed nothing for "
+                    + timeouts.stuckCommit().toSeconds() + " s with commands waiting: restart the server");
         }
     }
 
@@ -81,7 +81,12 @@ final class Watchdog {
             if (group.handle().division() != division) {
                 return;
             }
-            if (removed) {
+            if (removed && group.group().equals(GroupId.METADATA)) {
+                // It would go on checking permissions against metadata that no longer changes.
+                fail(
+                        group,
+                        "this server is no longer a controller; give it the cluster.controllers of the others, and remove the role controller");
+            } else if (removed) {
                 LOG.info("{}: this server is no longer a member", group.group());
                 group.handle().closed();
             } else {

@@ -84,7 +84,7 @@ public interface CommandLog<R> {
 
     /**
      * On the leader, returns the members that have lagged for some time, each with a predicate that describes the
-     * problem.
+     * problem. The leader itself is among them while it cannot commit.
      */
     default Map<NodeId, String> laggingMembers() {
         return Map.of();

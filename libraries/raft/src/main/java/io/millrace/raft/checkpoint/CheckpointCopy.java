@@ -167,7 +167,8 @@ public final class CheckpointCopy {
             throw new MillraceException(
                     ErrorCode.CORRUPT,
                     "the earlier backup is corrupt: " + known.get().path()
-                            + " does not match the hash in its manifest; delete that backup");
+                            + " does not match the hash in its manifest. Its other files may be the last copy of expired"
+                            + " records, so move that backup to another directory, and back up again");
         }
         return new CopiedFile(file.getName(), file.getSize(), sha256);
     }

@@ -17,6 +17,8 @@ import io.millrace.proto.internal.v1.CheckpointFile;
 import io.millrace.proto.internal.v1.CheckpointServiceGrpc.CheckpointServiceImplBase;
 import io.millrace.proto.internal.v1.CloseCheckpointRequest;
 import io.millrace.proto.internal.v1.CloseCheckpointResponse;
+import io.millrace.proto.internal.v1.DescribeDelayRequest;
+import io.millrace.proto.internal.v1.DescribeDelayResponse;
 import io.millrace.proto.internal.v1.DescribeReplicaRequest;
 import io.millrace.proto.internal.v1.DescribeReplicaResponse;
 import io.millrace.proto.internal.v1.HashCheckpointFileRequest;
@@ -177,8 +179,21 @@ public final class CheckpointServer extends CheckpointServiceImplBase implements
             if (request.getWantsEntry()) {
                 onSender(() -> replicas.addEmptyEntry(group));
             }
-            return replicas.describe(group);
+            DescribeReplicaResponse.Builder response = replicas.describe(group).toBuilder();
+            if (request.getOriginOfIndex() > 0) {
+                replicas.origin(group, request.getOriginOfIndex()).ifPresent(response::setEntryOrigin);
+            }
+            return response.build();
         });
+    }
+
+    @Override
+    public void describeDelay(DescribeDelayRequest request, StreamObserver<DescribeDelayResponse> answer) {
+        answer(
+                answer,
+                () -> DescribeDelayResponse.newBuilder()
+                        .setWorstNanos(replicas.worstDelay().toNanos())
+                        .build());
     }
 
     private static <T> void answer(StreamObserver<T> observer, Supplier<T> work) {

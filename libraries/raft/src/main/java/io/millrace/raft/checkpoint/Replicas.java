@@ -3,6 +3,8 @@ package io.millrace.raft.checkpoint;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.proto.internal.v1.DescribeReplicaResponse;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The replicas of this process, as other members' checkpoint calls see them. */
@@ -27,4 +29,14 @@ public interface Replicas {
 
     /** Puts an empty entry into the group's log if this replica leads. */
     void addEmptyEntry(GroupId group);
+
+    /** Returns the longest that this process has recently waited for its disk or its nearest peer. */
+    default Duration worstDelay() {
+        return Duration.ZERO;
+    }
+
+    /** Identifies the proposal behind an entry, or returns empty if the log does not have it. This may read a file. */
+    default Optional<String> origin(GroupId group, long index) {
+        return Optional.empty();
+    }
 }

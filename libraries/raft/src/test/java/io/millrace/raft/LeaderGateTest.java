@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Over the transport of Ratis, with a member that notes what gets through to it. */
-class InstallsAfterStartTest {
+class LeaderGateTest {
 
     private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(1, 1));
     private static final RaftGroupId OTHER = RaftGroupId.valueOf(new UUID(1, 2));
@@ -42,7 +43,8 @@ class InstallsAfterStartTest {
     void connect() throws IOException {
         member = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .addService(new Member())
-                .intercept(new InstallsAfterStart(starting::contains))
+                .intercept(new LeaderGate(
+                        (group, message) -> starting.contains(group) ? Optional.of("is starting") : Optional.empty()))
                 .build()
                 .start();
         leader = NettyChannelBuilder.forAddress("127.0.0.1", member.getPort())
