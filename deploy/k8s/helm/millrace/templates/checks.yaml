@@ -69,7 +69,7 @@
 {{- fail (printf "backup.to and restore.from are both '%s'; a restored cluster has a new ID, so back it up to a new location" .) }}
 {{- end }}
 {{- if and $.Release.IsInstall (lookup "v1" "PersistentVolumeClaim" $.Release.Namespace "data-millrace-0") }}
-{{- fail "restore.from requires new volumes, but the claim data-millrace-0 exists; use another namespace, or delete the old claims" }}
+{{- fail "restore.from requires new volumes, but the claim data-millrace-0 exists; the old claims may hold records that the backup lacks, so keep them and use another namespace" }}
 {{- end }}
 {{- if and $live (ne . (dig "metadata" "annotations" "millrace.io/restored-from" "" $live)) }}
 {{- fail "restore.from works only with helm install; install a new release in another namespace" }}

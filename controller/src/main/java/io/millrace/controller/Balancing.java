@@ -91,7 +91,7 @@ final class Balancing {
                 .or(() -> new RelocationPlanner(
                                 image, HeardHealth.of(heard, nowNanos), HeardUsage.of(image, heard, nowNanos), settings)
                         .next(deadNodes.dead())
-                        .filter(move -> !waitsForPartitions(image, heard, move.from(), nowNanos))
+                        .filter(move -> move.addsReplica() || !waitsForPartitions(image, heard, move.from(), nowNanos))
                         .map(move -> MetadataCommands.moveReplica(move.group(), move.from(), move.to())));
     }
 

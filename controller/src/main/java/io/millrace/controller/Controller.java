@@ -325,7 +325,12 @@ public final class Controller implements AutoCloseable {
         return new Services(
                 handlers.map(handler -> ServerInterceptors.intercept(handler, Forwarding.interceptor()))
                         .toList(),
-                List.of(new ControllerApi(face, new NodeTransactionCalls(coordination), env.time()).bindService()));
+                List.of(new ControllerApi(
+                                face,
+                                new NodeTransactionCalls(coordination),
+                                config.members().keySet(),
+                                env.time())
+                        .bindService()));
     }
 
     /**

@@ -153,7 +153,7 @@ public final class DataPlane implements AutoCloseable {
         registry.register(new EncryptionMetrics(view::image, keys));
         keyRefreshes = new Coalesced(threads.notifications(), keys::refresh);
         keyTimer = env.timers().every(DataKeys.RETRY_INTERVAL, keyRefreshes::request);
-        DiskGuard disks = new DiskGuard(settings.watermarks(), view::diskFill, env.random("disk-guard"));
+        DiskGuard disks = new DiskGuard(settings.watermarks(), view::disks, env.random("disk-guard"));
         writes = new WritePath(
                 context,
                 keys,

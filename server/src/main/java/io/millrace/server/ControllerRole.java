@@ -2,7 +2,6 @@ package io.millrace.server;
 
 import io.grpc.ServerServiceDefinition;
 import io.millrace.common.encryption.MasterKeys;
-import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.CommandLog;
 import io.millrace.common.metadata.MetadataImage;
@@ -15,6 +14,7 @@ import io.millrace.controller.coordination.kafkastate.SessionTimeouts;
 import io.millrace.controller.encryption.EncryptionSettings;
 import io.millrace.controller.placement.PlacementSettings;
 import io.millrace.controller.registry.SubjectAccess;
+import io.millrace.raft.Founding;
 import io.millrace.raft.RaftHost;
 import io.millrace.raft.RaftMember;
 import io.millrace.server.config.AutoscaleConfig;
@@ -59,11 +59,15 @@ final class ControllerRole implements AutoCloseable {
                 context.environment(),
                 channels,
                 context.metrics());
-        raft.useAddresses(members(config));
-        log = raft.storedGroups().contains(GroupId.METADATA)
-                ? raft.register(GroupId.METADATA, controller.stateMachine())
-                : raft.create(GroupId.METADATA, members(config), controller.stateMachine());
+        log = raft.registerMetadata(controller.stateMachine(), founding(config, directory));
         controller.start(log);
+    }
+
+    private static Founding founding(ServerConfig config, DataDirectory directory) {
+        if (!directory.clusterId().isEmpty()) {
+            return Founding.NEVER;
+        }
+        return config.cluster().bootstrap() ? Founding.UNLESS_HISTORY_IS_SEEN : Founding.IF_ALL_ARE_EMPTY;
     }
 
     /** A controller is ready while its replica of the metadata keeps up. Thread-safe. */
@@ -103,7 +107,7 @@ final class ControllerRole implements AutoCloseable {
         return endpoints;
     }
 
-    private static List<RaftMember> members(ServerConfig config) {
+    static List<RaftMember> members(ServerConfig config) {
         return config.cluster().controllers().stream()
                 .map(ControllerRole::member)
                 .toList();

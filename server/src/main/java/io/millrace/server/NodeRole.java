@@ -4,7 +4,6 @@ import io.grpc.ServerServiceDefinition;
 import io.millrace.common.encryption.MasterKeys;
 import io.millrace.common.env.ClusterEnvironment;
 import io.millrace.common.env.Timers;
-import io.millrace.common.file.SpaceBudget;
 import io.millrace.node.DataPlane;
 import io.millrace.node.api.MembershipApi;
 import io.millrace.node.cluster.AssignmentReconciler;
@@ -33,6 +32,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,8 +41,7 @@ final class NodeRole implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeRole.class);
     private static final Duration DISK_SAMPLING = Duration.ofSeconds(10);
-    private static final Duration DISK_WATCHING = Duration.ofSeconds(1);
-    private static final Duration DISK_GUARDING = Duration.ofMillis(100);
+    private static final Duration DISK_WATCHING = Duration.ofMillis(100);
     private static final int QUEUED_JOBS = 64;
 
     private final ClusterEnvironment environment;
@@ -60,7 +59,6 @@ final class NodeRole implements AutoCloseable {
     private final ExecutorService jobs = NamedThreads.pool("millrace-assignments", 1, QUEUED_JOBS);
     private final Timers.Timer sampling;
     private final Timers.Timer watching;
-    private final Timers.Timer guarding;
 
     NodeRole(
             ServerConfig config,
@@ -115,7 +113,12 @@ final class NodeRole implements AutoCloseable {
                 dataPlane::load,
                 dataPlane::missingKeys,
                 dataPlane::cleanerStalls,
-                dataPlane::jobStalls,
+                () -> Stream.of(
+                                live.watermarks().problem(disk.get().fill()).stream(),
+                                raft.stalls().stream(),
+                                dataPlane.jobStalls().stream())
+                        .flatMap(sentences -> sentences)
+                        .toList(),
                 () -> tier.report(dataPlane.tierProblems()),
                 environment);
         readiness = new NodeReadiness(
@@ -134,10 +137,10 @@ final class NodeRole implements AutoCloseable {
                 environment.time());
         cluster.onChange(reconciler::changed);
         sampling = environment.timers().every(DISK_SAMPLING, () -> jobs.execute(disk::sample));
-        watching = environment.timers().every(DISK_WATCHING, () -> jobs.execute(disk::sampleFileSystem));
-        guarding = environment
-                .timers()
-                .every(DISK_GUARDING, () -> cluster.diskMeasured(SpaceBudget.Disk.of(directory.path())));
+        watching = environment.timers().every(DISK_WATCHING, () -> {
+            disk.sampleFileSystem();
+            cluster.diskMeasured(disk.get());
+        });
         replicas.registerStored();
     }
 
@@ -191,7 +194,7 @@ final class NodeRole implements AutoCloseable {
     void withdraw() {
         sampling.cancel();
         watching.cancel();
-        guarding.cancel();
+
         reconciler.close();
         tier.close();
         heartbeats.close();

@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.server.health.DiagnosticsApi;
 import io.grpc.ServerServiceDefinition;
 import io.millrace.access.service.PublicService.Handler;
 import io.millrace.access.service.PublicServices;
@@ -19,6 +18,7 @@ import io.millrace.server.grpc.GrpcEndpoint;
 import io.millrace.server.grpc.GrpcExecutor;
 import io.millrace.server.grpc.ServerChannels;
 import io.millrace.server.health.AdminHttp;
+import io.millrace.server.health.DiagnosticsApi;
 import io.millrace.server.health.Readiness;
 import io.millrace.server.live.LiveSettings;
 import io.millrace.server.live.SettingsApi;
@@ -135,6 +135,7 @@ public final class Server implements AutoCloseable {
         ServerChannels channels = new ServerChannels(config, certificates.ofServers(), executor);
         closing.push(channels::close);
         NodeCluster cluster = new NodeCluster(config.node().id());
+        ClientPorts ports = new ClientPorts(context.fatal());
         RaftHost raft = new RaftHost(
                 new ComponentSettings(config).raftHost(directory.path().resolve("raft"), certificates.ofServers()),
                 context.environment(),
@@ -144,16 +145,19 @@ public final class Server implements AutoCloseable {
                 new SpaceBudget(
                         () -> SpaceBudget.Disk.of(directory.path()),
                         () -> live.watermarks().slowAt()),
-                context.fatal());
+                ports);
+        raft.useAddresses(ControllerRole.members(config));
         ControllerCalls controllers = new ControllerCalls(controllerEndpoints(), channels, context.environment());
         Roles roles = roles(directory, raft, channels, cluster, controllers);
         AdminHttp admin = new AdminHttp(
                 config.listen(), context.metrics(), config.metrics().maxSeries(), this::readiness);
-        closing.push(admin::close);
+        closing.push(ports.add(admin::close));
         List<ServerServiceDefinition> internal = new ArrayList<>(roles.internalServices());
         internal.add(raft.checkpointService().bindService());
         internal.add(new SettingsApi(live, certificates::reload, executor).bindService());
-        internal.add(new DiagnosticsApi(Version.current(), live, this::readiness, context.metrics(), roles.image(cluster)).bindService());
+        internal.add(
+                new DiagnosticsApi(Version.current(), live, this::readiness, context.metrics(), roles.image(cluster))
+                        .bindService());
         roles.node().ifPresent(role -> closing.push(role::close));
         List<ServerServiceDefinition> open = roles.openServices(controllers, channels);
         if (config.has(Role.GATEWAY)) {
@@ -170,7 +174,7 @@ public final class Server implements AutoCloseable {
         roles.controller().ifPresent(role -> role.useSubjectAccess(guard.subjectAccess()));
         GrpcEndpoint frontEnd =
                 new GrpcEndpoint(config, certificates.ofServers(), open, guard.ofNetwork(), internal, executor);
-        closing.push(frontEnd::close);
+        closing.push(ports.add(frontEnd::close));
         roles.node().ifPresent(role -> closing.push(role::endServices));
         closing.push(raft::stop);
         roles.controller().ifPresent(role -> closing.push(role::close));
@@ -179,20 +183,21 @@ public final class Server implements AutoCloseable {
         raft.start();
         roles.node().ifPresent(NodeRole::start);
         if (config.has(Role.GATEWAY)) {
-            closing.push(
-                    new GatewayRole(config, certificates.ofGateway(), context, live, open, guard, executor)::close);
+            closing.push(ports.add(
+                    new GatewayRole(config, certificates.ofGateway(), context, live, open, guard, executor)::close));
         }
         if (config.registry().isEnabled()) {
-            closing.push(new RegistryRole(config, certificates.ofServers(), context, open, guard, executor)::close);
+            closing.push(ports.add(
+                    new RegistryRole(config, certificates.ofServers(), context, open, guard, executor)::close));
         }
         if (config.console().isEnabled()) {
             Optional<TlsFiles> tls = config.tls().isEnabled() ? certificates.ofGateway() : Optional.empty();
-            closing.push(new ConsoleRole(config, tls, context, open, channels, guard, executor)::close);
+            closing.push(ports.add(new ConsoleRole(config, tls, context, open, channels, guard, executor)::close));
         }
         if (config.kafka().isEnabled()) {
             KafkaNode node = roles.node().orElseThrow().forKafka();
-            closing.push(
-                    new KafkaRole(config, certificates, context, open, guard, cluster::image, node, executor)::close);
+            closing.push(ports.add(
+                    new KafkaRole(config, certificates, context, open, guard, cluster::image, node, executor)::close));
         }
         if (config.has(Role.DELIVERY)) {
             DeliveryRole deliveries = new DeliveryRole(config, context, channels, live::sealing, roles.image(cluster));

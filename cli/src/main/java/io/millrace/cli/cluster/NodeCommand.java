@@ -84,10 +84,21 @@ public final class NodeCommand {
                     Map.of("node", node, "draining", true, "replicas", left),
                     () -> List.of(
                             left == 0
-                                    ? "node " + node + " holds no replicas; stop it, then run: millrace node remove "
-                                            + node
+                                    ? nextStep(cluster, node)
                                     : "node " + node + " is being drained of " + Human.count(left, "replica")));
         });
+    }
+
+    private static String nextStep(Cluster cluster, String node) {
+        String empty = "node " + node + " holds no replicas";
+        try {
+            return cluster.admin().clusterStatus().controllers().contains(node)
+                    ? empty
+                            + ", but it is a controller and holds a copy of the metadata; to remove it, follow docs/operate.md#replace-a-controller"
+                    : empty + "; stop it, then run: millrace node remove " + node;
+        } catch (MillraceException statusIsUnknown) {
+            return empty;
+        }
     }
 
     /** A group is unhealthy for some seconds after a node has joined or restarted, so a rejection is not final at once. */

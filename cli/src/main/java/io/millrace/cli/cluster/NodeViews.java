@@ -48,7 +48,9 @@ final class NodeViews {
 
     /** What is going on with one replica. */
     static String sentence(NodesDescription.Move move) {
-        String what = "group " + move.group() + " from " + move.from() + " to " + move.to();
+        String what = "group " + move.group()
+                + (move.from().equals(move.to()) ? " gains a replica on " : " from " + move.from() + " to ")
+                + move.to();
         if (move.abandoned()) {
             return what + ", given up";
         }

@@ -116,7 +116,7 @@ public final class MirrorCommand {
             throws IOException {
         if (force == options.hasSource()) {
             throw CommandFailure.usage(
-                    "Give either --from HOST:PORT for a planned promotion, or --force if the source is lost.");
+                    "Give either --from HOST:PORT for a planned promotion, or --force if the source is lost. Only the former keeps the records that are not copied yet.");
         }
         if (!force) {
             return options.run(

@@ -11,11 +11,14 @@ import io.millrace.common.metadata.ProcessInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.liveness.CleanerStalls;
 import io.millrace.controller.liveness.HeardClocks;
+import io.millrace.controller.liveness.HeardHealth;
 import io.millrace.controller.liveness.HeardTier;
+import io.millrace.controller.liveness.HeardUsage;
 import io.millrace.controller.liveness.Liveness;
 import io.millrace.controller.liveness.NodeReport;
 import io.millrace.controller.placement.GroupPlanner;
 import io.millrace.controller.placement.PlacementSettings;
+import io.millrace.controller.placement.ReplicaGrowth;
 import io.millrace.proto.api.v1.ClusterStatusResponse;
 import io.millrace.proto.api.v1.GroupStatus;
 import io.millrace.proto.api.v1.NodeStatus;
@@ -111,6 +114,9 @@ public final class ClusterReport {
     private List<String> problems(MetadataImage image, Liveness liveness, long nowNanos, long nowMillis) {
         List<String> problems = new ArrayList<>();
         GroupPlanner.problem(image, placement).ifPresent(problems::add);
+        problems.addAll(new ReplicaGrowth(
+                        image, HeardHealth.of(liveness, nowNanos), HeardUsage.of(image, liveness, nowNanos), placement)
+                .problems());
         for (NodeId node : image.nodes().keySet()) {
             if (!liveness.isAlive(node, nowNanos)) {
                 long seconds = (nowNanos - liveness.lastHeardNanos(node)) / NANOS_PER_MILLI / 1000;
@@ -143,8 +149,8 @@ public final class ClusterReport {
             long age = nowMillis - process.startedMillis();
             if (process instanceof ProcessInfo.Relocating move) {
                 if (age > SLOW_MOVE_MILLIS) {
-                    problems.add("The replica of group " + move.group().value() + " has been moving from " + move.from()
-                            + " to " + move.to() + " for " + age / 1000 + " s.");
+                    problems.add("The replica of group " + move.group().value() + " has been moving " + move.route()
+                            + " for " + age / 1000 + " s.");
                 }
             } else if (age > SLOW_PROCESS_MILLIS) {
                 problems.add("A change to stream "
@@ -198,7 +204,8 @@ public final class ClusterReport {
         }
         byStream.forEach((uid, count) -> image.stream(uid)
                 .ifPresent(stream -> problems.add("No replica has an intact copy of " + count + " records of stream "
-                        + stream.name() + ", and readers stop there. Restore a backup, or run 'millrace cluster"
+                        + stream.name() + ", and readers stop there. Skipping them loses them for good; a backup"
+                        + " may still have them, and can be restored on other servers. To skip them, run 'millrace cluster"
                         + " skip-lost-records " + stream.name() + "'.")));
     }
 

@@ -22,6 +22,7 @@ import io.millrace.controller.command.ForgetShardsHandler;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.TopicCommands;
 import io.millrace.controller.coordination.api.NodeTransactionCalls;
+import io.millrace.controller.liveness.HeardDisks;
 import io.millrace.controller.liveness.HeardHealth;
 import io.millrace.controller.liveness.Liveness;
 import io.millrace.controller.liveness.NodeReport;
@@ -73,10 +74,13 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
 
     private final ControllerBackend backend;
     private final NodeTransactionCalls transactions;
+    private final Set<NodeId> controllers;
     private final TimeSource time;
     private final ImageUpdates updates = new ImageUpdates();
 
-    public ControllerApi(ControllerBackend backend, NodeTransactionCalls transactions, TimeSource time) {
+    public ControllerApi(
+            ControllerBackend backend, NodeTransactionCalls transactions, Set<NodeId> controllers, TimeSource time) {
+        this.controllers = controllers;
         this.transactions = transactions;
         this.backend = backend;
         this.time = time;
@@ -99,7 +103,8 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                     ErrorCode.INVALID_ARGUMENT,
                     "the data directory of node " + request.getNodeId() + " belongs to cluster "
                             + request.getClusterId() + ", but these controllers belong to " + clusterId
-                            + "; give the node an empty directory or the right controllers");
+                            + ". The directory may hold the last copy of its cluster's records, so keep it. Correct"
+                            + " cluster.controllers, or follow docs/recovery.md#a-server-belongs-to-another-cluster");
         } else if (request.getClusterId().isEmpty() && isRestoredWithoutData(request.getNodeId())) {
             fail(
                     caller,
@@ -239,13 +244,15 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                 .forEach(transfer -> news.addTransfers(LeaderTransfer.newBuilder()
                         .setGroup(transfer.group().value())
                         .setToNode(transfer.to().value())));
-        backend.liveness().nodes().forEach((id, heard) -> {
-            if (heard.report().diskFill() > WORTH_TELLING) {
+        HeardDisks disks = new HeardDisks(backend.image(), controllers, backend.liveness(), time.monotonicNanos());
+        for (NodeId id : backend.image().nodes().keySet()) {
+            if (disks.fill(id) > WORTH_TELLING) {
                 news.addDisks(DiskFill.newBuilder()
                         .setNodeId(id.value())
-                        .setFill(heard.report().diskFill()));
+                        .setFill(disks.fill(id))
+                        .setExcess(disks.excess(id)));
             }
-        });
+        }
         return news.build();
     }
 

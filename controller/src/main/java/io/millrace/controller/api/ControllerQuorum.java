@@ -40,9 +40,24 @@ public final class ControllerQuorum {
 
     /** What speaks against stopping a controller, in sentences; empty when the node is none. Thread-safe. */
     CompletableFuture<List<String>> objections(NodeId node) {
-        return contains(node)
-                ? answers().thenApply(answers -> objections(node, answers))
-                : CompletableFuture.completedFuture(List.of());
+        return voters().thenApply(voters -> voters.containsKey(node) ? objections(node, voters) : List.<String>of());
+    }
+
+    /** While a controller is replaced, the voters differ from the settings. */
+    private CompletableFuture<Map<NodeId, DescribeReplicaResponse>> voters() {
+        return answers().thenCompose(answers -> {
+            Map<NodeId, String> voters = new TreeMap<>();
+            answers.values().stream()
+                    .filter(DescribeReplicaResponse::getLeads)
+                    .findFirst()
+                    .ifPresent(leader -> leader.getMembersList()
+                            .forEach(id -> voters.put(
+                                    new NodeId(id),
+                                    members.getOrDefault(new NodeId(id), leader.getMemberEndpointsOrDefault(id, "")))));
+            return voters.isEmpty() || voters.equals(members)
+                    ? CompletableFuture.completedFuture(answers)
+                    : answers(voters);
+        });
     }
 
     /** Controllers that do not run or do not know that feature level, in sentences. Thread-safe. */
@@ -81,8 +96,12 @@ public final class ControllerQuorum {
 
     /** What each controller says of its replica; of one that does not answer, that it does not run. */
     private CompletableFuture<Map<NodeId, DescribeReplicaResponse>> answers() {
+        return answers(members);
+    }
+
+    private CompletableFuture<Map<NodeId, DescribeReplicaResponse>> answers(Map<NodeId, String> endpoints) {
         Map<NodeId, CompletableFuture<DescribeReplicaResponse>> calls = new TreeMap<>();
-        members.forEach((id, endpoint) -> calls.put(id, describe(endpoint)));
+        endpoints.forEach((id, endpoint) -> calls.put(id, describe(endpoint)));
         return CompletableFuture.allOf(calls.values().toArray(CompletableFuture[]::new))
                 .thenApply(all -> {
                     Map<NodeId, DescribeReplicaResponse> answers = new TreeMap<>();
@@ -101,10 +120,10 @@ public final class ControllerQuorum {
                 .map(Map.Entry::getKey)
                 .filter(id -> !id.equals(node))
                 .toList();
-        int majority = members.size() / 2 + 1;
+        int majority = answers.size() / 2 + 1;
         return well.size() >= majority
                 ? List.of()
-                : List.of("The controllers " + members.keySet() + " would be left with " + well
+                : List.of("The controllers " + answers.keySet() + " would be left with " + well
                         + " healthy members and need " + majority + ".");
     }
 

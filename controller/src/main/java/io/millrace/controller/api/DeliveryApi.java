@@ -118,8 +118,9 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
         if (isNew && groups.get().group(group).isPresent()) {
             throw new MillraceException(
                     ErrorCode.RESOURCE_IN_USE,
-                    "Consumer group " + group + " already exists; delete it with `millrace group delete " + group
-                            + "`, or give the delivery another name.");
+                    "Consumer group " + group
+                            + " already exists; give the delivery another name, or give up the group's checkpoints and delete it with `millrace group delete "
+                            + group + "`.");
         }
         if (!request.getEncryptionKeyId().isEmpty() && !command.hasOwnStream()) {
             throw EncryptionApi.storesNothing(request.getName(), command.getStreamName());

@@ -121,8 +121,9 @@ public final class FunctionApi extends FunctionServiceGrpc.FunctionServiceImplBa
         if (groups.get().group(group).isPresent()) {
             throw new MillraceException(
                     ErrorCode.RESOURCE_IN_USE,
-                    "Consumer group " + group + " already exists; delete it with `millrace group delete " + group
-                            + "`, or give the function another name.");
+                    "Consumer group " + group
+                            + " already exists; give the function another name, or give up the group's checkpoints and delete it with `millrace group delete "
+                            + group + "`.");
         }
         FunctionSpec spec = FunctionSpecs.checked(request.getSpec(), backend.image(), time.wallMillis());
         if (request.getName().isEmpty()) {

@@ -272,7 +272,8 @@ public final class OperationsApi extends OperationsServiceGrpc.OperationsService
         if (controllers.contains(node)) {
             throw new MillraceException(
                     ErrorCode.RESOURCE_IN_USE,
-                    "Node " + node + " is one of the controllers (cluster.controllers) and cannot be removed.");
+                    "Node " + node + " is one of the controllers (cluster.controllers). Replace it there first, as"
+                            + " docs/operate.md#replace-a-controller describes.");
         }
         Liveness heard = backend.liveness();
         long now = time.monotonicNanos();

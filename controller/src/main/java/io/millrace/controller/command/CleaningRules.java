@@ -32,8 +32,10 @@ final class CleaningRules {
         return Queues.all(image.definitions())
                 .filter(queue -> after.isCleaned() && queue.getStreamName().equals(stream.name()))
                 .findFirst()
-                .map(queue -> CommandRefusals.invalid("Stream " + stream.name() + " cannot be compacted, because queue "
-                        + queue.getName() + " needs all of its records. Delete the queue first."));
+                .map(
+                        queue -> CommandRefusals.invalid(
+                                "Stream " + stream.name() + " cannot be compacted, because queue " + queue.getName()
+                                        + " needs all of its records. Compact another stream, or give up the queue's messages and delete the queue first."));
     }
 
     static Optional<Refused> checkNewQueue(StreamInfo stream) {

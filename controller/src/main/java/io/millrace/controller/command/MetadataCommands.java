@@ -323,7 +323,8 @@ public final class MetadataCommands {
 
     /** Begins to move a replica, as planned by the leader; refused when the image has moved on. */
     public static MetadataEntry moveReplica(GroupId group, NodeId from, NodeId to) {
-        return entry().setMoveReplica(MoveReplicaCommand.newBuilder()
+        return entry().setFeatureLevel(from.equals(to) ? FeatureLevels.ADDED_REPLICAS : FeatureLevels.BASE)
+                .setMoveReplica(MoveReplicaCommand.newBuilder()
                         .setGroup(group.value())
                         .setFromNode(from.value())
                         .setToNode(to.value()))

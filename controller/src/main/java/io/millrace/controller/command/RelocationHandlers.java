@@ -24,7 +24,7 @@ final class RelocationHandlers {
         GroupInfo group = image.groups().get(id);
         NodeInfo target = image.nodes().get(to);
         boolean fits = group != null
-                && group.replicas().contains(from)
+                && (group.replicas().contains(from) || from.equals(to))
                 && !group.replicas().contains(to)
                 && target != null
                 && target.serves()

@@ -25,7 +25,7 @@ import java.util.Optional;
  * @param missingKeys the data keys that it needs and does not have
  * @param cores the number of processors that it may use; 0 when its version does not say
  * @param cleanerStalls why its cleaner keeps failing, by the UID of the stream
- * @param jobStalls a sentence for each other background job that makes no progress
+ * @param jobStalls a sentence for everything else that makes no progress there
  * @param tier what it knows of the tier; empty when it has not looked yet, or its version has no tier
  */
 public record NodeReport(

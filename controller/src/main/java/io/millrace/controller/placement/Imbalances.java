@@ -112,7 +112,7 @@ public final class Imbalances {
                 .map(node -> "The disk of node " + node.id() + " is " + Math.round(100 * usage.fill(node.id(), 0))
                         + "% full, and no other node can take one of its replicas now. Add a node in zone "
                         + node.zone()
-                        + ", enlarge the disk, or shorten the retention of streams.");
+                        + ", enlarge the disk, or give up old records by shortening the retention of streams.");
     }
 
     private Stream<String> busyGroups() {

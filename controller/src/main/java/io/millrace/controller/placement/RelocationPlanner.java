@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Plans replica moves (ADR 0026): first away from nodes that are drained or dead, and then from fuller nodes to emptier
+ * Plans replica moves (ADR 0026): first to groups that lack replicas, then away from nodes that are drained or dead, and then from fuller nodes to emptier
  * ones. It takes the moves in progress into account, so calling it again after each move has begun starts many in
  * parallel. The planner has no side effects.
  */
@@ -45,6 +45,10 @@ public final class RelocationPlanner {
      * @return empty if the nodes are balanced, or if every useful move must wait for another move or for its group to recover
      */
     public Optional<Relocation> next(Set<NodeId> dead) {
+        return new ReplicaGrowth(image, health, usage, settings).next().or(() -> nextMove(dead));
+    }
+
+    private Optional<Relocation> nextMove(Set<NodeId> dead) {
         Set<NodeId> staying = image.nodes().values().stream()
                 .filter(node -> node.serves() && !dead.contains(node.id()))
                 .map(NodeInfo::id)

@@ -58,7 +58,15 @@ final class RelocationRules {
 
     /** Returns the nodes that are alive, serving, not yet members, and in a zone that the zone rule allows. */
     Stream<NodeInfo> places(GroupInfo group, NodeId from) {
-        Set<String> taken = zonesOfOthers(group, from);
+        return placesOutside(group, zonesOfOthers(group, from));
+    }
+
+    /** Returns the nodes that could hold one more replica of a group. */
+    Stream<NodeInfo> furtherPlaces(GroupInfo group) {
+        return placesOutside(group, group.replicas().stream().map(this::zone).collect(Collectors.toSet()));
+    }
+
+    private Stream<NodeInfo> placesOutside(GroupInfo group, Set<String> taken) {
         return image.nodes().values().stream()
                 .filter(node -> node.serves() && health.isAlive(node.id()))
                 .filter(node -> !group.replicas().contains(node.id()))

@@ -210,8 +210,9 @@ public final class ShardBalancer {
     private boolean hasSpace(Load target, Candidate candidate) {
         boolean fits = space.fill(target.group, candidate.bytes()) <= Usage.HIGH_FILL;
         if (!fits) {
-            obstacles.add("A disk of group " + target.group.id().value()
-                    + " is too full for more partitions. Enlarge it, or shorten the retention of streams.");
+            obstacles.add(
+                    "A disk of group " + target.group.id().value()
+                            + " is too full for more partitions. Enlarge it, or give up old records by shortening the retention of streams.");
         }
         return fits;
     }

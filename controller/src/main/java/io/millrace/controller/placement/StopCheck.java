@@ -40,9 +40,8 @@ public final class StopCheck {
                         || image.group(move.group())
                                 .filter(group -> group.replicas().contains(node))
                                 .isPresent())
-                .forEach(move ->
-                        objections.add("A replica of group " + move.group().value() + " is moving from " + move.from()
-                                + " to " + move.to() + "; wait until the move has finished."));
+                .forEach(move -> objections.add("A replica of group "
+                        + move.group().value() + " is moving " + move.route() + "; wait until the move has finished."));
         return objections;
     }
 

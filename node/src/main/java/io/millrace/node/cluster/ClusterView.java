@@ -4,6 +4,8 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.node.replica.GroupReplica;
+import io.millrace.node.throttle.ReplicaDisk;
+import java.util.List;
 import java.util.Optional;
 
 /** What this node knows of the cluster right now. Thread-safe; never blocks. */
@@ -28,7 +30,12 @@ public interface ClusterView {
 
     /** Part of the fullest disk among those of the group's replicas that is used, 0 to 1, as far as heard. */
     default double diskFill(GroupId group) {
-        return 0;
+        return disks(group).stream().mapToDouble(ReplicaDisk::fill).max().orElse(0);
+    }
+
+    /** Returns the disks of a group's live replicas, as far as they are known. */
+    default List<ReplicaDisk> disks(GroupId group) {
+        return List.of();
     }
 
     /** Calls back after each change of image or leaders; on a thread that must not be blocked. */

@@ -108,12 +108,15 @@ public final class ControllerCalls {
         private void failed(String endpoint, MillraceException failure) {
             boolean late = env.time().monotonicNanos() - deadlineNanos >= 0;
             boolean elsewhere = failure.code().retry() != Retry.NEVER || failure.code() == ErrorCode.UNSUPPORTED;
+            String next = failure.leaderEndpoint().orElseGet(() -> after(endpoint));
+            if (elsewhere) {
+                // This also holds for later calls, because a frozen controller uses up the whole time of each.
+                current = next;
+            }
             if (late || !elsewhere) {
                 result.completeExceptionally(failure);
                 return;
             }
-            String next = failure.leaderEndpoint().orElseGet(() -> after(endpoint));
-            current = next;
             if (failure.leaderEndpoint().isPresent() && !next.equals(endpoint)) {
                 run();
             } else {

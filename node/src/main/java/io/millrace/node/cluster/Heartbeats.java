@@ -19,6 +19,7 @@ import io.millrace.node.load.LoadSnapshot;
 import io.millrace.node.replica.CorruptBlocks;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.ReplicaIntegrity;
+import io.millrace.node.throttle.ReplicaDisk;
 import io.millrace.proto.internal.v1.ControllerServiceGrpc;
 import io.millrace.proto.internal.v1.HeartbeatRequest;
 import io.millrace.proto.internal.v1.HeartbeatResponse;
@@ -38,6 +39,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -303,9 +305,9 @@ public final class Heartbeats implements AutoCloseable {
                 .forEach(leader -> leaders.put(
                         new GroupId(leader.getGroup()), Map.entry(new NodeId(leader.getNodeId()), leader.getTerm())));
         cluster.leadersHeard(leaders);
-        Map<NodeId, Double> disks = new TreeMap<>();
-        response.getDisksList().forEach(disk -> disks.put(new NodeId(disk.getNodeId()), disk.getFill()));
-        cluster.disksHeard(disks);
+        cluster.disksHeard(response.getDisksList().stream()
+                .map(disk -> new ReplicaDisk(new NodeId(disk.getNodeId()), disk.getFill(), disk.getExcess()))
+                .collect(Collectors.toMap(ReplicaDisk::node, disk -> disk)));
         withoutKeysAnywhere = Set.copyOf(response.getStreamsWithoutKeysAnywhereList());
         response.getTransfersList().forEach(this::transfer);
     }

@@ -1,11 +1,13 @@
 package io.millrace.node.cluster;
 
-import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.Leadership;
+import io.millrace.common.metadata.GroupInfo;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.node.replica.GroupReplica;
+import io.millrace.node.throttle.ReplicaDisk;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +35,7 @@ public final class NodeCluster implements ClusterView {
     private final Map<GroupId, Heard> heard = new ConcurrentHashMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile MetadataImage image = MetadataImage.EMPTY;
-    private volatile Map<NodeId, Double> disks = Map.of();
+    private volatile Map<NodeId, ReplicaDisk> disks = Map.of();
     private volatile double localFill;
 
     public NodeCluster(NodeId self) {
@@ -77,23 +79,28 @@ public final class NodeCluster implements ClusterView {
     }
 
     @Override
-    public double diskFill(GroupId group) {
-        Map<NodeId, Double> known = disks;
-        return image.group(group).stream()
-                .flatMap(info -> info.replicas().stream())
-                .mapToDouble(node -> Math.max(known.getOrDefault(node, 0.0), node.equals(self()) ? localFill : 0))
-                .max()
-                .orElse(0);
+    public List<ReplicaDisk> disks(GroupId group) {
+        Map<NodeId, ReplicaDisk> known = disks;
+        List<ReplicaDisk> ofGroup = new ArrayList<>();
+        for (NodeId node : image.group(group).map(GroupInfo::replicas).orElse(List.of())) {
+            ReplicaDisk reported = known.get(node);
+            if (node.equals(self)) {
+                ofGroup.add(new ReplicaDisk(self, localFill, reported == null ? 0 : reported.excess()));
+            } else if (reported != null) {
+                ofGroup.add(reported);
+            }
+        }
+        return ofGroup;
     }
 
     /** Updates the disk usage that nodes have reported to the controller. */
-    void disksHeard(Map<NodeId, Double> fills) {
+    void disksHeard(Map<NodeId, ReplicaDisk> fills) {
         disks = Map.copyOf(fills);
     }
 
     /** Updates this node's disk usage. A report through the controller takes seconds, in which writers can fill a small disk. */
-    public void diskMeasured(SpaceBudget.Disk disk) {
-        localFill = disk.sizeBytes() == 0 ? 0 : 1 - (double) disk.freeBytes() / disk.sizeBytes();
+    public void diskMeasured(DiskSpace disk) {
+        localFill = disk.fill();
     }
 
     @Override

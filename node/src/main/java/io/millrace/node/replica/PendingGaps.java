@@ -43,7 +43,8 @@ public record PendingGaps(Map<Long, Long> shardEnds, List<Long> queues) {
         }
         if (restore.startedMillis() == 0) {
             throw new IllegalStateException("The replica in " + directory
-                    + " was restored from a backup, but the cluster was not. Empty the data directory.");
+                    + " was restored from a backup, but the cluster was not. Its records would be lost"
+                    + " here, so keep the directory, and restore the same backup on the controllers too.");
         }
         Map<Long, Long> nextOffsets = new TreeMap<>();
         List<Long> queues = new ArrayList<>();

@@ -141,7 +141,10 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
                     "{}: this replica's state cannot be loaded and is rebuilt from the log or from its peers",
                     group,
                     e);
-            LOG.error("{}: the corrupt files are in {} and may be deleted", group, store.putAside());
+            LOG.error(
+                    "{}: the corrupt files are in {}; they may hold the last copy of records, so keep them until 'millrace cluster status' reports no problem",
+                    group,
+                    store.putAside());
             storage.metrics().storePutAside();
             load();
         }

@@ -138,7 +138,8 @@ final class StorePurge {
                 LOG.warn("Store {}: an erasure {}, and waits", store.directory(), e.getMessage());
             }
             activity.accept(
-                    e.getMessage() + " to rewrite its files. Enlarge the disk, or shorten the retention of streams");
+                    e.getMessage()
+                            + " to rewrite its files. Enlarge the disk, or give up old records by shortening the retention of streams");
             submitLater(db, step);
         }
     }

@@ -5,14 +5,16 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 
 /**
- * Refuses writes before a disk is full (INV-12): every replica of a group stores every record, so the fullest of their disks
- * counts. Reads, retention and replication go on. Thread-safe.
+ * Refuses writes before a disk is full (INV-12): every replica of a group stores every record, so the fullest disk that
+ * the cluster cannot do without counts. Reads, retention and replication go on. Thread-safe.
  */
 public final class DiskGuard {
 
@@ -22,49 +24,56 @@ public final class DiskGuard {
     private static final double SPARE_MARGIN = 0.02;
 
     private final Supplier<DiskWatermarks> watermarks;
-    private final ToDoubleFunction<GroupId> fill;
+    private final Function<GroupId, List<ReplicaDisk>> disks;
     private final RandomSource chance;
 
     /**
      * A guard.
      *
-     * @param fill part of the fullest disk of a group's replicas that is used
+     * @param disks those of a group's live replicas
      */
-    public DiskGuard(Supplier<DiskWatermarks> watermarks, ToDoubleFunction<GroupId> fill, RandomSource chance) {
+    public DiskGuard(
+            Supplier<DiskWatermarks> watermarks, Function<GroupId, List<ReplicaDisk>> disks, RandomSource chance) {
         this.watermarks = watermarks;
-        this.fill = fill;
+        this.disks = disks;
         this.chance = chance;
     }
 
     /** Returns whether a group can take data that may wait, without coming close to slowing down writers. */
     public boolean hasSpareSpace(GroupId group) {
-        return fill.applyAsDouble(group) < watermarks.get().slowAt() - SPARE_MARGIN;
+        return disks.apply(group).stream()
+                .allMatch(disk -> disk.fill() < watermarks.get().slowAt() - SPARE_MARGIN);
     }
 
     /** The refusal of one write to a group; empty when it may go on. */
     public Optional<MillraceException> refusal(GroupId group) {
-        double used = fill.applyAsDouble(group);
+        List<ReplicaDisk> replicas = disks.apply(group);
+        double used = 0;
+        for (ReplicaDisk disk : replicas) {
+            used = Math.max(used, disk.fill() - disk.excess());
+        }
         double share = watermarks.get().refusedShare(used);
         if (share == 0) {
             return Optional.empty();
         }
         if (share >= 1) {
-            return Optional.of(refusal(group, used, "writes are rejected until space is available")
+            return Optional.of(refusal(group, replicas, "writes are rejected until space is available")
                     .withRetryAfter(RETRY_FULL));
         }
         return chance.nextInt(PRECISION) < share * PRECISION
-                ? Optional.of(refusal(group, used, "writes are throttled").withRetryAfter(RETRY_SLOW))
+                ? Optional.of(refusal(group, replicas, "writes are throttled").withRetryAfter(RETRY_SLOW))
                 : Optional.empty();
     }
 
-    private static MillraceException refusal(GroupId group, double used, String what) {
+    private MillraceException refusal(GroupId group, List<ReplicaDisk> replicas, String what) {
+        String full = replicas.stream()
+                .filter(disk -> disk.fill() > watermarks.get().slowAt())
+                .map(disk -> String.format(
+                        Locale.ROOT, "the disk of node %s is %.1f %% full", disk.node(), disk.fill() * 100))
+                .collect(Collectors.joining(", and "));
         return new MillraceException(
                 ErrorCode.STORAGE_FULL,
-                String.format(
-                        Locale.ROOT,
-                        "a disk of %s is %.1f %% full: %s. Shorten the retention of streams or add disk space",
-                        group,
-                        used * 100,
-                        what));
+                group + " lacks space, because " + full + ": " + what
+                        + ". Add disk space, or give up old records by shortening the retention of streams");
     }
 }

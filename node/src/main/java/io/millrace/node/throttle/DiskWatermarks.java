@@ -1,5 +1,7 @@
 package io.millrace.node.throttle;
 
+import java.util.Optional;
+
 /**
  * When writers are slowed down for want of disk space.
  *
@@ -21,5 +23,14 @@ public record DiskWatermarks(double slowAt, double refuseAt) {
     /** Share of writes to refuse, 0 to 1, growing evenly between the two marks. */
     public double refusedShare(double fill) {
         return Math.min(1, Math.max(0, (fill - slowAt) / (refuseAt - slowAt)));
+    }
+
+    /** Returns a sentence for the cluster's status if a node's disk is above the first mark. */
+    public Optional<String> problem(double fill) {
+        return fill <= slowAt
+                ? Optional.empty()
+                : Optional.of("Its disk is " + Math.round(100 * fill) + "% full. Writes that need this node are "
+                        + (fill < refuseAt ? "throttled" : "rejected")
+                        + ", and it stops if the disk fills up. Add disk space.");
     }
 }

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.id.NodeId;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -20,8 +22,13 @@ class DiskGuardTest {
 
     private static final Map<GroupId, Double> FILL = Map.of(EMPTY, 0.85, FILLING, 0.885, FULL, 0.92);
 
-    private final DiskGuard guard =
-            new DiskGuard(() -> DiskWatermarks.DEFAULTS, FILL::get, new SimulatedEnvironment(7).random("test"));
+    private final DiskGuard guard = new DiskGuard(
+            () -> DiskWatermarks.DEFAULTS,
+            group -> List.of(
+                    new ReplicaDisk(new NodeId("n1"), FILL.get(group), 0),
+                    new ReplicaDisk(new NodeId("n2"), 0.5, 0),
+                    new ReplicaDisk(new NodeId("n3"), 1, 0.2)),
+            new SimulatedEnvironment(7).random("test"));
 
     @Test
     void belowTheFirstMarkNothingIsRefused() {
@@ -48,8 +55,9 @@ class DiskGuardTest {
             assertThat(refusal.code()).isEqualTo(ErrorCode.STORAGE_FULL);
             assertThat(refusal)
                     .hasMessage(
-                            "a disk of group-3 is 92.0 % full: writes are rejected until space is available. Shorten the"
-                                    + " retention of streams or add disk space");
+                            "group-3 lacks space, because the disk of node n1 is 92.0 % full, and the disk of node n3 is 100.0 %"
+                                    + " full: writes are rejected until space is available. Add disk space, or give up old"
+                                    + " records by shortening the retention of streams");
         }
     }
 

@@ -33,8 +33,9 @@ public record ClusterConfig(
         List<ControllerAddress> controllers,
 
         @Setting(
-                doc = "The number of replicas of each group, either 1 or 3. Each replica is placed in a"
-                        + " different zone.",
+                doc =
+                        "The number of replicas of each group, either 1 or 3. Each replica is placed in a"
+                                + " different zone. If you raise it, existing groups [gain replicas](operate.md#grow-from-one-server-to-three).",
                 fallback = "3")
         int replicationFactor,
 
@@ -49,7 +50,15 @@ public record ClusterConfig(
                 doc = "How long a node must be silent before its replicas are [rebuilt on other"
                         + " nodes](placement.md#dead-nodes). With `0s`, they never are.",
                 fallback = "30m")
-        Duration replaceAfter) {
+        Duration replaceAfter,
+
+        @Setting(
+                doc =
+                        "Lets a majority of empty controllers found a new cluster although the others do not respond. Use it"
+                                + " only for a first start, and remove it afterward: if a silent controller has data, the others"
+                                + " found a second, empty cluster beside it.",
+                fallback = "false")
+        boolean bootstrap) {
 
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9_.-]{1,64}");
     static final int SHORTEST_SECRET = 16;
@@ -107,6 +116,6 @@ public record ClusterConfig(
 
     ClusterConfig withControllers(List<ControllerAddress> others) {
         return new ClusterConfig(
-                name, secret, acceptedSecrets, others, replicationFactor, groupsPerThreeNodes, replaceAfter);
+                name, secret, acceptedSecrets, others, replicationFactor, groupsPerThreeNodes, replaceAfter, bootstrap);
     }
 }

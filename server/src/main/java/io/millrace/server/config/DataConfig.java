@@ -27,8 +27,8 @@ public record DataConfig(
 
         @Setting(
                 doc = "The disk usage, in percent, at which writers are throttled. The fuller the disk, the"
-                        + " more writes are rejected with a retryable error. The fullest disk among a group's"
-                        + " replicas determines the rate.",
+                        + " more writes are rejected with a retryable error. A disk does not count while the"
+                        + " other replicas form a healthy majority with much more room.",
                 fallback = "85",
                 live = true)
         int slowAtPercent,

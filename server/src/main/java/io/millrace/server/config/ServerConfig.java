@@ -279,7 +279,11 @@ public record ServerConfig(
         List<String> warnings = new ArrayList<>(reachabilityWarnings());
         if (cluster.replicationFactor() == 1 && cluster.controllers().size() > 1) {
             warnings.add("cluster.replication-factor is 1, so each record is on one disk only, although there are "
-                    + cluster.controllers().size() + " controllers; set it to 3 before the cluster first starts");
+                    + cluster.controllers().size() + " controllers; set it to 3 on all of them");
+        }
+        if (cluster.bootstrap()) {
+            warnings.add(
+                    "cluster.bootstrap is set, so two replaced disks could found a second, empty cluster; remove it after the first start");
         }
         return warnings;
     }

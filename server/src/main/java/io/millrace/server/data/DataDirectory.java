@@ -84,7 +84,8 @@ public final class DataDirectory implements AutoCloseable {
         if (!label.clusterId().isEmpty() && !label.clusterId().startsWith(RestoreInfo.PROVISIONAL_PREFIX)) {
             throw new DataDirectoryException("data.dir " + path + " belongs to cluster " + label.clusterId()
                     + ", but the controllers belong to cluster " + clusterId
-                    + "; point data.dir or cluster.controllers elsewhere");
+                    + ". It may hold the last copy of its cluster's records, so keep it. Correct cluster.controllers, or"
+                    + " follow docs/recovery.md#a-server-belongs-to-another-cluster");
         }
         DirectoryLabel next = new DirectoryLabel(FORMAT, node.value(), clusterId);
         try {
@@ -109,7 +110,8 @@ public final class DataDirectory implements AutoCloseable {
     private static void checkComplete(Path path) {
         if (Files.exists(path.resolve(UNFINISHED))) {
             throw new DataDirectoryException("data.dir " + path
-                    + " holds part of a backup whose restore did not finish; empty the directory and restore again");
+                    + " holds part of a backup whose restore did not finish. It has nothing that the backup lacks, so if you"
+                    + " still have the backup, empty the directory and restore again");
         }
     }
 

@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 public final class DiskSampler implements Supplier<DiskSpace> {
 
     private final Path directory;
+    private volatile long usedBytes;
     private volatile DiskSpace last = new DiskSpace(0, 0, 0);
 
     public DiskSampler(Path directory) {
@@ -32,7 +33,8 @@ public final class DiskSampler implements Supplier<DiskSpace> {
     /** Measures; walks the whole directory. */
     public void sample() {
         try {
-            measure(used());
+            usedBytes = used();
+            sampleFileSystem();
         } catch (IOException e) {
             // The directory is being changed under us or is gone: the last figures stand until the next turn.
         }
@@ -40,13 +42,10 @@ public final class DiskSampler implements Supplier<DiskSpace> {
 
     /** Measures the file system alone: quick, so that a disk that fills is noticed before it is full. */
     public void sampleFileSystem() {
-        measure(last.usedBytes());
-    }
 
-    private void measure(long used) {
         SpaceBudget.Disk disk = SpaceBudget.Disk.of(directory);
         if (disk.sizeBytes() > 0) {
-            last = new DiskSpace(used, disk.freeBytes(), disk.sizeBytes());
+            last = new DiskSpace(usedBytes, disk.freeBytes(), disk.sizeBytes());
         }
     }
 

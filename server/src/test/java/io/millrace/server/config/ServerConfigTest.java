@@ -33,7 +33,8 @@ class ServerConfigTest {
                         List.of(new ControllerAddress(new NodeId("node-1"), "127.0.0.1", 7400, 7401)),
                         3,
                         Optional.empty(),
-                        Duration.ofMinutes(30)));
+                        Duration.ofMinutes(30),
+                        false));
         assertThat(config.node()).isEqualTo(new NodeConfig(new NodeId("node-1"), "zone-1"));
         assertThat(config.listen()).isEqualTo(new ListenConfig("127.0.0.1", 7400, 7401, 7402, "", "", false));
         assertThat(config.gateway())
@@ -106,6 +107,7 @@ class ServerConfigTest {
               replication-factor: 1
               groups-per-three-nodes: 12
               replace-after: 2h
+              bootstrap: true
             node: {id: n7, zone: eu-1b}
             listen.host: 0.0.0.0
             listen.grpc-port: 8400
@@ -298,7 +300,8 @@ class ServerConfigTest {
                                 new ControllerAddress(new NodeId("c3"), "[::1]", 5, 6)),
                         1,
                         Optional.of(12),
-                        Duration.ofHours(2)));
+                        Duration.ofHours(2),
+                        true));
         assertThat(config.node()).isEqualTo(new NodeConfig(new NodeId("n7"), "eu-1b"));
         assertThat(config.console()).isEqualTo(new ConsoleConfig(16, "https://streams.example.com"));
         assertThat(config.registry()).isEqualTo(new RegistryConfig(17));

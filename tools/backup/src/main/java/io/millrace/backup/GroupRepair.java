@@ -42,8 +42,8 @@ final class GroupRepair {
             if (await(endpoint, group).getLostBlocks() > 0) {
                 throw CommandFailure.refused(
                         group + " has records that are corrupt on every replica, so no backup was made."
-                                + " 'millrace cluster status' names their streams, and 'millrace cluster"
-                                + " skip-lost-records' lets readers skip them");
+                                + " 'millrace cluster status' names their streams. Keep the earlier backups, which may have the last"
+                                + " copy. To give those records up for good, run 'millrace cluster skip-lost-records'");
             }
         }
     }

@@ -34,7 +34,8 @@ final class JoinGroupHandler {
                 && !KafkaGroupHandler.belongsToServers(name, image)) {
             return CoordinationOutcome.refused(
                     ErrorCode.RESOURCE_IN_USE,
-                    "The name " + name + " belongs to a Kafka group. Choose another name, or delete that group.");
+                    "The name " + name
+                            + " belongs to a Kafka group. Choose another name, or give up its offsets and delete that group.");
         }
         boolean limited = !CoordinationLimits.isExempt(name, image, stamp.quotas());
         if (limited && known.isEmpty()) {

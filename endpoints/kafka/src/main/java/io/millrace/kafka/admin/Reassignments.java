@@ -102,7 +102,7 @@ final class Reassignments {
                 .setPartitionIndex(partition.number())
                 .setReplicas(brokers(image, Stream.concat(members.stream(), Stream.of(move.to(), move.from()))))
                 .setAddingReplicas(brokers(image, Stream.of(move.to())))
-                .setRemovingReplicas(brokers(image, Stream.of(move.from())));
+                .setRemovingReplicas(move.addsReplica() ? List.of() : brokers(image, Stream.of(move.from())));
     }
 
     private static List<Integer> brokers(MetadataImage image, Stream<NodeId> nodes) {

@@ -197,6 +197,9 @@ public final class FeatureLevels {
     /** The tier records its owner and the names of its streams, and erasures rewrite the objects that only backups use. */
     public static final int TIER_OWNERS = 8;
 
+    /** A replica group can gain replicas. */
+    public static final int ADDED_REPLICAS = 8;
+
     /** Users can have SCRAM passwords. */
     public static final int PASSWORDS = 8;
 

@@ -116,6 +116,9 @@ public record MetadataImage(
         List<NodeId> members =
                 new ArrayList<>(group(move.group()).map(GroupInfo::replicas).orElse(List.of()));
         members.replaceAll(node -> node.equals(move.from()) ? move.to() : node);
+        if (move.addsReplica()) {
+            members.add(move.to());
+        }
         return members;
     }
 

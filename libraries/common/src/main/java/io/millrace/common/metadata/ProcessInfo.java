@@ -100,12 +100,20 @@ public sealed interface ProcessInfo {
      * one (ADR 0026). Or, when the new node is gone for too long, the move is given up.
      *
      * @param group group
-     * @param from node that holds the replica now
+     * @param from node that holds the replica now, or {@code to} if the group gains a replica
      * @param to node that is to hold it
      * @param phase what is done now
      */
     record Relocating(long id, long startedMillis, GroupId group, NodeId from, NodeId to, MovePhase phase)
             implements ProcessInfo {
+        public boolean addsReplica() {
+            return from.equals(to);
+        }
+
+        /** Returns the nodes of the move as a phrase, such as "from n1 to n2". */
+        public String route() {
+            return (addsReplica() ? "" : "from " + from + " ") + "to " + to;
+        }
 
         @Override
         public long streamUid() {

@@ -88,7 +88,7 @@ public final class MoveSteps {
                                 problem(
                                         "A disk of group " + replica.group().value()
                                                 + " is too full for the old records. If the stream is tiered, they are uploaded instead."
-                                                + " Otherwise, tier it, enlarge the disk, or shorten the retention of streams."));
+                                                + " Otherwise, tier it, enlarge the disk, or give up old records by shortening the retention of streams."));
                     }
                     if (part.getUnsettled()) {
                         return CompletableFuture.completedFuture(progress(replica, command)

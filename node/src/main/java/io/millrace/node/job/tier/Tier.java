@@ -154,7 +154,8 @@ public final class Tier implements AutoCloseable {
         String stream = view.image().stream(finding.object().getStreamUid())
                 .map(StreamInfo::name)
                 .orElse("(deleted)");
-        return finding.message() + " Readers of stream " + stream + " stop there. Put the object back, or run"
+        return finding.message() + " Readers of stream " + stream
+                + " stop there. Put the object back to keep its records. To give them up for good, run"
                 + " `millrace cluster skip-lost-records " + stream + "`.";
     }
 

@@ -50,6 +50,7 @@ import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.node.throttle.DiskWatermarks;
+import io.millrace.node.throttle.ReplicaDisk;
 import io.millrace.node.throttle.Throttles;
 import io.millrace.node.tier.TierPlace;
 import io.millrace.node.tier.TierSettings;
@@ -205,8 +206,8 @@ final class SimulatedServer implements ClusterView, MetadataFreshness, Environme
     }
 
     @Override
-    public double diskFill(GroupId group) {
-        return cluster.diskFill;
+    public List<ReplicaDisk> disks(GroupId group) {
+        return List.of(new ReplicaDisk(self(), cluster.diskFill, 0));
     }
 
     @Override
