@@ -35,7 +35,7 @@ final class ClusterUnderTest implements AutoCloseable {
 
     static final int SERVERS = 3;
 
-    private static final String SECRET = "secret of the chaos tests";
+    static final String SECRET = "secret of the chaos tests";
     private static final Duration CATCH_UP = Duration.ofSeconds(120);
 
     private static @Nullable ClusterUnderTest shared;

@@ -2,8 +2,10 @@ package io.millrace.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.StatusRuntimeException;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.local.LocalCluster;
+import io.millrace.proto.api.v1.PutRecordRequest;
 import io.millrace.testkit.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,7 +33,9 @@ class DiskWatermarkIT {
                 .prepare();
         ScheduledExecutorService pace = Executors.newSingleThreadScheduledExecutor();
         try (SmallDisk small = SmallDisk.mount(local.server(0).dataDir(), MEBIBYTES);
+                SmallDisk second = SmallDisk.mount(local.server(1).dataDir(), MEBIBYTES);
                 ClusterUnderTest cluster = ClusterUnderTest.of(local)) {
+            second.fill(OTHERS_MEBIBYTES);
             small.fill(OTHERS_MEBIBYTES);
             NumberedWriter writer = CrampedServers.start(local, cluster);
             writer.start(0);
@@ -48,6 +52,7 @@ class DiskWatermarkIT {
                             .isTrue());
 
             small.grow(4 * MEBIBYTES);
+            second.grow(4 * MEBIBYTES);
             Await.until(
                     "writes go on",
                     Duration.ofSeconds(60),
@@ -63,6 +68,47 @@ class DiskWatermarkIT {
                     .everythingAcknowledgedIsThere();
         } finally {
             pace.shutdownNow();
+        }
+    }
+
+    @Test
+    void oneFullDiskCountsOnlyWhileItIsNeeded() throws IOException {
+        try (OperatedCluster cluster = new OperatedCluster(ClusterUnderTest.builder("one-full-disk"));
+                SmallDisk small = SmallDisk.mount(cluster.server(0).dataDir(), MEBIBYTES)) {
+            cluster.start(0, 1, 2);
+            cluster.write(100);
+            cluster.running().createStream("probe", 1);
+            small.fill(150);
+            cluster.awaitProblem("Node server-1 reports: Its disk is 9");
+
+            cluster.server(1).stop();
+            try (ServerProbe probe = cluster.probe(2)) {
+                cluster.await("writes are rejected", () -> rejection(probe).contains("the disk of node server-1 is 9"));
+            }
+            cluster.start(1);
+            cluster.write(1_000);
+            cluster.kill(0);
+            cluster.awaitProblem("Node server-1 has not sent a heartbeat");
+            cluster.write(1_000);
+
+            small.grow(4 * MEBIBYTES);
+            cluster.start(0);
+            cluster.awaitHealthy();
+            cluster.checkRecords(0);
+        }
+    }
+
+    private static String rejection(ServerProbe probe) {
+        try {
+            var unused = probe.stub()
+                    .withDeadlineAfter(10, TimeUnit.SECONDS)
+                    .putRecord(PutRecordRequest.newBuilder()
+                            .setStreamName("probe")
+                            .setPartitionKey("key")
+                            .build());
+            return "";
+        } catch (StatusRuntimeException e) {
+            return e.getMessage();
         }
     }
 }

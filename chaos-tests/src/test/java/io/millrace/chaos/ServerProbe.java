@@ -84,7 +84,7 @@ public final class ServerProbe implements AutoCloseable {
     }
 
     /** As {@link #status()}, for when the server may have to ask one that does not answer. */
-    ClusterStatusResponse status(Duration wait) {
+    public ClusterStatusResponse status(Duration wait) {
         return AdminServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(wait.toMillis(), TimeUnit.MILLISECONDS)
                 .clusterStatus(ClusterStatusRequest.getDefaultInstance());

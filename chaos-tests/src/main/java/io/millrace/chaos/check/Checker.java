@@ -18,6 +18,7 @@ public interface Checker {
                 new RegisterChecker(),
                 new GroupChecker(),
                 new TransactionChecker(),
+                new StatusChecker(),
                 new RecoveryChecker());
     }
 }

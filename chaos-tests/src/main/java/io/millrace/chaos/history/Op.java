@@ -54,6 +54,9 @@ public record Op(
     public static final String STARTED = "started";
     /** A worker of a group processed records of a shard. */
     public static final String PROCESS = "process";
+    /** The cluster's status was read. The outcome is OK if it was healthy, and the note has its first problem. */
+    public static final String STATUS = "status";
+
     /** A fault began. */
     public static final String FAULT = "fault";
     /** A fault ended. */

@@ -19,6 +19,14 @@ final class HistoryBuilder {
         return send(Outcome.OK, value, shard, String.valueOf(sequence));
     }
 
+    /** The status stays the same for a time. */
+    HistoryBuilder status(Outcome outcome, int seconds) {
+        for (int i = 0; i < seconds; i++, now += 1_000_000) {
+            add(new Op(Op.STATUS, Op.STATUS, outcome, now, now, "", "", "", "", "", List.of(), ""));
+        }
+        return this;
+    }
+
     HistoryBuilder refused(String value) {
         return send(Outcome.FAIL, value, "", "");
     }

@@ -56,6 +56,7 @@ final class ChaosServer implements HistoryCluster.Node, AutoCloseable {
     private final ServerProbe probe;
     private final StringBuilder earlierLogs = new StringBuilder();
     private GenericContainer<?> container;
+    private boolean starved;
 
     /**
      * A server that is not started yet.
@@ -230,8 +231,22 @@ final class ChaosServer implements HistoryCluster.Node, AutoCloseable {
         steer("disk", "/var/lib/millrace " + millis + " 0 0 0");
     }
 
-    /** Clock and disk are right again. */
+    /** Gives it 2 ms of processor time in every 100 ms. */
+    void starve() {
+        starved = true;
+        limitCpu(2_000);
+    }
+
+    private void limitCpu(int quotaMicros) {
+        Shell.run("docker", "update", "--cpu-quota=" + quotaMicros, container.getContainerId());
+    }
+
+    /** Clock, disk and processor are right again. */
     void healDevices() {
+        if (starved) {
+            starved = false;
+            limitCpu(-1);
+        }
         steer("clock", "");
         steer("disk", "");
     }

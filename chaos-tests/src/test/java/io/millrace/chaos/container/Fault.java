@@ -159,6 +159,51 @@ enum Fault {
             return "slow disk " + victim.id() + " " + millis + " ms";
         }
     },
+    /** One disk is above the mark at which writes are rejected, but its server can still run. */
+    NEARLY_FULL_DISK {
+        @Override
+        String begin(ContainerCluster cluster, SplittableRandom chance) {
+            ChaosServer victim = any(cluster.nodes(), chance);
+            victim.disk().fillTo(94);
+            return "nearly full disk " + victim.id();
+        }
+    },
+    /** A leader's syncs take three seconds. */
+    SLOW_LEADER {
+        @Override
+        String begin(ContainerCluster cluster, SplittableRandom chance) {
+            ChaosServer victim = leader(cluster, chance);
+            victim.slowDisk(3_000);
+            return "syncs of 3 s on " + victim.id();
+        }
+    },
+    /** A leader's syncs never end. */
+    HANGING_DISK {
+        @Override
+        String begin(ContainerCluster cluster, SplittableRandom chance) {
+            ChaosServer victim = leader(cluster, chance);
+            victim.slowDisk(Integer.MAX_VALUE);
+            return "hanging disk " + victim.id();
+        }
+    },
+    /** The packets between a leader's zone and the others are late, but not so late that it is deposed. */
+    SLOW_LINK {
+        @Override
+        String begin(ContainerCluster cluster, SplittableRandom chance) {
+            ChaosServer victim = leader(cluster, chance);
+            cluster.router().disturb(around(cluster, victim.spec().zone(), true, true), 200, 0, 0);
+            return "slow link " + victim.id();
+        }
+    },
+    /** A leader gets a fiftieth of a core. */
+    STARVED_CPU {
+        @Override
+        String begin(ContainerCluster cluster, SplittableRandom chance) {
+            ChaosServer victim = leader(cluster, chance);
+            victim.starve();
+            return "starved " + victim.id();
+        }
+    },
     /** Bits flip and files lose their ends on one server, while it is down. */
     DAMAGE {
         @Override
@@ -284,6 +329,11 @@ enum Fault {
      */
     boolean needsRecovery() {
         return false;
+    }
+
+    /** Whether the fault lasts until the cluster must have coped with it or reported it. */
+    boolean isLasting() {
+        return FaultSet.SICK.contains(this);
     }
 
     private static ChaosServer any(List<ChaosServer> servers, SplittableRandom chance) {

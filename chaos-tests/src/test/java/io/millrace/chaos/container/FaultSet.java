@@ -13,6 +13,7 @@ enum FaultSet implements Scenario {
     CLOCK(Fault.CLOCK),
     DISK_FULL(Fault.DISK_FULL),
     SLOW_DISK(Fault.SLOW_DISK),
+    SICK(Fault.NEARLY_FULL_DISK, Fault.SLOW_LEADER, Fault.HANGING_DISK, Fault.SLOW_LINK, Fault.STARVED_CPU),
     DAMAGE(Fault.DAMAGE),
     /** Much of it; not for every night. */
     CORRUPTION(Fault.CORRUPTION),
@@ -41,7 +42,11 @@ enum FaultSet implements Scenario {
 
     @Override
     public boolean needsShim() {
-        return faults.contains(Fault.CLOCK) || faults.contains(Fault.SLOW_DISK);
+        return faults.contains(Fault.CLOCK) || faults.contains(Fault.SLOW_DISK) || this == SICK;
+    }
+
+    boolean contains(Fault fault) {
+        return faults.contains(fault);
     }
 
     @Override

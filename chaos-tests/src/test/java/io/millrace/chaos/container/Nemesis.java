@@ -13,6 +13,10 @@ final class Nemesis implements Course {
 
     private static final int QUIET_MILLIS = 3000;
     private static final int FAULT_MILLIS = 3000;
+
+    /** Longer than the outage that {@code StatusChecker} tolerates. */
+    private static final int LASTING_MILLIS = 33_000;
+
     private static final int VARIATION_MILLIS = 4000;
     private static final Duration RECOVERY = Duration.ofSeconds(90);
 
@@ -62,16 +66,21 @@ final class Nemesis implements Course {
     }
 
     private void hurt() {
-        try {
+        try (StatusWatch watch = new StatusWatch(cluster, recorders)) {
+            int next = -1;
             while (isOn(QUIET_MILLIS)) {
-                Fault fault = faults.get(chance.nextInt(faults.size()));
+                // Few lasting faults fit into a history, so they take turns.
+                next = next >= 0 && faults.get(next).isLasting()
+                        ? (next + 1) % faults.size()
+                        : chance.nextInt(faults.size());
+                Fault fault = faults.get(next);
                 long begin = recorders.get(0).now();
                 record(Op.FAULT, begin, fault.begin(cluster, chance));
-                isOn(FAULT_MILLIS);
+                isOn(fault.isLasting() ? LASTING_MILLIS : FAULT_MILLIS);
                 long end = recorders.get(0).now();
                 heal(cluster);
                 record(Op.HEAL, end, fault.name());
-                if (fault.needsRecovery()) {
+                if (fault.needsRecovery() || fault.isLasting()) {
                     Await.until(
                             "the cluster has repaired itself",
                             RECOVERY,

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** Writes down what happens as it happens. Any thread. */
 final class Recorder {
@@ -93,6 +94,22 @@ final class Recorder {
 
     void nemesis(String function, long from, String note) {
         add(Op.nemesis(function, from, now(), note));
+    }
+
+    void status(Optional<String> problem) {
+        add(new Op(
+                Op.STATUS,
+                Op.STATUS,
+                problem.isEmpty() ? Outcome.OK : Outcome.FAIL,
+                now(),
+                now(),
+                "",
+                "",
+                "",
+                "",
+                "",
+                List.of(),
+                problem.orElse("")));
     }
 
     void settled(Outcome outcome, String note) {
