@@ -58,9 +58,10 @@ class ChangedControllersIT {
             cluster.start(3);
             assertThat(cluster.millrace("node", "drain", oldId)).contains("it is a controller");
 
+            String controllers = cluster.controllers(next);
             cluster.set(3, "roles", "[controller, node]");
             for (int server : next) {
-                cluster.set(server, CONTROLLERS, cluster.controllers(next));
+                cluster.set(server, CONTROLLERS, controllers);
                 if (!dead) {
                     cluster.millrace(
                             "cluster", "can-stop", cluster.server(server).id(), "--claim", "--wait");

@@ -79,4 +79,13 @@ final class DataFiles {
             throw new UncheckedIOException(e);
         }
     }
+
+    /** Copies the directory of a stopped server to a path that does not exist. */
+    static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> paths = Files.walk(from)) {
+            for (Path path : paths.toList()) {
+                Files.copy(path, to.resolve(from.relativize(path)));
+            }
+        }
+    }
 }
