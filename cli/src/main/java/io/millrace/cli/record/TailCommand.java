@@ -5,18 +5,14 @@ import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.format.ReadOptions;
 import io.millrace.cli.input.DurationConverter;
-import io.millrace.cli.input.Start;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
-import io.millrace.client.ReadRecord;
 import io.millrace.client.ReaderOptions;
+import io.millrace.client.StartPosition;
 import io.millrace.client.StreamReader;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.Comparator;
-import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -95,63 +91,45 @@ public final class TailCommand implements Callable<Integer> {
             throw CommandFailure.usage("--lines " + lines + " is negative");
         }
         return connection.runOn(stream, cluster -> {
-            try (StreamReader reader = cluster.reader(stream, options(cluster))) {
-                RecordPrinter printer = new RecordPrinter(
-                        format,
-                        connection.terminal(),
-                        new KafkaPositions(cluster, stream),
-                        false,
-                        new ShownData(
-                                decoding.decoder(
-                                        cluster::registry,
-                                        connection.terminal().in(),
-                                        connection.context().environment().time()),
-                                connection::remark));
-                present(reader).stream()
-                        .sorted(Comparator.comparingLong(ReadRecord::arrivalMillis))
-                        .forEach(printer::print);
-                while (follow && !reader.isFinished() && printer.isRead()) {
-                    reader.poll(POLL).forEach(printer::print);
+            RecordPrinter printer = new RecordPrinter(
+                    format,
+                    connection.terminal(),
+                    new KafkaPositions(cluster, stream),
+                    false,
+                    new ShownData(
+                            decoding.decoder(
+                                    cluster::registry,
+                                    connection.terminal().in(),
+                                    connection.context().environment().time()),
+                            connection::remark));
+            Instant now = Instant.ofEpochMilli(
+                    connection.context().environment().time().wallMillis());
+            LastRecords last = LastRecords.find(
+                    lines,
+                    since,
+                    now,
+                    start -> cluster.reader(stream, options(cluster, start).untilTip()));
+            last.records().forEach(printer::print);
+            if (follow) {
+                try (StreamReader reader = cluster.reader(stream, options(cluster, last.start()))) {
+                    while (!reader.isFinished() && printer.isRead()) {
+                        reader.poll(POLL).stream().filter(last::isFollowedBy).forEach(printer::print);
+                    }
                 }
-                return ExitCode.OK;
             }
+            return ExitCode.OK;
         });
     }
 
-    private ReaderOptions options(Cluster cluster) {
-        Instant now =
-                Instant.ofEpochMilli(connection.context().environment().time().wallMillis());
-        ReaderOptions whole =
-                ReaderChoice.of(cluster, stream, shard, Start.ago(since).from(now));
+    private ReaderOptions options(Cluster cluster, StartPosition start) {
+        ReaderOptions whole = ReaderChoice.of(cluster, stream, shard, start);
         String name = consumer;
-        ReaderOptions options = name == null ? whole : asConsumer(cluster, whole, name);
-        return follow ? options : options.untilTip();
+        return name == null ? whole : asConsumer(cluster, whole, name);
     }
 
     /** Readers wait for a consumer that is not there yet; a person who mistypes its name wants to hear of it. */
     private ReaderOptions asConsumer(Cluster cluster, ReaderOptions options, String name) {
         String registered = cluster.admin().describeConsumer(stream, name).name();
         return options.withConsumer(registered);
-    }
-
-    /** The last of the records that are there now: all that come without a pause. */
-    private ArrayDeque<ReadRecord> present(StreamReader reader) {
-        ArrayDeque<ReadRecord> last = new ArrayDeque<>();
-        List<ReadRecord> records = reader.poll(POLL);
-        while (!reader.isFinished() && !(follow && records.isEmpty())) {
-            keepLast(last, records);
-            records = reader.poll(POLL);
-        }
-        keepLast(last, records);
-        return last;
-    }
-
-    private void keepLast(ArrayDeque<ReadRecord> last, List<ReadRecord> records) {
-        for (ReadRecord record : records) {
-            last.addLast(record);
-            if (last.size() > lines) {
-                last.removeFirst();
-            }
-        }
     }
 }
