@@ -52,6 +52,7 @@
     <module>tools/backup</module>
     <module>tools/bench</module>
     <module>tools/examples</module>
+    <module>tools/testcontainers</module>
     <module>cli</module>
     <module>testing/simulations</module>
     <module>deploy</module>
@@ -231,6 +232,11 @@
   <dependencyManagement>
     <dependencies>
       <!-- Modules. -->
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-testcontainers</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-object-store</artifactId>
@@ -1194,6 +1200,34 @@
         <maven.javadoc.skip>false</maven.javadoc.skip>
         <third-party.skip>false</third-party.skip>
       </properties>
+    </profile>
+
+    <!-- For .ci/central-bundle: Maven Central requires a Javadoc jar of every library. -->
+    <profile>
+      <id>central</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <legacyMode>true</legacyMode>
+              <doclint>none</doclint>
+              <excludePackageNames>io.millrace.proto.internal.*,io.millrace.proto.storage.*</excludePackageNames>
+              <detectJavaApiLink>false</detectJavaApiLink>
+              <quiet>true</quiet>
+            </configuration>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
 
     <!-- The static checks of all modules: Error Prone, NullAway, the format, Javadoc, licenses and dependencies. -->

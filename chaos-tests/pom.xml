@@ -45,6 +45,11 @@
     </dependency>
     <!-- Real servers in containers. -->
     <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-testcontainers</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>
       <scope>test</scope>

@@ -32,5 +32,6 @@ EXPOSE 7400 7401 7402 4567 8081 9092
 HEALTHCHECK --interval=15s --timeout=10s --start-period=120s --retries=4 \
     CMD ["java", "-Xmx32m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "@/opt/millrace/app/classes.options", "io.millrace.server.MillraceMain", "health"]
 
-ENTRYPOINT ["java", "@/opt/millrace/app/jvm.options", "@/opt/millrace/app/classes.options", "io.millrace.server.MillraceMain"]
+# A published port cannot reach loopback, where "dev" listens outside the image.
+ENTRYPOINT ["java", "-Dmillrace.dev.host=0.0.0.0", "@/opt/millrace/app/jvm.options", "@/opt/millrace/app/classes.options", "io.millrace.server.MillraceMain"]
 CMD ["server"]

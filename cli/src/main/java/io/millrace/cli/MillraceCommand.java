@@ -16,15 +16,18 @@ import io.millrace.cli.live.ReloadCommand;
 import io.millrace.cli.server.ConfigCommand;
 import io.millrace.cli.server.DevCommand;
 import io.millrace.cli.server.ServerCommand;
+import io.millrace.cli.terminal.ExitCode;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.examples.ExampleCommand;
 import io.millrace.server.Version;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Model.OptionSpec;
 
 /** The root command, which registers all subcommands of {@code millrace}. */
 @Command(
@@ -77,6 +80,23 @@ public final class MillraceCommand {
                 .addSubcommand(new ReloadCommand(context));
     }
 
+    /** Runs a client command in this process, with another default endpoint. */
+    private static int runClient(CommandContext context, String endpoint, List<String> words) {
+        if (!ClientCommands.contains(words.get(0))) {
+            context.terminal()
+                    .err()
+                    .println("millrace: '" + words.get(0) + "' is not a client command; see 'millrace --help'");
+            return ExitCode.USAGE;
+        }
+        String[] args = words.toArray(String[]::new);
+        return commandLine(context, args)
+                .setDefaultValueProvider(argument -> argument instanceof OptionSpec option
+                                && option.longestName().equals("--endpoint")
+                        ? endpoint
+                        : null)
+                .execute(args);
+    }
+
     private static Map<String, Supplier<Object>> commands(CommandContext context, String... args) {
         Map<String, Supplier<Object>> commands = new TreeMap<>(ClientCommands.commands(context, args));
         commands.computeIfPresent(
@@ -86,7 +106,7 @@ public final class MillraceCommand {
         commands.put("agent", AgentCommand::new);
         commands.put("bench", BenchCommand::new);
         commands.put("demo", () -> new DemoCommand(context));
-        commands.put("dev", DevCommand::new);
+        commands.put("dev", () -> new DevCommand((endpoint, words) -> runClient(context, endpoint, words)));
         commands.put("example", ExampleCommand::new);
         commands.put("server", ServerCommand::new);
         commands.put("sql", SqlCommand::new);

@@ -35,7 +35,7 @@ final class ComponentSettings {
         return new RaftHostConfig(
                 config.cluster().name(),
                 config.node().id(),
-                config.listen().host(),
+                config.listen().raftHostOrHost(),
                 config.listen().raftPort(),
                 config.advertisedRaftAddress(),
                 directory,

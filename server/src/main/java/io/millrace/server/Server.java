@@ -49,6 +49,7 @@ public final class Server implements AutoCloseable {
 
     private volatile Roles running = new Roles(Optional.empty(), Optional.empty());
     private volatile State state = State.STARTING;
+    private volatile Optional<String> held = Optional.empty();
 
     private enum State {
         STARTING,
@@ -88,6 +89,11 @@ public final class Server implements AutoCloseable {
             close();
             throw e;
         }
+    }
+
+    /** Makes the health port report a reason for not being ready, until this is called with none. Thread-safe. */
+    public void holdReadiness(Optional<String> reason) {
+        held = reason;
     }
 
     /** Returns the server's settings. */
@@ -150,7 +156,10 @@ public final class Server implements AutoCloseable {
         ControllerCalls controllers = new ControllerCalls(controllerEndpoints(), channels, context.environment());
         Roles roles = roles(directory, raft, channels, cluster, controllers);
         AdminHttp admin = new AdminHttp(
-                config.listen(), context.metrics(), config.metrics().maxSeries(), this::readiness);
+                config.listen(),
+                context.metrics(),
+                config.metrics().maxSeries(),
+                () -> held.map(Readiness::not).orElseGet(this::readiness));
         closing.push(ports.add(admin::close));
         List<ServerServiceDefinition> internal = new ArrayList<>(roles.internalServices());
         internal.add(raft.checkpointService().bindService());

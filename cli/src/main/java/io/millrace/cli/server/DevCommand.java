@@ -3,16 +3,20 @@ package io.millrace.cli.server;
 import io.millrace.cli.dev.DevCluster;
 import io.millrace.cli.dev.DevDirectory;
 import io.millrace.cli.dev.DevSettings;
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.terminal.ExitCode;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.net.Endpoint;
 import io.millrace.raft.FatalHandler;
 import io.millrace.server.HaltingFatalHandler;
+import io.millrace.server.config.Authentication;
 import io.millrace.server.config.LogConfig;
 import io.millrace.server.config.LogFormat;
 import io.millrace.server.config.LogLevel;
 import io.millrace.server.log.LogOutput;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,9 +28,11 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.ToIntBiFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -65,9 +71,8 @@ public final class DevCommand implements Callable<Integer> {
     @Option(
             names = "--replicas",
             paramLabel = "N",
-            defaultValue = "3",
             description =
-                    "Number of servers and replicas: 3, or 1 for a lightweight cluster (default: ${DEFAULT-VALUE}).")
+                    "Number of servers and replicas: 3, or 1 for a lightweight cluster (default: 3, or 1 with --host 0.0.0.0).")
     private int replicas;
 
     @Option(
@@ -145,6 +150,23 @@ public final class DevCommand implements Callable<Integer> {
             description = "Move records that are older than a minute to this directory, to try tiered storage.")
     private @Nullable Path tier;
 
+    @Option(
+            names = "--init",
+            paramLabel = "DIR",
+            description =
+                    "Run the commands in the *.millrace files of this directory before reporting that the cluster is ready.")
+    private @Nullable Path init;
+
+    @Mixin
+    private final DevOptions options = new DevOptions();
+
+    private final ToIntBiFunction<String, List<String>> client;
+
+    /** @param client runs the words of a client command against an endpoint, and returns its exit code */
+    public DevCommand(ToIntBiFunction<String, List<String>> client) {
+        this.client = client;
+    }
+
     /** Three servers begin at once, and Ratis warns of each timer that is late and of each leader that another one outran. */
     static void logOnlyWhatAUserCanFix() {
         LogOutput.apply(new LogConfig(LogLevel.WARN, LogFormat.TEXT));
@@ -152,7 +174,10 @@ public final class DevCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
+        if (!spec.commandLine().getParseResult().hasMatchedOption("--replicas")) {
+            replicas = options.isExposed() ? 1 : 3;
+        }
         if (replicas != 1 && replicas != 3) {
             throw new ParameterException(
                     spec.commandLine(), "--replicas " + replicas + " is not supported; use 1 or 3");
@@ -161,6 +186,9 @@ public final class DevCommand implements Callable<Integer> {
         SystemEnvironment environment = new SystemEnvironment();
         Path given = data;
         DevDirectory directory = given == null ? DevDirectory.temporary() : DevDirectory.kept(given);
+        Map<String, String> overrides = overrides();
+        overrides.putAll(options.settings(directory.path(), environment));
+        List<InitCommands.Line> commands = init == null ? List.of() : InitCommands.read(init);
         AtomicBoolean stopping = new AtomicBoolean();
         FatalHandler halting = new HaltingFatalHandler();
         DevCluster cluster = new DevCluster(
@@ -172,7 +200,7 @@ public final class DevCommand implements Callable<Integer> {
                         kafkaPort(),
                         registryPort(),
                         directory.path(),
-                        overrides()),
+                        overrides),
                 environment,
                 (message, cause) -> {
                     if (!stopping.get()) {
@@ -186,10 +214,30 @@ public final class DevCommand implements Callable<Integer> {
                 },
                 "millrace-stop");
         Runtime.getRuntime().addShutdownHook(stop);
-        cluster.start();
+        if (overrides.containsKey("log.level") || overrides.containsKey("log.format")) {
+            LogOutput.apply(cluster.config(0).log());
+        }
+        cluster.start(() -> initialize(
+                commands, cluster.endpoints().get(0), directory.path().resolve("initialized")));
         welcome(cluster, directory, environment);
         awaitTheEnd();
         return 0;
+    }
+
+    private void initialize(List<InitCommands.Line> commands, String endpoint, Path done) {
+        if (commands.isEmpty() || Files.exists(done)) {
+            return;
+        }
+        for (InitCommands.Line command : commands) {
+            if (client.applyAsInt(endpoint, command.words()) != ExitCode.OK) {
+                throw CommandFailure.refused("the command at " + command.place() + " failed");
+            }
+        }
+        try {
+            Files.createFile(done);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot create " + done, e);
+        }
     }
 
     private int consolePort() {
@@ -295,6 +343,9 @@ public final class DevCommand implements Callable<Integer> {
                 "  metrics    http://127.0.0.1:%d/metrics%n",
                 cluster.config(0).listen().adminPort());
         out.printf("  data       %s (%s)%n%n", directory.path(), directory.isKept() ? "kept" : "deleted on exit");
+        if (options.isExposed() && cluster.config(0).security().authentication() != Authentication.REQUIRED) {
+            out.printf("It listens on all addresses, and there is no authentication. Do not store real data here.%n%n");
+        }
         out.printf("Try it:%n");
         String program = System.getProperty(PROGRAM, "millrace");
         out.printf("  %s stream create hello --shards 2%s%n", program, option);

@@ -25,7 +25,7 @@ class HealthCommandTest {
     @BeforeEach
     void openAdminPort() throws IOException {
         int port = TestPorts.next();
-        ListenConfig listen = new ListenConfig("127.0.0.1", 7400, 7401, port, "", "", false);
+        ListenConfig listen = new ListenConfig("127.0.0.1", 7400, 7401, port, "", "", false, "");
         admin = new AdminHttp(listen, new CollectorRegistry(), 2000, () -> readiness);
     }
 

@@ -30,7 +30,10 @@ public record ListenConfig(
                 doc = "If `true`, the server may listen on a non-loopback address without TLS. Use this only in"
                         + " trusted networks.",
                 fallback = "false")
-        boolean insecure) {
+        boolean insecure,
+
+        @Setting(doc = "The address of the Raft port, if it differs from `listen.host`.")
+        String raftHost) {
 
     private static final String ANY_V4 = "0.0.0.0";
     private static final String ANY_V6 = "::";
@@ -39,6 +42,7 @@ public record ListenConfig(
         Check.that(!host.isBlank(), "host", "is empty; use 127.0.0.1, or an address of this machine");
         host = Endpoint.withoutBrackets(host);
         adminHost = Endpoint.withoutBrackets(adminHost);
+        raftHost = Endpoint.withoutBrackets(raftHost);
         advertisedHost = Endpoint.withoutBrackets(advertisedHost);
         Check.port("grpc-port", grpcPort);
         Check.port("raft-port", raftPort);
@@ -65,5 +69,10 @@ public record ListenConfig(
     /** Host of the metrics and health pages. */
     public String adminHostOrHost() {
         return adminHost.isBlank() ? host : adminHost;
+    }
+
+    /** Returns the address of the Raft port. */
+    public String raftHostOrHost() {
+        return raftHost.isBlank() ? host : raftHost;
     }
 }

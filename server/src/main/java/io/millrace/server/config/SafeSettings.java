@@ -20,6 +20,7 @@ public final class SafeSettings {
             "node.zone",
             "listen.host",
             "listen.admin-host",
+            "listen.raft-host",
             "listen.advertised-host",
             "gateway.region",
             "kafka.advertised-address",

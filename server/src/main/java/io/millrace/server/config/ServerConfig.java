@@ -259,7 +259,7 @@ public record ServerConfig(
     }
 
     private static void checkExposure(ListenConfig listen, TlsConfig tls, ClusterConfig cluster) {
-        if (isLoopback(listen.host()) && isLoopback(listen.adminHostOrHost())) {
+        if (isLoopback(listen.host()) && isLoopback(listen.adminHostOrHost()) && isLoopback(listen.raftHostOrHost())) {
             return;
         }
         Check.that(

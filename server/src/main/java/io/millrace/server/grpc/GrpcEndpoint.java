@@ -59,6 +59,9 @@ public final class GrpcEndpoint implements AutoCloseable {
                 builder.addTransportFilter(filter);
             }
         }
+        if (CalledAddress.isNeeded(config)) {
+            builder.intercept(new CalledAddress(config.advertisedEndpoint()));
+        }
         InlinePuts.install(builder, executor);
         if (tls.isPresent()) {
             Duration age = config.tls().maxConnectionAge();

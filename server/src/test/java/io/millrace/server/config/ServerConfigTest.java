@@ -36,7 +36,7 @@ class ServerConfigTest {
                         Duration.ofMinutes(30),
                         false));
         assertThat(config.node()).isEqualTo(new NodeConfig(new NodeId("node-1"), "zone-1"));
-        assertThat(config.listen()).isEqualTo(new ListenConfig("127.0.0.1", 7400, 7401, 7402, "", "", false));
+        assertThat(config.listen()).isEqualTo(new ListenConfig("127.0.0.1", 7400, 7401, 7402, "", "", false, ""));
         assertThat(config.gateway())
                 .isEqualTo(new GatewayConfig(
                         4567,
@@ -116,6 +116,7 @@ class ServerConfigTest {
             listen.admin-host: 127.0.0.1
             listen.advertised-host: n7.example
             listen.insecure: true
+            listen.raft-host: 10.0.0.7
             gateway:
               port: 4000
               tls-port: 4001
@@ -355,7 +356,7 @@ class ServerConfigTest {
         assertThat(config.accessLog())
                 .isEqualTo(new AccessLogConfig(Optional.of(Path.of("/var/log/millrace")), true, DataSize.mib(1), 3));
         assertThat(config.listen())
-                .isEqualTo(new ListenConfig("0.0.0.0", 8400, 8401, 8402, "127.0.0.1", "n7.example", true));
+                .isEqualTo(new ListenConfig("0.0.0.0", 8400, 8401, 8402, "127.0.0.1", "n7.example", true, "10.0.0.7"));
         assertThat(config.tls())
                 .isEqualTo(new TlsConfig(
                         Optional.of(Path.of("/c.pem")),

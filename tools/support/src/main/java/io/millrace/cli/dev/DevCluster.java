@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -67,6 +68,14 @@ public final class DevCluster implements AutoCloseable {
     public void start() {
         parallel(servers, Server::start);
         awaitReady();
+    }
+
+    /** Starts all servers, and prepares them with a task before their health ports report that they are ready. */
+    public void start(Runnable preparation) {
+        servers.forEach(server -> server.holdReadiness(Optional.of("the cluster is being initialized")));
+        start();
+        preparation.run();
+        servers.forEach(server -> server.holdReadiness(Optional.empty()));
     }
 
     /** Settings of a server, by its place from 0. */

@@ -35,7 +35,7 @@ public record DevSettings(
     public static final int PORTS = 3 * PORT_STEP;
 
     /** Lets programs use encryption during development. It protects nothing. */
-    private static final String PUBLIC_PASSPHRASE = "the public passphrase of millrace dev";
+    public static final String PUBLIC_PASSPHRASE = "the public passphrase of millrace dev";
 
     private static final int RAFT = 1;
     private static final int ADMIN = 2;

@@ -1,0 +1,113 @@
+package io.millrace.cli.server;
+
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.common.file.TextFile;
+import io.millrace.common.file.UnreadableTextException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** Reads the files of {@code millrace dev --init}. Their lines are split into words as a shell would, without expansions. */
+final class InitCommands {
+    private static final String SUFFIX = ".millrace";
+
+    /** @param place the file and line, for messages */
+    record Line(String place, List<String> words) {}
+
+    private InitCommands() {}
+
+    /** Returns the commands of a directory, in the order of the file names. */
+    static List<Line> read(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            throw CommandFailure.usage("--init " + directory + " is not a directory");
+        }
+        List<Path> files;
+        try (Stream<Path> all = Files.list(directory)) {
+            files = all.filter(InitCommands::hasCommands).sorted().toList();
+        }
+        if (files.isEmpty()) {
+            throw CommandFailure.usage("--init " + directory + " has no file whose name ends in " + SUFFIX);
+        }
+        List<Line> commands = new ArrayList<>();
+        for (Path file : files) {
+            try {
+                commands.addAll(parse(file, TextFile.read(file).lines().toList()));
+            } catch (UnreadableTextException e) {
+                throw CommandFailure.usage(file + ": " + e.getMessage());
+            }
+        }
+        return commands;
+    }
+
+    private static boolean hasCommands(Path file) {
+        String name = String.valueOf(file.getFileName()).toLowerCase(Locale.ROOT);
+        return name.endsWith(SUFFIX) && !name.startsWith(".");
+    }
+
+    private static List<Line> parse(Path file, List<String> lines) {
+        List<Line> commands = new ArrayList<>();
+        for (int i = 0; i < lines.size(); i++) {
+            String place = file + ":" + (i + 1);
+            String text = lines.get(i).strip();
+            while (text.endsWith("\\") && !text.startsWith("#") && i + 1 < lines.size()) {
+                text = text.substring(0, text.length() - 1) + lines.get(++i).stripTrailing();
+            }
+            List<String> words = words(text, place).stream()
+                    .dropWhile(word -> word.equals("millrace") || word.equals("./millrace"))
+                    .map(word -> word.startsWith("./")
+                            ? file.resolveSibling(word.substring(2)).toString()
+                            : word)
+                    .toList();
+            if (!words.isEmpty()) {
+                commands.add(new Line(place, words));
+            }
+        }
+        return commands;
+    }
+
+    private static List<String> words(String line, String place) {
+        List<String> words = new ArrayList<>();
+        int at = 0;
+        while (at < line.length() && line.charAt(at) != '#') {
+            if (Character.isWhitespace(line.charAt(at))) {
+                at++;
+            } else {
+                StringBuilder word = new StringBuilder();
+                at = readWord(line, at, word, place);
+                words.add(word.toString());
+            }
+        }
+        return words;
+    }
+
+    /** Returns the position after the word. */
+    private static int readWord(String line, int from, StringBuilder word, String place) {
+        char quote = 0;
+        int at = from;
+        while (at < line.length() && (quote != 0 || !Character.isWhitespace(line.charAt(at)))) {
+            char c = line.charAt(at++);
+            if (c == '\\'
+                    && at < line.length()
+                    && (quote == 0 || (quote == '"' && "\"\\".indexOf(line.charAt(at)) >= 0))) {
+                word.append(line.charAt(at++));
+            } else if (c == quote) {
+                quote = 0;
+            } else if (quote == 0 && (c == '\'' || c == '"')) {
+                quote = c;
+            } else if (quote == 0 && "|<>;&$`".indexOf(c) >= 0) {
+                throw CommandFailure.usage(
+                        place + " has a " + c + ", but there is no shell; put it in quotes if it is text");
+            } else {
+                word.append(c);
+            }
+        }
+        if (quote != 0) {
+            throw CommandFailure.usage(place + " has a quote that is not closed");
+        }
+        return at;
+    }
+}
