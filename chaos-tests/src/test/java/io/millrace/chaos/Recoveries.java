@@ -6,6 +6,7 @@ import io.millrace.common.file.FileTree;
 import io.millrace.local.LocalCluster;
 import io.millrace.local.LocalServer;
 import io.millrace.raft.checkpoint.FileHash;
+import io.millrace.testkit.S3Proxy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,9 +20,20 @@ final class Recoveries {
 
     /** Runs a command that must succeed, and returns its output. */
     static String millrace(String... arguments) {
-        MillraceProcess process = MillraceProcess.run(arguments);
+        MillraceProcess process = attempt(arguments);
         assertThat(process.exitCode()).as(process.output()).isZero();
         return process.output();
+    }
+
+    /** Runs a command with the credentials of {@link S3Proxy}. */
+    static MillraceProcess attempt(String... arguments) {
+        return MillraceProcess.run(
+                Map.of(
+                        "AWS_ACCESS_KEY_ID",
+                        S3Proxy.CREDENTIALS.get("aws.accessKeyId"),
+                        "AWS_SECRET_ACCESS_KEY",
+                        S3Proxy.CREDENTIALS.get("aws.secretAccessKey")),
+                arguments);
     }
 
     static String configOf(LocalServer server) {

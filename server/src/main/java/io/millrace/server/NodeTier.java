@@ -20,6 +20,7 @@ import io.millrace.server.config.DataSize;
 import io.millrace.server.config.TierConfig;
 import io.millrace.server.live.LiveSettings;
 import io.millrace.server.tier.GuardedStore;
+import io.millrace.server.tier.MissingObjects;
 import io.millrace.server.tier.PlaceProbe;
 import io.millrace.server.tier.TierConnection;
 import io.millrace.server.tier.TierOwnership;
@@ -47,7 +48,14 @@ final class NodeTier implements AutoCloseable {
     private static final int TICKS_PER_MEASUREMENT = 3;
     private static final Duration MAX_MEASURING = Duration.ofSeconds(2);
 
+    /** The client of the store retries for minutes before it reports a failure. */
+    private static final long MAX_PROBE_TICKS = 10;
+
+    private static final String HANGING = "The store of tier.place has not responded for " + MAX_PROBE_TICKS
+            + " s, so tiered records cannot be read and the disks fill. Check the store and the network.";
+
     private final LiveSettings live;
+    private final MissingObjects missing;
     private final NodeCluster cluster;
     private final Environment environment;
     private final Optional<TierConnection> connection;
@@ -57,6 +65,7 @@ final class NodeTier implements AutoCloseable {
     private final AtomicBoolean probing = new AtomicBoolean();
     private final AtomicBoolean measuring = new AtomicBoolean();
     private final AtomicLong ticks = new AtomicLong();
+    private volatile long idleTick;
     private volatile Timers.Timer timer = () -> {};
     private volatile PlaceProbe.Finding finding = PlaceProbe.Finding.NONE;
     private volatile TierOwners.@Nullable Tenure probed;
@@ -64,6 +73,7 @@ final class NodeTier implements AutoCloseable {
 
     NodeTier(LiveSettings live, NodeCluster cluster, Path dataDirectory, Environment environment) {
         this.live = live;
+        missing = new MissingObjects(dataDirectory);
         this.cluster = cluster;
         this.environment = environment;
         connection = live.tier().place().map(place -> new TierConnection(place, environment.random("tier-files")));
@@ -113,6 +123,12 @@ final class NodeTier implements AutoCloseable {
                 .setDeleteAfterMillis(config.deleteAfter().toMillis())
                 .addAllProblems(found.problem().isEmpty() ? problems : List.of(found.problem()))
                 .addAllStreams(streams);
+        if (probing.get() && ticks.get() - idleTick > MAX_PROBE_TICKS) {
+            report.addProblems(HANGING);
+        }
+        if (report.getProblemsCount() == 0) {
+            missing.problem(cluster.image()).ifPresent(report::addProblems);
+        }
         found.otherClusters().ifPresent(others -> report.getOthersBuilder().addAllClusterIds(others));
         TierStanding standing = standing();
         standing.problem().ifPresent(problem -> report.getOthersBuilder().addClusterIds(standing.rival()));
@@ -125,6 +141,11 @@ final class NodeTier implements AutoCloseable {
             return;
         }
         long tick = ticks.getAndIncrement();
+        if (!probing.get()) {
+            idleTick = tick;
+        } else if (tick - idleTick == MAX_PROBE_TICKS) {
+            LOG.warn(HANGING);
+        }
         // An adoption protects the objects only once the tier knows of it.
         boolean urgent = info.tier().exists() ? !TierOwners.Tenure.of(info).equals(probed) : tick < TICKS_PER_PROBE;
         if (probe.isPresent() && (tick % TICKS_PER_PROBE == 0 || urgent)) {
@@ -144,6 +165,7 @@ final class NodeTier implements AutoCloseable {
         probed = TierOwners.Tenure.of(info);
         try {
             var unused = ownership.orElseThrow().refresh();
+            missing.check(cluster, connection.orElseThrow().store());
             return found;
         } catch (ObjectStoreException e) {
             return PlaceProbe.Finding.of(e);

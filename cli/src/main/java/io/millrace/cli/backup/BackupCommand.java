@@ -50,6 +50,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  millrace cluster backup --config /etc/millrace/millrace.yaml --to /backups/orders",
             "  millrace cluster backup --config millrace.yaml --from-data-dir /var/lib/millrace --to /backups/rescue",
+            "  millrace cluster backup --config millrace.yaml --from-tier --base /backups/orders --to /backups/rescue",
             "  millrace cluster backup --config millrace.yaml --to s3://backups/orders --s3-endpoint https://store:9000"
         })
 public final class BackupCommand implements Callable<Integer> {
@@ -132,7 +133,7 @@ public final class BackupCommand implements Callable<Integer> {
                 scratch != null ? scratch : Path.of(to.startsWith("s3://") ? System.getProperty("java.io.tmpdir") : to);
         try (BackupPlace place = places.open(to, Scratch.chosen(work));
                 Salvage salvage = new Salvage(config, work, narrator)) {
-            backUp(config, remains.source(salvage, places), place, narrator);
+            backUp(config, remains.source(salvage, places, config.tier().place()), place, narrator);
         }
     }
 

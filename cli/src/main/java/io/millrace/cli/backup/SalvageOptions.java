@@ -6,11 +6,13 @@ import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.PlaceOptions;
 import io.millrace.backup.salvage.Salvage;
 import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.objectstore.Place;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options with which {@code millrace cluster backup} reads the remains of a lost cluster. */
@@ -22,6 +24,18 @@ final class SalvageOptions {
             description =
                     "Read the data directories of stopped servers instead of a running cluster. They are not changed.")
     private List<Path> directories = new ArrayList<>();
+
+    @Option(
+            names = "--from-tier",
+            description =
+                    "Read the streams and tiered records of a lost cluster from tier.place, which is not changed.")
+    private boolean fromTier;
+
+    @Option(
+            names = "--cluster-id",
+            paramLabel = "ID",
+            description = "The lost cluster, if several have used tier.place.")
+    private @Nullable String clusterId;
 
     @Option(
             names = "--base",
@@ -36,18 +50,25 @@ final class SalvageOptions {
 
     /** Returns whether the cluster is lost, and rejects options that would have no effect. */
     boolean isWanted() {
-        boolean wanted = !directories.isEmpty();
-        if (!wanted && (!base.isEmpty() || acceptMissingRecords)) {
-            throw CommandFailure.usage("--base and --accept-missing-records need --from-data-dir");
+        boolean wanted = fromTier || !directories.isEmpty();
+        if (!wanted && (!base.isEmpty() || clusterId != null || acceptMissingRecords)) {
+            throw CommandFailure.usage(
+                    "--base, --cluster-id and --accept-missing-records need --from-data-dir or --from-tier");
         }
         return wanted;
     }
 
-    BackupSource source(Salvage salvage, PlaceOptions places) throws IOException {
+    BackupSource source(Salvage salvage, PlaceOptions places, Optional<Place> tier) throws IOException {
+        if (fromTier && tier.isEmpty()) {
+            throw CommandFailure.usage("--from-tier needs the setting tier.place; use the settings of a node");
+        }
         try (BackupPlace earlier = base.isEmpty() ? null : places.open(base)) {
             return salvage.run(
                     new Salvage.Remains(
-                            directories, earlier == null ? Optional.empty() : Optional.of(Backup.open(earlier))),
+                            directories,
+                            earlier == null ? Optional.empty() : Optional.of(Backup.open(earlier)),
+                            tier.filter(place -> fromTier),
+                            Optional.ofNullable(clusterId)),
                     acceptMissingRecords);
         }
     }

@@ -31,6 +31,7 @@ import io.millrace.server.tier.TierConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -96,6 +97,7 @@ public final class TierCheckCommand implements Callable<Integer> {
                     id,
                     () -> rows(status, channels),
                     row -> owners.acceptsSubstitute(id, row),
+                    stream -> Optional.empty(),
                     read);
             int printed = output.print(json(found), () -> lines(found));
             return found.faults().isEmpty() ? printed : ExitCode.REFUSED;

@@ -16,14 +16,19 @@ import io.millrace.node.shard.Shard;
 import io.millrace.node.shard.ShardLayout;
 import io.millrace.node.shard.ShardOffsets;
 import io.millrace.node.shard.ShardSpec;
+import io.millrace.node.shard.TimeIndex;
 import io.millrace.node.store.GroupStore;
 import io.millrace.node.store.MoveRows;
 import io.millrace.node.store.StoreBatch;
 import io.millrace.node.store.TransactionRows;
 import io.millrace.node.tierstate.TierRows;
 import io.millrace.node.tierstate.TierState;
+import io.millrace.proto.storage.v1.CatalogObject;
+import io.millrace.proto.storage.v1.ObjectRange;
 import io.millrace.proto.storage.v1.ObjectRow;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +40,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A private copy of a group's store, in which the remains of a lost cluster are put together (ADR 0122). It changes shards without
@@ -239,6 +245,73 @@ public final class SalvagedGroup implements AutoCloseable {
             write(changes -> changes.dropped(shard));
             replaceObjects(uid, List.of());
         }
+    }
+
+    /**
+     * Makes objects the only source of a shard's offsets up to their end, because they may lack keys that were erased later.
+     *
+     * @param first the offset below which all records are gone
+     * @param chain consecutive objects from there on; those that the shard does not have yet bring their hidden ranges
+     */
+    public void takeIn(long uid, long first, List<CatalogObject> chain) {
+        Shard before = get(uid);
+        Shard.Progress at = before.progress();
+        ObjectRow last = chain.isEmpty()
+                ? ObjectRow.getDefaultInstance()
+                : chain.get(chain.size() - 1).getRow();
+        long tiered = Math.max(first, last.getToOffset());
+        Shard shard = Shard.restore(
+                before.spec(),
+                new Shard.Progress(
+                        first,
+                        Math.max(at.nextOffset(), tiered),
+                        Math.max(at.lastArrivalMillis(), last.getLastArrivalMillis()),
+                        at.sealed(),
+                        at.correction()));
+        ShardLayout layout = before.layout();
+        long hiddenBelow = chain.stream()
+                .flatMap(object -> object.getHiddenList().stream())
+                .mapToLong(ObjectRange::getToOffset)
+                .reduce(layout.hiddenBelow(), Math::max);
+        shard.restoreLayout(new ShardLayout(
+                Math.max(layout.evictedBelow(), tiered), layout.generation() + 1, layout.replacedBelow(), hiddenBelow));
+        shard.restoreTransactions(before.transactions());
+        shard.markCleaned(before.cleanState());
+        shard.fence(before.mirror().fenceEpoch(), before.mirror().importsOnly());
+        shard.markImported(before.mirror().sourcePosition());
+        before.timeIndex().ifPresent(shard::restoreTimeIndex);
+        long indexedFrom = chain.stream()
+                .mapToLong(CatalogObject::getTimeIndexedFrom)
+                .reduce(before.timeIndex().map(TimeIndex::indexedFrom).orElse(Long.MAX_VALUE), Math::min);
+        if (tiered > at.nextOffset() && indexedFrom < tiered) {
+            shard.restoreTimeIndex(new TimeIndex(indexedFrom, tiered, 0, -1));
+        }
+        shards.put(uid, shard);
+        write(changes -> changes.shard(shard));
+        Set<ObjectRow> known = Set.copyOf(objects(uid));
+        chain.stream().filter(object -> !known.contains(object.getRow())).forEach(object -> replaceHidden(uid, object));
+        replaceObjects(uid, chain.stream().map(CatalogObject::getRow).toList());
+    }
+
+    /** A transaction that was open in this copy, and was aborted for that reason, may have committed before the upload. */
+    private void replaceHidden(long uid, CatalogObject object) {
+        long from = object.getRow().getFromOffset();
+        long to = object.getRow().getToOffset();
+        MoveRows rows = new MoveRows(store.queueRows());
+        List<Rows.Row> old = new ArrayList<>(rows.hidden(uid, new OffsetRange(from, to), Integer.MAX_VALUE));
+        old.addAll(rows.hidden(uid, new OffsetRange(to, Long.MAX_VALUE - 1), 1));
+        write(changes -> changes.edit(batch -> {
+            for (Rows.Row row : old) {
+                OffsetRange range = new OffsetRange(ByteBuffer.wrap(row.value()).getLong(), MoveRows.endOf(row));
+                batch.queueRows().delete(row.key());
+                Stream.of(new OffsetRange(range.from(), from), new OffsetRange(Math.max(to, range.from()), range.to()))
+                        .filter(outside -> outside.length() > 0)
+                        .forEach(outside -> batch.putHiddenRange(uid, outside));
+            }
+            object.getHiddenList()
+                    .forEach(range ->
+                            batch.putHiddenRange(uid, new OffsetRange(range.getFromOffset(), range.getToOffset())));
+        }));
     }
 
     /** Adds an empty shard. */

@@ -54,7 +54,7 @@ public final class MoveRows {
     }
 
     /** Returns the first rows of the hidden ranges that end within a range or at its end. */
-    private List<Rows.Row> hidden(long shardUid, OffsetRange range, int limit) {
+    public List<Rows.Row> hidden(long shardUid, OffsetRange range, int limit) {
         return rows.scan(
                 Keys.hiddenRange(shardUid, range.from() + 1), Keys.hiddenRange(shardUid, range.to() + 1), limit);
     }

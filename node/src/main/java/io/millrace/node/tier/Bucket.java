@@ -3,6 +3,7 @@ package io.millrace.node.tier;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectStoreException;
@@ -18,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -123,6 +125,11 @@ public final class Bucket {
     /** Deletes an object, or the revisions that erasures have left in its place. */
     public void delete(ObjectRow object) {
         run(Operation.DELETE, it -> {
+            if (cluster.get().allows(FeatureLevels.TIER_CATALOG)) {
+                Stream.of(cluster.get().clusterId(), object.getClusterId())
+                        .distinct()
+                        .forEach(id -> new Catalog(it, id).remove(object));
+            }
             if (!it.exists(ObjectNames.key(object))) {
                 it.list(ObjectNames.key(object) + ".", "", ObjectStore.UNLIMITED)
                         .forEach(it::delete);
@@ -132,6 +139,11 @@ public final class Bucket {
                 it.discardInterrupted(ObjectNames.key(object));
             }
         });
+    }
+
+    /** Changes this cluster's catalog. */
+    public void inCatalog(Consumer<Catalog> change) {
+        run(Operation.WRITE, it -> change.accept(new Catalog(it, cluster.get().clusterId())));
     }
 
     /** Finds out whether the store responds, when nothing else would. */

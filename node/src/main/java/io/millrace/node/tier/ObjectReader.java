@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.MessageDigests;
+import io.millrace.common.record.BlockCipher;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.node.replica.StoredBlock;
 import io.millrace.objectstore.ObjectStore;
@@ -48,6 +49,20 @@ public final class ObjectReader {
     /** Reads a whole object and verifies it, with one chunk in memory at a time. */
     public static void verify(ObjectStore store, ObjectRow object) {
         read(store, object, index(store, object), (chunk, blocks) -> {});
+    }
+
+    /** Reads a whole object, and returns the latest generation of a data key that it needs, or 0. */
+    public static long latestKey(ObjectStore store, ObjectRow object) {
+        long[] latest = {0};
+        read(
+                store,
+                object,
+                index(store, object),
+                (chunk, blocks) -> blocks.stream()
+                        .filter(block -> block.header().isEncrypted())
+                        .forEach(block -> latest[0] = Math.max(
+                                latest[0], BlockCipher.keyOf(block.bytes()).generation())));
+        return latest[0];
     }
 
     /** Completes the row of a listed object from its own index. That detects corruption, but not a forgery. */

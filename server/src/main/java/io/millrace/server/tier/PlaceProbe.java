@@ -49,7 +49,7 @@ public final class PlaceProbe {
 
     /** Returns whether a key is one of those that describe the tier, which hold no records. */
     public static boolean isOwnObject(String key) {
-        return key.matches("[^/]+/(last-seen|(marker|owners|servers|names)/.*)");
+        return key.matches("[^/]+/(last-seen|(marker|owners|servers|names|catalog)/.*)");
     }
 
     /** Probes the place for a cluster that has its final ID. */
@@ -81,9 +81,15 @@ public final class PlaceProbe {
     }
 
     private List<String> otherClusters(ClusterInfo cluster, long nowMillis) {
-        return TierOwners.lastSeen(store, cluster.tier().marker()).entrySet().stream()
-                .filter(seen ->
-                        !seen.getKey().equals(cluster.clusterId()) && nowMillis - seen.getValue() < RECENT.toMillis())
+        return recentUsers(store, cluster.tier().marker(), nowMillis).stream()
+                .filter(id -> !id.equals(cluster.clusterId()))
+                .toList();
+    }
+
+    /** Returns the clusters that have used a tier in the last five minutes. */
+    public static List<String> recentUsers(ObjectStore store, String marker, long nowMillis) {
+        return TierOwners.lastSeen(store, marker).entrySet().stream()
+                .filter(seen -> nowMillis - seen.getValue() < RECENT.toMillis())
                 .map(Map.Entry::getKey)
                 .toList();
     }

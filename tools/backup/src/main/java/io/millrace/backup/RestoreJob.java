@@ -27,12 +27,14 @@ import io.millrace.node.replica.ShardCorrections;
 import io.millrace.node.replica.ShardDigest;
 import io.millrace.node.replica.ShardView;
 import io.millrace.node.store.StoreConfig;
+import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.proto.storage.v1.TransactionOutcome;
 import io.millrace.proto.storage.v1.TransactionPhase;
 import io.millrace.raft.RestoredGroups;
 import io.millrace.server.config.Role;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.data.DataDirectory;
+import io.millrace.server.tier.MissingObjects;
 import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -100,9 +102,9 @@ public final class RestoreJob {
         List<BackupManifest.Group> mine = mine(restored);
         check(mine);
         BackupManifest.Tier tier = backup.manifest().tier();
-        if (tier != null && config.has(Role.NODE)) {
-            new TierBackup(narrator).restore(backup, tier, config, acceptsLoss);
-        }
+        List<ObjectRow> missing = tier != null && config.has(Role.NODE)
+                ? new TierBackup(narrator).restore(backup, tier, config, acceptsLoss)
+                : List.of();
         Path dir = config.data().dir();
         try (DataDirectory directory = DataDirectory.open(dir, self)) {
             directory.restoreBegins();
@@ -119,6 +121,7 @@ public final class RestoreJob {
                     DurableFiles.write(dir.resolve(METADATA).resolve(MetadataStateMachine.FILE), restored.file());
                     begin.add(GroupId.METADATA, backup.manifest().metadata().cut());
                 }
+                MissingObjects.write(dir, missing);
                 DurableFiles.syncNames(dir);
                 directory.joined(provisionalId(), self);
                 complete = true;

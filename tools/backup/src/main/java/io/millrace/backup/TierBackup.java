@@ -12,6 +12,7 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.metadata.TierInfo;
+import io.millrace.node.tier.Catalog;
 import io.millrace.node.tier.ObjectNames;
 import io.millrace.node.tier.ObjectReader;
 import io.millrace.node.tier.Substitutes;
@@ -21,10 +22,12 @@ import io.millrace.objectstore.DirectoryObjectStore;
 import io.millrace.objectstore.FileContent;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.Place;
+import io.millrace.proto.storage.v1.CatalogMetadata;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.raft.checkpoint.CheckpointCopy.KnownFile;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.tier.GuardedStore;
+import io.millrace.server.tier.PlaceProbe;
 import io.millrace.server.tier.TierConnection;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -42,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -165,6 +169,7 @@ public final class TierBackup {
     public TierComparison compare(Backup backup, BackupManifest.Tier tier, Place place, boolean read)
             throws IOException {
         List<ObjectRow> rows = rows(backup, tier);
+        MetadataImage image = backup.metadata().latest().image();
         try (TierConnection connection = connect(place)) {
             return TierComparison.of(
                     connection.store(),
@@ -172,6 +177,8 @@ public final class TierBackup {
                     backup.manifest().clusterId(),
                     () -> rows,
                     row -> true,
+                    uid -> image.stream(uid)
+                            .map(stream -> stream.options().encryption().getKeysCount()),
                     read);
         }
     }
@@ -179,22 +186,25 @@ public final class TierBackup {
     /**
      * Fills in what a place lacks from the backup's copies.
      *
+     * @return the objects whose loss was accepted
      * @throws CommandFailure if objects are still missing, unless the operator accepts that
      */
-    void restore(Backup backup, BackupManifest.Tier tier, ServerConfig config, boolean acceptsLoss) throws IOException {
+    List<ObjectRow> restore(Backup backup, BackupManifest.Tier tier, ServerConfig config, boolean acceptsLoss)
+            throws IOException {
         String places = tier.place()
                 + (tier.copied() ? ", or to an empty place for the backup's copies" : ", or to a copy of it");
         if (config.tier().place().isEmpty()) {
             if (tier.rows().bytes() > 0) {
                 throw CommandFailure.refused("the backup has records in a tier; set tier.place to " + places);
             }
-            return;
+            return List.of();
         }
         Place place = config.tier().place().orElseThrow();
         try (TierConnection connection = connect(place)) {
             ObjectStore store = connection.store();
             TierComparison found = compare(backup, tier, place, false);
             if (tier.copied()) {
+                requireUnused(store, tier, found, place);
                 fill(backup, tier, found, store, config.data().dir());
                 found = compare(backup, tier, place, false);
             }
@@ -204,6 +214,37 @@ public final class TierBackup {
             if (!store.exists(tier.marker())) {
                 store.write(tier.marker(), Content.of(new byte[0]), ObjectStore.Traits.NONE);
             }
+            Set<String> missing = found.missing();
+            List<ObjectRow> rows = rows(backup, tier);
+            adviseOfLaterObjects(backup, store);
+            return rows.stream()
+                    .filter(row -> missing.contains(ObjectNames.key(row)))
+                    .toList();
+        }
+    }
+
+    /** A running cluster would never delete the expired objects that a rehearsal has put back. */
+    private void requireUnused(ObjectStore store, BackupManifest.Tier tier, TierComparison found, Place place) {
+        long now = narrator.environment().time().wallMillis();
+        if (!found.missing().isEmpty() && now >= Instant.parse(tier.keptUntil()).toEpochMilli()) {
+            PlaceProbe.recentUsers(store, tier.marker(), now).stream()
+                    .findFirst()
+                    .ifPresent(cluster -> {
+                        throw CommandFailure.refused(
+                                "nothing was restored, because cluster " + cluster + " has used " + place
+                                        + " in the last five minutes, and the backup would put back "
+                                        + Human.count(found.missing().size(), "object")
+                                        + " that may have expired. For a rehearsal, set tier.place to an empty place. If that cluster is lost, try again in five minutes.");
+                    });
+        }
+    }
+
+    private void adviseOfLaterObjects(Backup backup, ObjectStore store) {
+        if (new Catalog(store, backup.manifest().clusterId())
+                .get(Catalog.CLUSTER, CatalogMetadata.parser())
+                .isPresent()) {
+            narrator.result(
+                    "tier: if records were tiered after this backup was made, 'millrace cluster backup --from-tier --base' makes a backup that has them too.");
         }
     }
 

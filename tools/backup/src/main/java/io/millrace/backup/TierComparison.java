@@ -18,6 +18,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -42,6 +43,7 @@ public record TierComparison(
      * go meanwhile are not reported.
      *
      * @param acceptsSubstitute selects the objects that another cluster may have replaced
+     * @param keys returns the number of data keys of a stream, if it must be checked that a substitute needs no later one
      * @param read whether to download the objects and verify their hashes
      */
     public static TierComparison of(
@@ -50,6 +52,7 @@ public record TierComparison(
             String clusterId,
             Supplier<List<ObjectRow>> rows,
             Predicate<ObjectRow> acceptsSubstitute,
+            LongFunction<Optional<Integer>> keys,
             boolean read) {
         List<ObjectRow> before = rows.get();
         NavigableMap<String, ObjectStore.Entry> listed = new TreeMap<>();
@@ -77,7 +80,11 @@ public record TierComparison(
                         .ifPresent(other -> substituted.put(key, other));
             }
             ObjectRow actual = substituted.getOrDefault(key, row);
-            fault(store, actual, listed.get(ObjectNames.key(actual)), read).ifPresent(fault -> faults.put(key, fault));
+            fault(store, actual, listed.get(ObjectNames.key(actual)), read)
+                    .or(() -> keys.apply(row.getStreamUid())
+                            .filter(count -> substituted.containsKey(key))
+                            .flatMap(count -> keyFault(store, actual, count)))
+                    .ifPresent(fault -> faults.put(key, fault));
         });
         List<ObjectRow> after = rows.get();
         faults.keySet().retainAll(stored(after).keySet());
@@ -137,6 +144,19 @@ public record TierComparison(
                 ObjectReader.verify(store, row);
             }
             return Optional.empty();
+        } catch (MillraceException corrupt) {
+            return Optional.of(String.valueOf(corrupt.getMessage()));
+        }
+    }
+
+    /** Earlier versions encrypted a substitute with the newest data key. */
+    private static Optional<String> keyFault(ObjectStore store, ObjectRow substitute, int keys) {
+        try {
+            return ObjectReader.latestKey(store, substitute) <= keys
+                    ? Optional.empty()
+                    : Optional.of(
+                            "The object " + ObjectNames.key(substitute)
+                                    + " was rewritten by an erasure with a data key that is newer than this backup. Later backups have that key, and 'millrace cluster backup --from-tier --base' adds it from the tier's catalog.");
         } catch (MillraceException corrupt) {
             return Optional.of(String.valueOf(corrupt.getMessage()));
         }

@@ -200,6 +200,9 @@ public final class FeatureLevels {
     /** A replica group can gain replicas. */
     public static final int ADDED_REPLICAS = 8;
 
+    /** The tier has a catalog from which streams can be recovered. */
+    public static final int TIER_CATALOG = 8;
+
     /** Users can have SCRAM passwords. */
     public static final int PASSWORDS = 8;
 

@@ -175,7 +175,8 @@ public record MetadataImage(
         return records;
     }
 
-    private static void addRecords(StreamInfo stream, List<MetadataRecord> records) {
+    /** Adds the records that describe a stream. */
+    public static void addRecords(StreamInfo stream, List<MetadataRecord> records) {
         records.add(MetadataRecords.stream(stream));
         if (!stream.options().equals(StreamOptions.NONE)) {
             records.add(MetadataRecords.options(stream.uid(), stream.options()));

@@ -80,6 +80,7 @@ public final class Tier implements AutoCloseable {
                 new Deletions(view, bucket, log),
                 new ObjectPatrol(bucket, corrupt, time),
                 new StreamLabels(bucket),
+                new CatalogJobs(view, bucket),
                 jobs.pool(JobKind.TIER, threads.jobs()));
         downloads = new ObjectDownloads(
                 bucket, corrupt, () -> place.settings().get().memoryBytes(), node.env(), threads.downloads());

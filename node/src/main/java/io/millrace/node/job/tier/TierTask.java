@@ -72,6 +72,7 @@ final class TierTask {
             Deletions deletions,
             ObjectPatrol patrol,
             StreamLabels labels,
+            CatalogJobs catalog,
             JobPool jobs) {}
 
     /**
@@ -200,6 +201,7 @@ final class TierTask {
         private final Set<Long> visited = new HashSet<>();
         private final Set<Long> uploading = new HashSet<>();
         private final Map<String, Long> storedBytes = new HashMap<>();
+        private final List<GroupReplica> led = new ArrayList<>();
         private long retiredBytes;
         private long delayMillis;
         private int unreachableShards;
@@ -209,6 +211,7 @@ final class TierTask {
         }
 
         void visit(GroupReplica replica) {
+            led.add(replica);
             Map<Long, TieredShardRow> rows = new HashMap<>();
             RetireObjects.Builder retirements = RetireObjects.newBuilder();
             Set<Long> discarding = new HashSet<>();
@@ -385,6 +388,7 @@ final class TierTask {
             uploads.sort(Comparator.comparingLong(DueUpload::ageMillis).reversed());
             uploads.forEach(upload -> jobs.add(upload.job()));
             if (parts.bucket().isConfigured()) {
+                jobs.addAll(0, parts.catalog().due(image, led));
                 parts.jobs().replace(jobs);
             }
         }

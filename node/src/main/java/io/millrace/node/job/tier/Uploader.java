@@ -2,6 +2,7 @@ package io.millrace.node.job.tier;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.encryption.DataKeys;
 import io.millrace.node.replica.GroupReplica;
@@ -14,6 +15,7 @@ import io.millrace.node.tier.ObjectDraft;
 import io.millrace.node.tier.ObjectNames;
 import io.millrace.node.tierstate.TierRows;
 import io.millrace.proto.internal.v1.VerifyObjectRequest;
+import io.millrace.proto.storage.v1.CatalogObject;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.proto.storage.v1.PlanObject;
 import io.millrace.proto.storage.v1.StoreObject;
@@ -137,6 +139,7 @@ final class Uploader {
         try {
             bucket.write(object, upload.draft());
             verifier.verify(replica.group(), verification.build());
+            addToCatalog(replica, upload.plan());
             // From here on the object may become stored although the commit fails, so it must never be written again.
             unfinished.remove(object.getShardUid(), upload);
             log.commit(
@@ -148,6 +151,20 @@ final class Uploader {
         } catch (MillraceException e) {
             deleteIfAbandoned(replica, object);
             throw e;
+        }
+    }
+
+    /** This precedes the commit, so that every stored object can be recovered. */
+    private void addToCatalog(GroupReplica replica, PlanObject plan) {
+        if (view.image().cluster().allows(FeatureLevels.TIER_CATALOG)) {
+            long generation = plan.getReplacesId() == 0
+                    ? plan.getGeneration()
+                    : replica.shard(plan.getObject().getShardUid())
+                                    .map(ShardView::generation)
+                                    .orElse(0L)
+                            + 1;
+            CatalogObject entry = ShardDocuments.entry(view.image(), replica, plan.getObject(), generation);
+            bucket.inCatalog(catalog -> catalog.add(entry));
         }
     }
 

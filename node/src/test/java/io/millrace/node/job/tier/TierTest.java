@@ -95,7 +95,8 @@ class TierTest {
         world.store.faults = () -> Fault.CORRUPT;
         world.tierAll();
         assertThat(world.offsets().local()).isZero();
-        assertThat(world.leader().tier.problems()).singleElement().asString().contains("upload of", "corrupt");
+        assertThat(world.leader().tier.problems())
+                .anySatisfy(problem -> assertThat(problem).contains("upload of", "corrupt"));
 
         world.store.faults = () -> Fault.NONE;
         world.tierAll();
@@ -266,7 +267,9 @@ class TierTest {
         world.expire(Duration.ZERO);
         world.run(Duration.ZERO);
         world.run(TieredWorld.DELETE_AFTER);
-        assertThat(world.store.objects.keySet()).isEqualTo(before.keySet());
+        assertThat(world.store.objects.keySet())
+                .filteredOn(key -> !key.startsWith("second/catalog/"))
+                .containsExactlyElementsOf(before.keySet());
         before.forEach((key, bytes) -> assertThat(world.store.objects.get(key)).isSameAs(bytes));
 
         world.change(cluster -> cluster.restoredAs("second", RestoreInfo.NONE.withTierAdopted()));

@@ -297,7 +297,7 @@ final class TieredWorld implements AutoCloseable {
     /** Returns the keys of the objects that hold records. */
     List<String> objectKeys() {
         return store.objects.keySet().stream()
-                .filter(key -> !key.contains("/names/"))
+                .filter(key -> !key.contains("/names/") && !key.contains("/catalog/"))
                 .toList();
     }
 

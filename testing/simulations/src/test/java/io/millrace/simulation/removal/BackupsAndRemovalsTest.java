@@ -3,6 +3,7 @@ package io.millrace.simulation.removal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.backup.salvage.Salvage;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.metadata.RunningBackups;
@@ -14,16 +15,20 @@ import io.millrace.node.replica.GroupResult;
 import io.millrace.node.replica.ReplicaHolds;
 import io.millrace.node.replica.ShardView;
 import io.millrace.node.tier.ObjectNames;
+import io.millrace.objectstore.Place;
 import io.millrace.proto.storage.v1.BackupAnnouncement;
 import io.millrace.proto.storage.v1.BackupHold;
 import io.millrace.proto.storage.v1.BackupPhase;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.ObjectRow;
+import io.millrace.server.tier.PlaceProbe;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -165,6 +170,67 @@ class BackupsAndRemovalsTest {
         assertThatThrownBy(() -> backups.restore(named, cluster.tier, false))
                 .hasMessageContaining(ObjectNames.key(lost));
         backups.rehearse(copied, cluster.tier);
+    }
+
+    @Test
+    void aRehearsalDoesNotPutExpiredObjectsBackIntoATierInUse() throws IOException {
+        SimulatedBackups.Taken copied = backups.take(true);
+        pass(600);
+        new PlaceProbe(cluster.bucket, cluster.random).probe(cluster.image().cluster(), cluster.now());
+
+        assertThatThrownBy(() -> backups.restore(copied, cluster.tier, false)).hasMessageContaining("an empty place");
+        assertThat(cluster.objectsWith(KEY)).isEmpty();
+        assertThat(cluster.bucket.list("first/catalog/objects/", "", 1)).isEmpty();
+        pass(301);
+        backups.rehearse(copied, cluster.tier);
+    }
+
+    @Test
+    void anIdleClusterLeavesItsCatalogAloneWhichHasNoTokenKey() {
+        List<String> before = cluster.bucket.list("first/catalog/", "", 1000);
+        SimulatedCluster.GROUPS.forEach(id -> cluster.group(id).elect(SimulatedCluster.NODES.get(1)));
+        pass(60);
+
+        assertThat(cluster.bucket.list("first/catalog/", "", 1000)).isNotEmpty().isEqualTo(before);
+        assertThat(cluster.objectsWith(cluster.image().cluster().tokenKeyHex())).isEmpty();
+    }
+
+    @Test
+    void objectsFromBeforeTheCatalogAreAddedToIt() throws IOException {
+        FileTree.delete(cluster.tier.resolve("first/catalog/objects"));
+        FileTree.delete(cluster.tier.resolve("first/catalog/shards"));
+        assertThatThrownBy(() -> backups.recover(tierAlone(), false, restored -> {}))
+                .hasMessageContaining("not in the catalog yet");
+
+        cluster.start(group.leader());
+        pass(10);
+        backups.recover(
+                tierAlone(),
+                false,
+                restored -> assertThat(restored.read(Ledger.TIERED, 0)).hasSize(60));
+    }
+
+    @Test
+    void aLostEntryOfTheCatalogCostsOnlyItsObject() throws IOException {
+        ObjectRow first = group.replica()
+                .tier()
+                .objectAt(ledger.shard(partition).uid(), 0)
+                .orElseThrow();
+        cluster.bucket.list("first/catalog/objects/", "", 1000).stream()
+                .filter(key -> key.contains("-" + first.getId() + "-"))
+                .forEach(cluster.bucket::delete);
+
+        assertThatThrownBy(() -> backups.recover(tierAlone(), false, restored -> {}))
+                .hasMessageContaining("lacks the offsets from 0 to " + first.getToOffset());
+        backups.recover(
+                tierAlone(),
+                true,
+                restored -> assertThat(restored.read(Ledger.TIERED, 0)).hasSize(60 - (int) first.getToOffset()));
+    }
+
+    private Salvage.Remains tierAlone() {
+        return new Salvage.Remains(
+                List.of(), Optional.empty(), Optional.of(Place.parse(cluster.tier.toString())), Optional.empty());
     }
 
     @Test

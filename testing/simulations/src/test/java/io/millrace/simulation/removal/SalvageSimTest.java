@@ -7,11 +7,17 @@ import io.millrace.common.file.FileTree;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.removal.RemovalRules;
+import io.millrace.node.tier.Catalog;
+import io.millrace.objectstore.DirectoryObjectStore;
+import io.millrace.objectstore.Place;
+import io.millrace.proto.storage.v1.CatalogObject;
 import io.millrace.raft.checkpoint.CheckpointCopy.Earlier;
 import io.millrace.server.data.DataDirectory;
 import io.millrace.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -47,6 +53,58 @@ class SalvageSimTest {
     void aGroupThatIsIgnoredIsFound() {
         sabotage = remains -> FileTree.delete(remains.resolve("groups/group-2"));
         assertThatThrownBy(() -> run(this::fromSurvivors)).hasMessageContaining("is lost");
+    }
+
+    @Test
+    void theTierBringsBackEveryStoredRecordAndNoRemovedOne() throws IOException {
+        run(this::fromTier);
+    }
+
+    @Test
+    @Tag("planted-bugs")
+    void aCatalogWithoutAbortedRangesIsFound() {
+        sabotage = tier -> {
+            Catalog catalog = new Catalog(new DirectoryObjectStore(tier, "", () -> 0, problem -> ""), "first");
+            List<CatalogObject> entries = new ArrayList<>();
+            catalog.streamsWithObjects()
+                    .forEach(stream -> catalog.shardsWithObjects(stream)
+                            .forEach(shard -> entries.addAll(catalog.objects(stream, shard, key -> {}))));
+            FileTree.delete(tier.resolve("first/catalog/objects"));
+            entries.forEach(entry -> catalog.add(entry.toBuilder().clearHidden().build()));
+        };
+        assertThatThrownBy(() -> run(this::fromTier)).hasMessageContaining("was not committed");
+    }
+
+    /** A backup may bring back what was removed from the disks after it, but the tier alone may not. */
+    private void fromTier(RemovalWorld world, Random random) throws IOException {
+        world.cluster.diskFill = 0;
+        Optional<SimulatedBackups.Taken> base =
+                random.nextBoolean() ? Optional.of(world.backups.take(false)) : Optional.empty();
+        work(world, random);
+        Ledger.Moment noted = world.ledger.now();
+        world.cluster.env.runFor(Duration.ofSeconds(7));
+        sabotage.on(world.cluster.tier);
+        world.backups.recover(
+                new Salvage.Remains(
+                        List.of(),
+                        base.map(SimulatedBackups.Taken::backup),
+                        Optional.of(Place.parse(world.cluster.tier.toString())),
+                        Optional.of("first")),
+                false,
+                restored -> world.ledger.check(
+                        restored,
+                        base.map(SimulatedBackups.Taken::cut).orElse(noted),
+                        world.ledger.now(),
+                        partition -> SimulatedCluster.GROUPS.stream()
+                                .mapToLong(group -> world.cluster
+                                        .group(group)
+                                        .replica()
+                                        .tier()
+                                        .shard(world.ledger.shard(partition).uid())
+                                        .getTieredBelow())
+                                .max()
+                                .orElseThrow(),
+                        base.isPresent() ? "a backup with the tier" : "the tier"));
     }
 
     private void run(Round round) throws IOException {
@@ -87,7 +145,7 @@ class SalvageSimTest {
         sabotage.on(remains);
         // The simulated servers have no log files, which counts as a loss.
         world.backups.recover(
-                new Salvage.Remains(List.of(remains), Optional.empty()),
+                new Salvage.Remains(List.of(remains), Optional.empty(), Optional.empty(), Optional.empty()),
                 true,
                 restored -> world.ledger.check(
                         restored,

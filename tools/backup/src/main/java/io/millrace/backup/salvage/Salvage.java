@@ -17,15 +17,19 @@ import io.millrace.controller.coordination.transactionstate.Transactions;
 import io.millrace.node.replica.NodeStorage;
 import io.millrace.node.replica.SalvagedGroup;
 import io.millrace.node.store.StoreConfig;
+import io.millrace.objectstore.ObjectStore;
+import io.millrace.objectstore.Place;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.data.DataDirectoryException;
 import io.millrace.server.data.StoppedDirectory;
+import io.millrace.server.tier.TierConnection;
 import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -48,13 +52,19 @@ public final class Salvage implements AutoCloseable {
     private final Map<GroupId, SalvagedGroup> groups = new TreeMap<>();
     private final Findings findings = new Findings();
 
+    /** The ID of the cluster to which each source belongs. */
+    private final Map<String, String> clusters = new TreeMap<>();
+
     /**
      * What is left of a cluster.
      *
      * @param directories the data directories of stopped servers
      * @param base an earlier backup
+     * @param tier the place of its tier, if the catalog is to be read
+     * @param clusterId its ID, which is needed only to choose among the clusters of a tier
      */
-    public record Remains(List<Path> directories, Optional<Backup> base) {}
+    public record Remains(
+            List<Path> directories, Optional<Backup> base, Optional<Place> tier, Optional<String> clusterId) {}
 
     /** @param scratch the directory below which the copies are kept until this is closed */
     public Salvage(ServerConfig config, Path scratch, Narrator narrator) throws IOException {
@@ -71,10 +81,24 @@ public final class Salvage implements AutoCloseable {
      */
     public BackupSource run(Remains remains, boolean acceptsLoss) throws IOException {
         Replicas replicas = collect(remains);
-        MetadataSnapshot found = replicas.metadata()
+        try (TierConnection tier = remains.tier()
+                .map(place -> new TierConnection(place, narrator.environment().random("tier")))
+                .orElse(null)) {
+            BackupSource source =
+                    assemble(remains, replicas, Optional.ofNullable(tier).map(TierConnection::store));
+            report(acceptsLoss);
+            return source;
+        }
+    }
+
+    private BackupSource assemble(Remains remains, Replicas replicas, Optional<ObjectStore> tier) throws IOException {
+        Optional<TierMetadata> catalog = tier.map(
+                store -> new TierMetadata(store, clusters.values().stream().findFirst(), findings));
+        MetadataSnapshot found = catalog.map(it -> it.update(replicas.metadata()))
+                .or(replicas::metadata)
                 .orElseThrow(
                         () -> CommandFailure.refused(
-                                "no directory has readable metadata; add the data directory of a controller, or an earlier backup with --base"));
+                                "no directory has readable metadata; add the data directory of a controller, an earlier backup with --base, or --from-tier"));
         Set<GroupId> ids = new TreeSet<>(replicas.groups());
         ids.addAll(found.image().groups().keySet());
         for (GroupId id : ids) {
@@ -84,36 +108,40 @@ public final class Salvage implements AutoCloseable {
                 TransactionOutcomes.settle(found.coordination().transactions(), groups.values(), findings);
         Reconciliation reconciliation = new Reconciliation(groups, findings);
         MetadataImage image = reconciliation.complete(found.image());
-        replicas.assess(image, config.cluster().controllers().size(), findings);
-        long millis = remains.base()
-                .map(base -> Instant.parse(base.manifest().created()).toEpochMilli())
-                .orElse(narrator.environment().time().wallMillis());
+        if (!servers.isEmpty()) {
+            replicas.assess(image, config.cluster().controllers().size(), findings);
+        }
+        Optional<TierRecords> objects = tier.map(store -> new TierRecords(store, image.cluster(), findings));
+        // The gaps of a restore must pass all numbers that were given out after the earliest of these times.
+        List<Instant> times = new ArrayList<>(
+                List.of(Instant.ofEpochMilli(narrator.environment().time().wallMillis())));
+        remains.base().ifPresent(base -> times.add(Instant.parse(base.manifest().created())));
+        catalog.flatMap(TierMetadata::lastSeen).ifPresent(times::add);
         if (image.cluster().time().isKnown()) {
-            millis = Math.min(millis, image.cluster().time().millis());
+            times.add(Instant.ofEpochMilli(image.cluster().time().millis()));
         }
         for (StreamInfo stream : streams(image)) {
             narrator.say("stream " + stream.name() + ": verifying "
                     + Human.count(stream.shards().size(), "shard"));
             for (ShardInfo shard : stream.allShards()) {
                 reconciliation.gather(stream, shard);
-                if (!replicas.groups().contains(shard.group())) {
-                    // The gap of the restore must pass every offset that the shard has ever had.
-                    millis = Math.min(millis, shard.createdMillis());
-                    if (shard.isOpen() && image.cluster().restore().startedMillis() > 0) {
+                if (tier.isEmpty() && shard.isOpen() && !replicas.groups().contains(shard.group())) {
+                    times.add(Instant.ofEpochMilli(shard.createdMillis()));
+                    if (image.cluster().restore().startedMillis() > 0) {
                         reconciliation
                                 .owner(shard)
                                 .extend(shard, image.cluster().restore().skippedOffsets());
                     }
                 }
             }
+            objects.ifPresent(it -> it.extend(stream, reconciliation::owner));
             reconciliation.seal(stream);
         }
-        report(acceptsLoss);
         return new SalvagedSource(
                 new MetadataSnapshot(
                         image, found.coordination().with(transactions), found.registry(), found.position()),
                 groups,
-                Instant.ofEpochMilli(millis));
+                Collections.min(times));
     }
 
     /** Returns the streams that a restore brings back. */
@@ -124,7 +152,7 @@ public final class Salvage implements AutoCloseable {
     }
 
     private Replicas collect(Remains remains) throws IOException {
-        Map<String, String> clusters = new TreeMap<>();
+        remains.clusterId().ifPresent(id -> clusters.put("--cluster-id", id));
         remains.base()
                 .ifPresent(base -> clusters.put(base.location(), base.manifest().clusterId()));
         for (Path directory : new LinkedHashSet<>(remains.directories())) {
@@ -170,7 +198,7 @@ public final class Salvage implements AutoCloseable {
             throw CommandFailure.refused(
                     "no backup was made, because records would be missing. "
                             + findings.losses().get(0)
-                            + " They may still be on other servers (--from-data-dir) or in an earlier backup (--base). To go on without them, add --accept-missing-records.");
+                            + " They may still be on other servers (--from-data-dir), in the tier (--from-tier) or in an earlier backup (--base). To go on without them, add --accept-missing-records.");
         }
     }
 
