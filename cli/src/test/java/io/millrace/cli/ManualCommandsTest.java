@@ -39,6 +39,8 @@ class ManualCommandsTest {
             return Stream.concat(
                     docs.filter(page -> page.toString().endsWith(".md")),
                     Stream.of(ROOT.resolve("README.md"), ROOT.resolve("CONTRIBUTING.md")))
+                    // The generated reference has synopses, which are not commands.
+                    .filter(page -> !page.endsWith("commands.md"))
                     .sorted()
                     .toList()
                     .stream();
