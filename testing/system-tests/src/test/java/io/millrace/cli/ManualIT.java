@@ -53,6 +53,11 @@ class ManualIT {
     private static final List<String> MIGRATION_PAGES =
             List.of("docs/migrate-from-kafka.md", "docs/migrate-from-kinesis.md");
 
+    /** Needs Docker, so MillraceContainerIT tests what it describes. */
+    private static final String CONTAINER_PAGE = "docs/test-container.md";
+
+    private static final String TRANSACTIONS_PAGE = "docs/transactions.md";
+
     private static final String MIRROR_PAGE = "docs/disaster-recovery.md";
 
     private static final Pattern OTHER_CLIENTS =
@@ -112,7 +117,7 @@ class ManualIT {
                                 || block.text().contains("┌");
                     default -> !block.file().isEmpty();
                 };
-                if (!isRun) {
+                if (!isRun && !page.name().equals(CONTAINER_PAGE)) {
                     forgotten.add(page.name() + ":" + block.line());
                 }
                 isAfterCommands = block.isTyped();
@@ -154,6 +159,8 @@ class ManualIT {
                 .filter(page -> !page.name().equals(DEBEZIUM_PAGE))
                 .filter(page -> !MIGRATION_PAGES.contains(page.name()))
                 .filter(page -> !page.name().equals(MIRROR_PAGE))
+                .filter(page -> !page.name().equals(CONTAINER_PAGE))
+                .filter(page -> !page.name().equals(TRANSACTIONS_PAGE))
                 .filter(page -> OTHER_CLIENTS.matcher(page.script()).find() == withOtherClients)
                 .toList();
     }
@@ -199,6 +206,15 @@ class ManualIT {
             shell.type(ManualPage.read(ICEBERG_PAGE), cluster.login("n1"), places);
             assertThat(database.sql("SELECT count(*) FROM orders")).isEqualToIgnoringWhitespace("0");
         }
+    }
+
+    @Test
+    @Needs(Tool.CONFLUENT_KAFKA)
+    void commandsWorkWithTransactions() throws Exception {
+        Map<String, String> places = places();
+        // Debian installs the client only for its own Python.
+        places.put("python3 ", "/usr/bin/python3 ");
+        shell.type(ManualPage.read(TRANSACTIONS_PAGE), cluster.login("n1"), places);
     }
 
     @Test

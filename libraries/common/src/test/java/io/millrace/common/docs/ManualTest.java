@@ -92,6 +92,18 @@ class ManualTest {
     }
 
     @Test
+    void theIndexHasEveryPage() throws IOException {
+        Path docs = ROOT.resolve("docs");
+        String index = Files.readString(docs.resolve("README.md"));
+        assertThat(files(docs, ".md").stream()
+                        .map(page -> docs.relativize(page).toString().replace('\\', '/'))
+                        .filter(page -> !page.equals("README.md"))
+                        .filter(page -> !page.startsWith("adr/") && !index.contains("(" + page + ")")))
+                .as("pages that docs/README.md does not list")
+                .isEmpty();
+    }
+
+    @Test
     void classesThatPagesNameAreThere() throws IOException {
         Set<String> classes = new HashSet<>();
         for (Path file : files(ROOT, ".java")) {
