@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.ArgSpec;
@@ -34,6 +35,14 @@ class CommandPageTest {
 
     private final List<String> paragraphs = new ArrayList<>();
 
+    @DisabledIfEnvironmentVariable(
+            named = "MILLRACE_ENDPOINT",
+            matches = ".*",
+            disabledReason = "The help shows its value.")
+    @DisabledIfEnvironmentVariable(
+            named = "MILLRACE_ADMIN",
+            matches = ".*",
+            disabledReason = "The help shows its value.")
     @Test
     void thePageSaysWhatTheHelpSays() throws IOException {
         String expected = markdown();
