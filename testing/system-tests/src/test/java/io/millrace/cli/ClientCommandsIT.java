@@ -9,16 +9,21 @@ import io.millrace.cli.terminal.ExitCode;
 import io.millrace.cli.terminal.TerminalTraits;
 import io.millrace.client.MillraceClient;
 import io.millrace.local.LocalCluster;
+import io.millrace.testkit.Await;
+import io.millrace.testkit.Program;
 import io.millrace.testkit.TestPorts;
 import io.millrace.testkit.cluster.ProductJvm;
 import io.millrace.testkit.cluster.ServerProcesses;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -380,5 +385,36 @@ class ClientCommandsIT {
         all[args.length + 1] = server.server(0).endpoint();
         cli.connector = SdkCluster::connect;
         return cli.run(all);
+    }
+
+    @Test
+    void tailFollowsAStreamThatIsNeverQuiet(@TempDir Path directory) {
+        run("stream", "create", "busy", "--shards", "1");
+        String endpoint = server.endpoints().get(0);
+        AtomicInteger next = new AtomicInteger();
+        try (MillraceClient client = MillraceClient.builder().endpoint(endpoint).build();
+                Program tail = Program.start(
+                        directory.resolve("tail.log"),
+                        directory,
+                        ProductJvm.command(
+                                ProductJvm.MAIN_CLASS, "tail", "-f", "busy", "-o", "raw", "--endpoint", endpoint))) {
+            Await.until(
+                    "new records are printed",
+                    () -> {
+                        client.put(
+                                "busy",
+                                "key",
+                                String.valueOf(next.getAndIncrement()).getBytes(StandardCharsets.UTF_8));
+                        return tail.output().lines().count() > 50;
+                    },
+                    tail::logTail);
+
+            List<Integer> printed =
+                    tail.output().lines().limit(50).map(Integer::valueOf).toList();
+            assertThat(printed)
+                    .isEqualTo(IntStream.range(printed.get(0), printed.get(0) + 50)
+                            .boxed()
+                            .toList());
+        }
     }
 }
