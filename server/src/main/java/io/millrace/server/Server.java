@@ -1,9 +1,11 @@
 package io.millrace.server;
 
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.millrace.access.service.PublicService.Handler;
 import io.millrace.access.service.PublicServices;
 import io.millrace.common.file.SpaceBudget;
+import io.millrace.common.grpc.SlowServer;
 import io.millrace.common.metadata.NodeInfo;
 import io.millrace.common.tls.TlsFiles;
 import io.millrace.node.cluster.ControllerCalls;
@@ -181,8 +183,10 @@ public final class Server implements AutoCloseable {
         CallerGuard guard = new CallerGuard(config, context, live, roles.image(cluster));
         closing.push(guard::close);
         roles.controller().ifPresent(role -> role.useSubjectAccess(guard.subjectAccess()));
+        List<ServerInterceptor> interceptors = new ArrayList<>(guard.ofNetwork());
+        interceptors.add(new SlowServer(raft::isSlow));
         GrpcEndpoint frontEnd =
-                new GrpcEndpoint(config, certificates.ofServers(), open, guard.ofNetwork(), internal, executor);
+                new GrpcEndpoint(config, certificates.ofServers(), open, interceptors, internal, executor);
         closing.push(ports.add(frontEnd::close));
         roles.node().ifPresent(role -> closing.push(role::endServices));
         closing.push(raft::stop);

@@ -185,6 +185,11 @@ public final class RaftHost implements AutoCloseable {
                 : create(GroupId.METADATA, configured, state);
     }
 
+    /** Returns whether this server is so much slower than the others that it should not serve. This does not block. */
+    public boolean isSlow() {
+        return health.reading().problem().isPresent();
+    }
+
     /** Returns a sentence for each reason why data groups cannot commit here, beyond the problems that their logs report. */
     public List<String> stalls() {
         List<String> stalls = new ArrayList<>();

@@ -129,17 +129,22 @@ public final class ClientChannels implements AutoCloseable {
         return candidates.get(Math.floorMod(turn.getAndIncrement(), candidates.size()));
     }
 
-    /** Any server, in turn, good ones first. */
+    /** Any server, in turn, good ones first, and slow ones last among those. */
     public String any() {
         List<String> all = all();
         int first = Math.floorMod(turn.getAndIncrement(), all.size());
+        String fallback = all.get(first);
         for (int i = 0; i < all.size(); i++) {
             String candidate = all.get((first + i) % all.size());
             if (isGood(candidate)) {
-                return candidate;
+                Peer peer = peers.get(candidate);
+                if (peer == null || !peer.isSlow()) {
+                    return candidate;
+                }
+                fallback = candidate;
             }
         }
-        return all.get(first);
+        return fallback;
     }
 
     /** All known servers: those named at the start, then those learnt. */

@@ -15,6 +15,7 @@ import io.grpc.Status;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.common.grpc.SlowServer;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,6 +32,7 @@ final class Peer implements ClientInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
     private static final ExponentialBackoff AVOID = ExponentialBackoff.ofMillis(500, 30_000);
     private static final long RECONNECT_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long SLOW_NANOS = Duration.ofSeconds(30).toNanos();
 
     /** Where a server's name comes from. */
     enum Source {
@@ -50,6 +52,7 @@ final class Peer implements ClientInterceptor {
     private volatile long reconnectedNanos;
     private volatile boolean everReconnected;
     private volatile long heardNanos;
+    private volatile long slowUntilNanos;
     /** How often the name could not be resolved since a server last answered. */
     private final AtomicInteger unresolved = new AtomicInteger();
 
@@ -60,6 +63,7 @@ final class Peer implements ClientInterceptor {
         this.calls = ClientInterceptors.intercept(channel, this);
         this.time = time;
         this.heardNanos = time.monotonicNanos();
+        this.slowUntilNanos = heardNanos;
     }
 
     /** Where calls are made. gRPC waits ever longer before it connects again; a restarted server should be noticed at once. */
@@ -98,6 +102,11 @@ final class Peer implements ClientInterceptor {
         return heardNanos - nanos >= 0;
     }
 
+    /** Returns whether the server has recently said that it is much slower than the others. */
+    boolean isSlow() {
+        return time.monotonicNanos() - slowUntilNanos < 0;
+    }
+
     boolean isGood() {
         return !avoid || (time.monotonicNanos() - avoidUntilNanos >= 0 && !isConnecting());
     }
@@ -130,6 +139,9 @@ final class Peer implements ClientInterceptor {
                             public void onHeaders(Metadata received) {
                                 unresolved.set(0);
                                 heardNanos = time.monotonicNanos();
+                                if (received.containsKey(SlowServer.HEADER)) {
+                                    slowUntilNanos = heardNanos + SLOW_NANOS;
+                                }
                                 super.onHeaders(received);
                             }
 
