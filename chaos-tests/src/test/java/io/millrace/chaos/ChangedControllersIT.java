@@ -50,7 +50,7 @@ class ChangedControllersIT {
             cluster.write(3_000);
             int old = cluster.running().leadingController();
             String oldId = cluster.server(old).id();
-            int[] next = {3, (old + 1) % 3, (old + 2) % 3};
+            int[] next = {(old + 1) % 3, (old + 2) % 3, 3};
             if (dead) {
                 cluster.kill(old);
             }

@@ -21,9 +21,15 @@ import java.util.function.Supplier;
  */
 record Roles(Optional<ControllerRole> controller, Optional<NodeRole> node) {
 
-    /** The latest metadata that this server knows: a controller's own, or what a node follows. */
+    /** The latest metadata that this server knows: a controller's own, or what a node follows. The controller's is behind while it waits to join, or for its disk. */
     Supplier<MetadataImage> image(NodeCluster followed) {
-        return controller.<Supplier<MetadataImage>>map(role -> role::image).orElse(followed::image);
+        return () -> {
+            MetadataImage ofNode = followed.image();
+            return controller
+                    .map(ControllerRole::image)
+                    .filter(own -> own.version() >= ofNode.version())
+                    .orElse(ofNode);
+        };
     }
 
     /** A server is ready when all of its roles are. */
