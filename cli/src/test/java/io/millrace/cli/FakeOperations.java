@@ -1,6 +1,7 @@
 package io.millrace.cli;
 
 import io.millrace.client.ClusterDescription;
+import io.millrace.client.DeletedStream;
 import io.millrace.client.NodesDescription;
 import io.millrace.client.OperationsClient;
 import io.millrace.common.error.ErrorCode;
@@ -83,5 +84,10 @@ public final class FakeOperations implements OperationsClient {
     @Override
     public List<String> objectionsToStopping(String node) {
         return objections.isEmpty() ? List.of() : objections.remove(0);
+    }
+
+    @Override
+    public List<DeletedStream> deletedStreams() {
+        return List.of();
     }
 }

@@ -106,4 +106,32 @@ public interface OperationsClient {
     default void movePartition(String stream, int partition, int toGroup) {
         throw new UnsupportedOperationException("This implementation does not support moves of partitions.");
     }
+
+    /** {@return the deleted streams that can be brought back, in the order of their deletion} */
+    default List<DeletedStream> deletedStreams() {
+        throw new UnsupportedOperationException("This implementation does not keep deleted streams.");
+    }
+
+    /**
+     * Brings a deleted stream back with its records, settings and consumer offsets.
+     *
+     * @param name the name that it had
+     * @param uid its UID, or 0 if only one deleted stream had that name
+     * @param newName the name under which it returns, which may be the same
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_NOT_FOUND if it is not kept, or RESOURCE_IN_USE if the name is taken
+     */
+    default void undeleteStream(String name, long uid, String newName) {
+        throw new UnsupportedOperationException("This implementation does not keep deleted streams.");
+    }
+
+    /**
+     * Begins to remove the records of a deleted stream for good.
+     *
+     * @param name the name that it had
+     * @param uid its UID, or 0 for all deleted streams with that name
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_NOT_FOUND if none is kept
+     */
+    default void purgeStream(String name, long uid) {
+        throw new UnsupportedOperationException("This implementation does not keep deleted streams.");
+    }
 }

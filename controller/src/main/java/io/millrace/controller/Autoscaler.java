@@ -69,7 +69,7 @@ final class Autoscaler {
         Liveness heard = liveness.view();
         Map<Long, StreamHistory> next = new HashMap<>();
         long room = (long) limits.get().shardsPerCluster() - current.openShardCount();
-        for (StreamInfo stream : current.streams().values()) {
+        for (StreamInfo stream : current.visibleStreams().values()) {
             if (stream.capacity().mode() == StreamMode.ON_DEMAND && !stream.isMirror()) {
                 next.put(stream.uid(), look(stream, heard, room, now));
             }

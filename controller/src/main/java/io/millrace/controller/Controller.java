@@ -55,6 +55,7 @@ import io.millrace.controller.process.ShardEnds;
 import io.millrace.controller.publish.ImagePublisher;
 import io.millrace.controller.registry.RegistryApi;
 import io.millrace.controller.registry.SubjectAccess;
+import io.millrace.controller.undelete.StreamPurger;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import io.prometheus.client.CollectorRegistry;
 import java.util.List;
@@ -88,6 +89,7 @@ public final class Controller implements AutoCloseable {
     private final MetadataStateMachine stateMachine;
     private final ControllerMetrics metrics;
     private final MirrorReports mirrors;
+    private final StreamPurger purger;
     private final MirrorMetrics mirrorMetrics;
     private final AtomicBoolean tickQueued = new AtomicBoolean();
     private volatile Optional<Running> running = Optional.empty();
@@ -129,6 +131,8 @@ public final class Controller implements AutoCloseable {
         stateMachine = new MetadataStateMachine(config.directory(), this::imageChanged);
         metrics = new ControllerMetrics(this);
         mirrors = new MirrorReports(env.time());
+        purger = new StreamPurger(
+                config.settings().purges(), command -> running().proposer().propose(command), env.time());
         mirrorMetrics = new MirrorMetrics(() -> leads() ? mirrors.list(image()) : List.of());
     }
 
@@ -312,7 +316,8 @@ public final class Controller implements AutoCloseable {
                         env.time(),
                         config.settings().placement(),
                         new ControllerQuorum(config.members(), channels),
-                        face.balancer()),
+                        face.balancer(),
+                        config.settings().purges()),
                 new GroupApi(coordination, calls),
                 new KafkaGroupApi(coordination, calls, env.random("kafka-members")),
                 new TransactionApi(
@@ -403,6 +408,10 @@ public final class Controller implements AutoCloseable {
                 .count();
     }
 
+    StreamPurger purger() {
+        return purger;
+    }
+
     MirrorReports mirrors() {
         return mirrors;
     }
@@ -436,6 +445,7 @@ public final class Controller implements AutoCloseable {
                     parts.balancer().tick();
                     parts.keys().tick();
                     parts.numbering().tick();
+                    purger.tick(image(), liveness.view(), quotas().shardsPerCluster());
                 });
             });
         }

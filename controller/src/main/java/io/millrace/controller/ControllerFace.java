@@ -77,7 +77,8 @@ record ControllerFace(
 
     @Override
     public CompletableFuture<Response> propose(MetadataEntry command) {
-        return commands.propose(Creators.named(command, Callers.current(), image()));
+        return commands.propose(
+                Creators.named(controller.purger().keeping(command, image()), Callers.current(), image()));
     }
 
     @Override
@@ -107,7 +108,11 @@ record ControllerFace(
 
     @Override
     public List<String> imbalances() {
-        return Stream.concat(balancer.report().imbalances().stream(), duties.imbalances().stream())
+        return Stream.of(
+                        balancer.report().imbalances(),
+                        duties.imbalances(),
+                        controller.purger().notes(image()))
+                .flatMap(List::stream)
                 .toList();
     }
 

@@ -1,7 +1,9 @@
 package io.millrace.controller;
 
+import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.prometheus.client.Collector;
+import io.prometheus.client.CounterMetricFamily;
 import io.prometheus.client.GaugeMetricFamily;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,8 +28,15 @@ final class ControllerMetrics extends Collector {
                 "millrace_metadata_followers",
                 "Followers of the metadata at this controller.",
                 controller.followers()));
-        samples.add(gauge("millrace_streams", "Streams.", image.streams().size()));
+        samples.add(gauge("millrace_streams", "Streams.", image.visibleStreams().size()));
         samples.add(gauge("millrace_open_shards", "Open shards of all streams.", image.openShardCount()));
+        samples.add(gauge(
+                "millrace_deleted_streams",
+                "Deleted streams that can be brought back.",
+                DeletedStreams.kept(image).size()));
+        samples.add(new CounterMetricFamily(
+                "millrace_early_purges_total", "Deleted streams that were purged early to make room.", (double)
+                        controller.purger().earlyPurges()));
         samples.add(gauge("millrace_groups", "Replica groups.", image.groups().size()));
         samples.add(gauge("millrace_nodes", "Registered nodes.", image.nodes().size()));
         samples.add(gauge(

@@ -4,6 +4,7 @@ import io.millrace.controller.autoscale.AutoscaleSettings;
 import io.millrace.controller.coordination.kafkastate.SessionTimeouts;
 import io.millrace.controller.coordination.transactionstate.TransactionLimits;
 import io.millrace.controller.placement.PlacementSettings;
+import io.millrace.controller.undelete.PurgePolicy;
 import java.time.Duration;
 
 /**
@@ -16,6 +17,7 @@ import java.time.Duration;
  * @param historyRecords records kept for followers of the image that are a little behind
  * @param maxTransactionTimeout the longest timeout that a transactional producer may ask for
  * @param kafkaSessions the session timeouts of the members of Kafka groups
+ * @param purges how long deleted streams are kept
  */
 public record ControllerSettings(
         PlacementSettings placement,
@@ -24,7 +26,8 @@ public record ControllerSettings(
         AutoscaleSettings autoscale,
         int historyRecords,
         Duration maxTransactionTimeout,
-        SessionTimeouts kafkaSessions) {
+        SessionTimeouts kafkaSessions,
+        PurgePolicy purges) {
 
     /** Three replicas in three zones; a node is given up after 5 s of silence. */
     public static final ControllerSettings DEFAULT = new ControllerSettings(
@@ -34,7 +37,8 @@ public record ControllerSettings(
             AutoscaleSettings.DEFAULT,
             20_000,
             TransactionLimits.DEFAULT_MAX_TIMEOUT,
-            SessionTimeouts.DEFAULT);
+            SessionTimeouts.DEFAULT,
+            PurgePolicy.AT_ONCE);
 
     public ControllerSettings {
         if (nodeTimeout.isNegative() || nodeTimeout.isZero() || tick.isNegative() || tick.isZero()) {
@@ -49,20 +53,26 @@ public record ControllerSettings(
 
     public ControllerSettings withPlacement(PlacementSettings other) {
         return new ControllerSettings(
-                other, nodeTimeout, tick, autoscale, historyRecords, maxTransactionTimeout, kafkaSessions);
+                other, nodeTimeout, tick, autoscale, historyRecords, maxTransactionTimeout, kafkaSessions, purges);
     }
 
     public ControllerSettings withAutoscale(AutoscaleSettings other) {
         return new ControllerSettings(
-                placement, nodeTimeout, tick, other, historyRecords, maxTransactionTimeout, kafkaSessions);
+                placement, nodeTimeout, tick, other, historyRecords, maxTransactionTimeout, kafkaSessions, purges);
     }
 
     public ControllerSettings withMaxTransactionTimeout(Duration other) {
-        return new ControllerSettings(placement, nodeTimeout, tick, autoscale, historyRecords, other, kafkaSessions);
+        return new ControllerSettings(
+                placement, nodeTimeout, tick, autoscale, historyRecords, other, kafkaSessions, purges);
     }
 
     public ControllerSettings withKafkaSessions(SessionTimeouts other) {
         return new ControllerSettings(
-                placement, nodeTimeout, tick, autoscale, historyRecords, maxTransactionTimeout, other);
+                placement, nodeTimeout, tick, autoscale, historyRecords, maxTransactionTimeout, other, purges);
+    }
+
+    public ControllerSettings withPurges(PurgePolicy other) {
+        return new ControllerSettings(
+                placement, nodeTimeout, tick, autoscale, historyRecords, maxTransactionTimeout, kafkaSessions, other);
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.controller;
 
 import io.millrace.common.metadata.UserQuotas;
+import io.millrace.controller.command.Creators;
 import io.millrace.controller.coordination.GroupQuotas;
 import io.millrace.proto.api.v1.Quota;
 import io.prometheus.client.Collector;
@@ -33,7 +34,7 @@ final class QuotaMetrics extends Collector {
                 "millrace_quota_groups", "Groups and lease tables that count toward a user's quota.", List.of("user"));
         UserQuotas quotas = machine.image().access().quotas();
         if (leads.getAsBoolean() && !quotas.isEmpty()) {
-            add(streams, quotas.streamCreators().values().stream(), quotas, Quota::getMaxStreams);
+            add(streams, Creators.ofVisibleStreams(machine.image()), quotas, Quota::getMaxStreams);
             add(groups, GroupQuotas.creators(machine.coordination()), quotas, Quota::getMaxGroups);
         }
         return List.of(streams, groups);

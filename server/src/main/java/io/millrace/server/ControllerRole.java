@@ -14,6 +14,7 @@ import io.millrace.controller.coordination.kafkastate.SessionTimeouts;
 import io.millrace.controller.encryption.EncryptionSettings;
 import io.millrace.controller.placement.PlacementSettings;
 import io.millrace.controller.registry.SubjectAccess;
+import io.millrace.controller.undelete.PurgePolicy;
 import io.millrace.raft.Founding;
 import io.millrace.raft.RaftHost;
 import io.millrace.raft.RaftMember;
@@ -53,7 +54,10 @@ final class ControllerRole implements AutoCloseable {
                         directory.path().resolve("metadata"),
                         live::limits,
                         live::sealing,
-                        settings(config),
+                        settings(config)
+                                .withPurges(new PurgePolicy(
+                                        config.retention().deletedStreams(),
+                                        () -> live.watermarks().slowAt())),
                         Optional.of(new EncryptionSettings(masterKeys, live::encryptsNewStreams)),
                         config.kafka().topicConfigs()),
                 context.environment(),

@@ -6,6 +6,7 @@ import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.option.StreamArgument;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.topic.TopicSettings;
+import io.millrace.client.DeletedStream;
 import io.millrace.client.ShardDescription;
 import io.millrace.client.ShardFilter;
 import io.millrace.client.StreamDescription;
@@ -25,6 +26,8 @@ import picocli.CommandLine.Option;
         subcommands = {
             StreamCreateCommand.class,
             StreamDeleteCommand.class,
+            StreamUndeleteCommand.class,
+            StreamPurgeCommand.class,
             StreamScaleCommand.class,
             StreamSplitCommand.class,
             StreamMergeCommand.class,
@@ -50,8 +53,19 @@ public final class StreamCommand {
             name = "list",
             description = "List all streams.",
             footer = {"", "Examples:", "  millrace stream list", "  millrace stream list -o json"})
-    int list(@Mixin ConnectionOptions connection, @Mixin OutputOption output) throws IOException {
+    int list(
+            @Mixin ConnectionOptions connection,
+            @Mixin OutputOption output,
+            @Option(names = "--deleted", description = "List the deleted streams that can be brought back instead.")
+                    boolean deleted)
+            throws IOException {
         return connection.run(cluster -> {
+            if (deleted) {
+                List<DeletedStream> kept = cluster.operations().deletedStreams();
+                return output.print(
+                        kept.stream().map(StreamViews::deletedJson).toList(),
+                        () -> kept.isEmpty() ? List.of("no deleted stream is kept") : StreamViews.deletedTable(kept));
+            }
             List<StreamDescription> streams = cluster.admin().listStreams();
             if (streams.isEmpty()) {
                 connection.remark("No streams yet; 'millrace stream create NAME' creates one.");

@@ -7,9 +7,15 @@ import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.option.WaitOptions;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Human;
+import io.millrace.cli.terminal.Times;
+import io.millrace.client.DeletedStream;
+import io.millrace.client.OperationsClient;
+import io.millrace.common.error.MillraceException;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,7 +28,7 @@ import picocli.CommandLine.Parameters;
         description = "Delete a stream and all of its records, and wait for the deletion to finish.",
         footer = {
             "",
-            "In an interactive terminal, the command asks for confirmation unless --yes is given.",
+            "In an interactive terminal, the command asks for confirmation unless --yes is given. The cluster keeps the records for retention.deleted-streams; see 'stream undelete' and 'stream purge'.",
             "",
             "Examples:",
             "  millrace stream delete orders",
@@ -57,7 +63,8 @@ final class StreamDeleteCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         return connection.runOn(stream, cluster -> {
-            int consumers = cluster.admin().describeStream(stream).consumers();
+            var described = cluster.admin().describeStream(stream);
+            int consumers = described.consumers();
             if (consumers > 0 && !withConsumers) {
                 throw CommandFailure.refused("stream '" + stream + "' has "
                         + Human.count(consumers, "registered consumer") + "; use --with-consumers to delete it anyway");
@@ -77,9 +84,24 @@ final class StreamDeleteCommand implements Callable<Integer> {
                                 "deleting '" + stream + "'",
                                 limit -> cluster.admin().awaitDeleted(stream, limit));
             }
+            keptUntil(cluster.operations(), described.uid())
+                    .ifPresent(time -> connection.remark("Until " + Times.of(time) + ", 'millrace stream undelete "
+                            + stream + "' brings it back, unless its disk space is needed."));
             String state = wait.isWanted() ? "deleted" : "being deleted";
             return output.print(
                     Map.of("name", stream, "state", state), () -> List.of("stream '" + stream + "' is " + state));
         });
+    }
+
+    /** The deletion has succeeded even if the caller may not list deleted streams, or the cluster is too old for that. */
+    private static Optional<Instant> keptUntil(OperationsClient operations, long uid) {
+        try {
+            return operations.deletedStreams().stream()
+                    .filter(kept -> kept.uid() == uid)
+                    .map(DeletedStream::keptUntil)
+                    .findFirst();
+        } catch (MillraceException unknown) {
+            return Optional.empty();
+        }
     }
 }

@@ -6,6 +6,7 @@ import io.millrace.cli.terminal.Json;
 import io.millrace.cli.terminal.Table;
 import io.millrace.cli.terminal.Times;
 import io.millrace.cli.topic.TopicSettings;
+import io.millrace.client.DeletedStream;
 import io.millrace.client.ShardDescription;
 import io.millrace.client.StreamDescription;
 import io.millrace.client.StreamLoad;
@@ -168,5 +169,26 @@ final class StreamViews {
 
     private static boolean isForever(StreamDescription stream) {
         return stream.retention().equals(TopicInfo.FOREVER);
+    }
+
+    static List<String> deletedTable(List<DeletedStream> streams) {
+        Table table = Table.of("NAME", ">UID", ">SHARDS", "DELETED", "KEPT UNTIL");
+        streams.forEach(stream -> table.row(
+                stream.name(),
+                String.valueOf(stream.uid()),
+                Human.count(stream.openShards()),
+                Times.of(stream.deleted()),
+                Times.of(stream.keptUntil())));
+        return table.lines();
+    }
+
+    static Map<String, Object> deletedJson(DeletedStream stream) {
+        Map<String, Object> json = Json.object();
+        json.put("name", stream.name());
+        json.put("uid", stream.uid());
+        json.put("openShards", stream.openShards());
+        json.put("deleted", stream.deleted().toString());
+        json.put("keptUntil", stream.keptUntil().toString());
+        return json;
     }
 }

@@ -57,7 +57,7 @@ public final class ClusterReport {
         ClusterStatusResponse.Builder report = ClusterStatusResponse.newBuilder()
                 .setClusterId(image.cluster().clusterId())
                 .setControllerLeader(self.value())
-                .setStreamCount(image.streams().size())
+                .setStreamCount(image.visibleStreams().size())
                 .setOpenShardCount(image.openShardCount())
                 .setMetadataVersion(image.version())
                 .setFeatureLevel(image.cluster().featureLevel())

@@ -85,7 +85,7 @@ public final class MirrorReports {
     public synchronized List<MirrorStatus> list(MetadataImage image) {
         long now = nowMillis();
         byStream.entrySet().removeIf(entry -> isObsolete(image, entry.getKey(), entry.getValue(), now));
-        for (StreamInfo stream : image.streams().values()) {
+        for (StreamInfo stream : image.visibleStreams().values()) {
             if (stream.isMirror()) {
                 MirrorName.ofOwner(stream.mirror().getOwner())
                         .ifPresent(mirror -> byStream.putIfAbsent(

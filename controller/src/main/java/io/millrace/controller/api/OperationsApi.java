@@ -6,6 +6,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.NodeDuty;
 import io.millrace.common.metadata.NodeInfo;
@@ -21,6 +22,7 @@ import io.millrace.controller.command.BalanceCommands;
 import io.millrace.controller.command.CommandRefusals;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.TierCommands;
+import io.millrace.controller.command.UndeleteCommands;
 import io.millrace.controller.liveness.HeardHealth;
 import io.millrace.controller.liveness.HeardTier;
 import io.millrace.controller.liveness.HeardUsage;
@@ -29,6 +31,7 @@ import io.millrace.controller.placement.PlacementSettings;
 import io.millrace.controller.placement.RelocationPlanner;
 import io.millrace.controller.placement.StopCheck;
 import io.millrace.controller.placement.Usage;
+import io.millrace.controller.undelete.PurgePolicy;
 import io.millrace.proto.api.v1.AdoptTierRequest;
 import io.millrace.proto.api.v1.AdoptTierResponse;
 import io.millrace.proto.api.v1.CanStopNodeRequest;
@@ -43,6 +46,8 @@ import io.millrace.proto.api.v1.DrainNodeRequest;
 import io.millrace.proto.api.v1.DrainNodeResponse;
 import io.millrace.proto.api.v1.FinalizeUpgradeRequest;
 import io.millrace.proto.api.v1.FinalizeUpgradeResponse;
+import io.millrace.proto.api.v1.ListDeletedStreamsRequest;
+import io.millrace.proto.api.v1.ListDeletedStreamsResponse;
 import io.millrace.proto.api.v1.ListNodesRequest;
 import io.millrace.proto.api.v1.ListNodesResponse;
 import io.millrace.proto.api.v1.MovePartitionRequest;
@@ -50,9 +55,13 @@ import io.millrace.proto.api.v1.MovePartitionResponse;
 import io.millrace.proto.api.v1.OperationsServiceGrpc;
 import io.millrace.proto.api.v1.PauseBalancerRequest;
 import io.millrace.proto.api.v1.PauseBalancerResponse;
+import io.millrace.proto.api.v1.PurgeStreamRequest;
+import io.millrace.proto.api.v1.PurgeStreamResponse;
 import io.millrace.proto.api.v1.RemoveNodeRequest;
 import io.millrace.proto.api.v1.RemoveNodeResponse;
 import io.millrace.proto.api.v1.ReplicaMove;
+import io.millrace.proto.api.v1.UndeleteStreamRequest;
+import io.millrace.proto.api.v1.UndeleteStreamResponse;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,6 +85,7 @@ public final class OperationsApi extends OperationsServiceGrpc.OperationsService
     private final ControllerQuorum controllers;
     private final UpgradeFinalizer upgrade;
     private final Balancer balancer;
+    private final PurgePolicy purges;
     private final StopClaims claims = new StopClaims();
 
     public OperationsApi(
@@ -84,7 +94,9 @@ public final class OperationsApi extends OperationsServiceGrpc.OperationsService
             TimeSource time,
             PlacementSettings placement,
             ControllerQuorum controllers,
-            Balancer balancer) {
+            Balancer balancer,
+            PurgePolicy purges) {
+        this.purges = purges;
         this.balancer = balancer;
         this.backend = backend;
         this.calls = new AdminCalls(backend, forwarding);
@@ -179,6 +191,51 @@ public final class OperationsApi extends OperationsServiceGrpc.OperationsService
                     .thenCompose(fits -> backend.propose(command))
                     .thenApply(done -> MovePartitionResponse.getDefaultInstance());
         });
+    }
+
+    @Override
+    public void listDeletedStreams(
+            ListDeletedStreamsRequest request, StreamObserver<ListDeletedStreamsResponse> caller) {
+        calls.read(OperationsServiceGrpc.getListDeletedStreamsMethod(), request, caller, () -> {
+            MetadataImage image = backend.image();
+            ListDeletedStreamsResponse.Builder response = ListDeletedStreamsResponse.newBuilder();
+            DeletedStreams.kept(image)
+                    .forEach(stream -> response.addStreamsBuilder()
+                            .setStreamName(DeletedStreams.publicName(stream))
+                            .setStreamUid(stream.uid())
+                            .setOpenShards(stream.openShards().size())
+                            .setDeletedMillis(DeletedStreams.deletedMillis(stream))
+                            .setPurgeMillis(purges.purgeMillis(image.cluster(), stream)));
+            return response.build();
+        });
+    }
+
+    @Override
+    public void undeleteStream(UndeleteStreamRequest request, StreamObserver<UndeleteStreamResponse> caller) {
+        calls.write(
+                OperationsServiceGrpc.getUndeleteStreamMethod(),
+                request,
+                caller,
+                new Change<>(
+                        it -> ifStreamsAreKept(
+                                UndeleteCommands.undelete(it.getStreamName(), it.getStreamUid(), it.getNewName())),
+                        response -> UndeleteStreamResponse.getDefaultInstance()));
+    }
+
+    @Override
+    public void purgeStream(PurgeStreamRequest request, StreamObserver<PurgeStreamResponse> caller) {
+        calls.write(
+                OperationsServiceGrpc.getPurgeStreamMethod(),
+                request,
+                caller,
+                new Change<>(
+                        it -> ifStreamsAreKept(UndeleteCommands.purge(it.getStreamName(), it.getStreamUid())),
+                        response -> PurgeStreamResponse.getDefaultInstance()));
+    }
+
+    private MetadataEntry ifStreamsAreKept(MetadataEntry command) {
+        backend.image().cluster().require(FeatureLevels.UNDELETE, "keeping deleted streams");
+        return command;
     }
 
     private MetadataEntry pause(PauseBalancerRequest request) {

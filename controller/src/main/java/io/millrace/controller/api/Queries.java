@@ -76,7 +76,7 @@ final class Queries {
         int most = pageSize(request.getLimit(), DEFAULT_PAGE, LARGEST_PAGE, "limit");
         ListStreamsResponse.Builder response = ListStreamsResponse.newBuilder();
         Iterator<StreamInfo> streams = StreamSupport.stream(
-                        after(image.streams(), request.getExclusiveStartStreamName())
+                        after(image.visibleStreams(), request.getExclusiveStartStreamName())
                                 .spliterator(),
                         false)
                 .filter(stream -> !Queues.isOwnStream(image, stream.name()))

@@ -39,7 +39,7 @@ final class ShardListing {
      */
     ListShardsResponse list(ListShardsRequest request) {
         PageTokens.Page page = page(request);
-        StreamInfo stream = image.stream(page.streamUid())
+        StreamInfo stream = image.visibleStream(page.streamUid())
                 .orElseThrow(() ->
                         CommandRefusals.streamNotFound(request.getStreamName()).exception());
         Predicate<ShardInfo> filter = filter(stream, page);

@@ -57,7 +57,9 @@ final class TierViews {
                 .setDeleteAfterMillis(tier.deleteAfter().toMillis())
                 .setAwaitsAdoption(image.cluster().awaitsTierAdoption())
                 .addAllProblems(heard.problems());
-        new TreeMap<>(image.streams()).values().forEach(stream -> stream(stream).ifPresent(response::addStreams));
+        new TreeMap<>(image.visibleStreams())
+                .values()
+                .forEach(stream -> stream(stream).ifPresent(response::addStreams));
         return response.build();
     }
 

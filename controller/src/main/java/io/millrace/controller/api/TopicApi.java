@@ -84,7 +84,7 @@ public final class TopicApi extends TopicServiceGrpc.TopicServiceImplBase {
         DescribeTopicsResponse.Builder response =
                 DescribeTopicsResponse.newBuilder().setBrokers(views.brokers(self));
         streams.values().stream()
-                .filter(stream -> stream.status() != StreamStatus.DELETING)
+                .filter(stream -> stream.status() != StreamStatus.DELETING && !stream.isDeleted())
                 .forEach(stream -> response.addTopics(views.topic(stream, withShards.contains(stream.name()))));
         return response.build();
     }

@@ -39,6 +39,8 @@ public final class CommandHandlers {
             case CREATE_STREAM -> CreateStreamHandler.handle(image, stamp, entry.getCreateStream());
             case STREAM_OPENED -> StreamOpenedHandler.handle(image, entry.getStreamOpened());
             case DELETE_STREAM -> DeleteStreamHandler.handle(image, stamp, entry.getDeleteStream());
+            case UNDELETE_STREAM -> UndeleteCommands.handleUndelete(image, stamp, entry.getUndeleteStream());
+            case PURGE_STREAM -> UndeleteCommands.handlePurge(image, stamp, entry.getPurgeStream());
             case STREAM_DROPPED -> StreamDroppedHandler.handle(image, entry.getStreamDropped());
             case SPLIT_SHARD -> SplitShardHandler.handle(image, stamp, entry.getSplitShard());
             case MERGE_SHARDS -> MergeShardsHandler.handle(image, stamp, entry.getMergeShards());

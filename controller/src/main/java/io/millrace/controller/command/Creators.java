@@ -11,7 +11,9 @@ import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /** Decides toward whose quota a new stream or group counts, and enforces the quotas of streams for every command. */
 public final class Creators {
@@ -40,6 +42,13 @@ public final class Creators {
                 : image.access().quotas().account(caller, limit);
     }
 
+    /** Returns the creator of each stream that counts toward a quota. */
+    public static Stream<String> ofVisibleStreams(MetadataImage image) {
+        return image.access().quotas().streamCreators().entrySet().stream()
+                .filter(stream -> image.visibleStream(stream.getKey()).isPresent())
+                .map(Map.Entry::getValue);
+    }
+
     /** Assigns the streams that an outcome creates to their creator, or rejects them if its quota is used up. */
     static Outcome chargeNewStreams(MetadataImage image, Outcome outcome, String creator) {
         if (creator.isEmpty() || !(outcome instanceof Outcome.Accepted accepted)) {
@@ -58,9 +67,7 @@ public final class Creators {
         long max = quotas.max(creator, Quota::getMaxStreams);
         long used = max == Long.MAX_VALUE
                 ? 0
-                : quotas.streamCreators().values().stream()
-                        .filter(creator::equals)
-                        .count();
+                : ofVisibleStreams(image).filter(creator::equals).count();
         if (used + created.size() > max) {
             return CommandRefusals.limit(exceeded(creator, "streams", used, max));
         }

@@ -1,5 +1,6 @@
 package io.millrace.controller.command;
 
+import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.ProcessInfo;
@@ -7,6 +8,8 @@ import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.proto.storage.v1.DefinitionState;
 import io.millrace.proto.storage.v1.DeleteStreamCommand;
+import io.millrace.proto.storage.v1.MetadataRecord;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Begins the end of an ACTIVE stream; on a stream that is going away already it changes nothing. */
@@ -15,7 +18,7 @@ final class DeleteStreamHandler {
     private DeleteStreamHandler() {}
 
     static Outcome handle(MetadataImage image, Stamp stamp, DeleteStreamCommand command) {
-        StreamInfo stream = image.streams().get(command.getName());
+        StreamInfo stream = image.stream(command.getName()).orElse(null);
         if (stream == null) {
             return CommandRefusals.streamNotFound(command.getName());
         }
@@ -31,7 +34,7 @@ final class DeleteStreamHandler {
         return switch (stream.status()) {
             case DELETING -> Outcome.UNCHANGED;
             case CREATING, UPDATING -> CommandRefusals.notActive(stream);
-            case ACTIVE -> begin(image, stamp, stream);
+            case ACTIVE -> begin(image, stamp, List.of(stream));
         };
     }
 
@@ -48,13 +51,21 @@ final class DeleteStreamHandler {
                     + " is read by " + DefinitionHandlers.called(readers.get(0))
                     + (readers.size() == 1 ? "; delete it first." : " and others; delete them first."));
         }
-        return begin(image, stamp, stream);
+        return command.getKeep()
+                ? Outcome.done(StreamHeads.withName(stream, DeletedStreams.reservedName(stream, stamp.nowMillis())))
+                : begin(image, stamp, List.of(stream));
     }
 
-    private static Outcome begin(MetadataImage image, Stamp stamp, StreamInfo stream) {
+    /** Begins to drop the shards of streams. */
+    static Outcome begin(MetadataImage image, Stamp stamp, List<StreamInfo> streams) {
         Uids uids = new Uids(image);
-        ProcessInfo process = new ProcessInfo.Deleting(uids.next(), stream.uid(), stamp.nowMillis());
-        return Outcome.done(
-                uids.record(), StreamHeads.withStatus(stream, StreamStatus.DELETING), MetadataRecords.process(process));
+        List<MetadataRecord> records = new ArrayList<>();
+        for (StreamInfo stream : streams) {
+            records.add(StreamHeads.withStatus(stream, StreamStatus.DELETING));
+            records.add(
+                    MetadataRecords.process(new ProcessInfo.Deleting(uids.next(), stream.uid(), stamp.nowMillis())));
+        }
+        records.add(0, uids.record());
+        return Outcome.done(records);
     }
 }

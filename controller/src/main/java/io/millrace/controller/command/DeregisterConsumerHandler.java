@@ -11,7 +11,7 @@ final class DeregisterConsumerHandler {
     private DeregisterConsumerHandler() {}
 
     static Outcome handle(MetadataImage image, ConsumerCommand command) {
-        StreamInfo stream = image.streams().get(command.getStreamName());
+        StreamInfo stream = image.stream(command.getStreamName()).orElse(null);
         if (stream == null) {
             return CommandRefusals.streamNotFound(command.getStreamName());
         }

@@ -50,7 +50,7 @@ public final class FollowSourceHandler {
     /** Decides the command. The leader also calls this before it proposes one, because most change nothing. */
     public static Outcome handle(MetadataImage image, Stamp stamp, FollowSourceRequest command) {
         FollowSourceHandler handler = new FollowSourceHandler(image, stamp, command);
-        StreamInfo stream = image.streams().get(command.getStreamName());
+        StreamInfo stream = image.stream(command.getStreamName()).orElse(null);
         Optional<Refused> refusal =
                 handler.check().or(() -> stream == null ? handler.create() : handler.follow(stream));
         return refusal.isPresent() ? refusal.get() : Outcome.done(handler.records);

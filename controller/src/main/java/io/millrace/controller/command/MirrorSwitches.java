@@ -35,7 +35,7 @@ final class MirrorSwitches {
     private MirrorSwitches() {}
 
     static Outcome promote(MetadataImage image, Stamp stamp, PromoteStreamRequest command) {
-        StreamInfo stream = image.streams().get(command.getStreamName());
+        StreamInfo stream = image.stream(command.getStreamName()).orElse(null);
         if (stream == null) {
             return CommandRefusals.streamNotFound(command.getStreamName());
         }
@@ -83,7 +83,7 @@ final class MirrorSwitches {
     }
 
     static Outcome demote(MetadataImage image, Stamp stamp, DemoteStreamRequest command) {
-        StreamInfo stream = image.streams().get(command.getStreamName());
+        StreamInfo stream = image.stream(command.getStreamName()).orElse(null);
         if (stream == null) {
             return CommandRefusals.streamNotFound(command.getStreamName());
         }

@@ -13,7 +13,7 @@ final class PutPolicyHandler {
     private PutPolicyHandler() {}
 
     static Outcome handle(MetadataImage image, PutPolicyCommand command) {
-        StreamInfo stream = image.streams().get(command.getStreamName());
+        StreamInfo stream = image.stream(command.getStreamName()).orElse(null);
         if (stream == null) {
             return CommandRefusals.streamNotFound(command.getStreamName());
         }

@@ -134,7 +134,7 @@ public final class QueueHandlers {
     }
 
     private static Optional<Refused> source(MetadataImage image, Quotas quotas, String name) {
-        StreamInfo stream = image.streams().get(name);
+        StreamInfo stream = image.stream(name).orElse(null);
         if (stream == null || Queues.isOwnStream(image, name)) {
             return Optional.of(CommandRefusals.streamNotFound(name));
         }

@@ -21,7 +21,7 @@ final class RegisterConsumerHandler {
         if (malformed.isPresent()) {
             return malformed.get();
         }
-        StreamInfo stream = image.streams().get(command.getStreamName());
+        StreamInfo stream = image.stream(command.getStreamName()).orElse(null);
         if (stream == null) {
             return CommandRefusals.streamNotFound(command.getStreamName());
         }

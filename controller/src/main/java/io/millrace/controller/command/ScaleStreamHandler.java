@@ -25,7 +25,7 @@ final class ScaleStreamHandler {
     private ScaleStreamHandler() {}
 
     static Outcome handle(MetadataImage image, Stamp stamp, ScaleStreamCommand command) {
-        StreamInfo stream = image.stream(command.getStreamUid()).orElse(null);
+        StreamInfo stream = image.visibleStream(command.getStreamUid()).orElse(null);
         if (stream == null) {
             return outdated("stream number " + command.getStreamUid() + " no longer exists");
         }

@@ -16,7 +16,7 @@ final class SplitShardHandler {
     private SplitShardHandler() {}
 
     static Outcome handle(MetadataImage image, Stamp stamp, SplitShardCommand command) {
-        StreamInfo stream = image.streams().get(command.getStreamName());
+        StreamInfo stream = image.stream(command.getStreamName()).orElse(null);
         if (stream == null) {
             return CommandRefusals.streamNotFound(command.getStreamName());
         }

@@ -54,4 +54,8 @@ final class StreamHeads {
     static MetadataRecord withMaxRecordKib(StreamInfo stream, int kib) {
         return MetadataRecords.stream(MetadataRecords.state(stream).setMaxRecordKib(kib));
     }
+
+    static MetadataRecord withName(StreamInfo stream, String name) {
+        return MetadataRecords.stream(MetadataRecords.state(stream).setName(name));
+    }
 }

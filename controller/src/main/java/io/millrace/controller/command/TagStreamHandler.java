@@ -17,7 +17,7 @@ final class TagStreamHandler {
     private TagStreamHandler() {}
 
     static Outcome handle(MetadataImage image, Stamp stamp, TagStreamCommand command) {
-        StreamInfo stream = image.streams().get(command.getStreamName());
+        StreamInfo stream = image.stream(command.getStreamName()).orElse(null);
         if (stream == null) {
             return CommandRefusals.streamNotFound(command.getStreamName());
         }

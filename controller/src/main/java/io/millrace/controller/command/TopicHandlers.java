@@ -75,7 +75,7 @@ final class TopicHandlers {
     }
 
     private static Outcome change(MetadataImage image, String name, Function<StreamInfo, Outcome> change) {
-        StreamInfo stream = image.streams().get(name);
+        StreamInfo stream = image.stream(name).orElse(null);
         return stream == null || stream.status() == StreamStatus.DELETING
                 ? CommandRefusals.streamNotFound(name)
                 : withStream(image, name, change.apply(stream));

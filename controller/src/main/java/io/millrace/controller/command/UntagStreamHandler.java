@@ -15,7 +15,7 @@ final class UntagStreamHandler {
     private UntagStreamHandler() {}
 
     static Outcome handle(MetadataImage image, UntagStreamCommand command) {
-        StreamInfo stream = image.streams().get(command.getStreamName());
+        StreamInfo stream = image.stream(command.getStreamName()).orElse(null);
         if (stream == null) {
             return CommandRefusals.streamNotFound(command.getStreamName());
         }

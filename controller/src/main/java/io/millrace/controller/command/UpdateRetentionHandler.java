@@ -14,7 +14,7 @@ final class UpdateRetentionHandler {
     private UpdateRetentionHandler() {}
 
     static Outcome handle(MetadataImage image, Stamp stamp, UpdateRetentionCommand command) {
-        StreamInfo stream = image.streams().get(command.getStreamName());
+        StreamInfo stream = image.stream(command.getStreamName()).orElse(null);
         if (stream == null) {
             return CommandRefusals.streamNotFound(command.getStreamName());
         }

@@ -18,7 +18,7 @@ final class UpdateStreamModeHandler {
     private UpdateStreamModeHandler() {}
 
     static Outcome handle(MetadataImage image, Stamp stamp, UpdateStreamModeCommand command) {
-        StreamInfo stream = image.streams().get(command.getStreamName());
+        StreamInfo stream = image.stream(command.getStreamName()).orElse(null);
         if (stream == null) {
             return CommandRefusals.streamNotFound(command.getStreamName());
         }

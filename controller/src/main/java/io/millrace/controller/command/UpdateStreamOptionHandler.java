@@ -30,7 +30,7 @@ final class UpdateStreamOptionHandler {
     private UpdateStreamOptionHandler() {}
 
     static Outcome handle(MetadataImage image, Stamp stamp, UpdateStreamOptionCommand command) {
-        StreamInfo stream = image.streams().get(command.getStreamName());
+        StreamInfo stream = image.stream(command.getStreamName()).orElse(null);
         if (stream == null) {
             return CommandRefusals.streamNotFound(command.getStreamName());
         }

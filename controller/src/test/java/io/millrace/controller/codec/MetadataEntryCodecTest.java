@@ -194,6 +194,8 @@ class MetadataEntryCodecTest {
                 CommandCase.BALANCE,
                 CommandCase.SET_TIER,
                 CommandCase.ADOPT_TIER,
+                CommandCase.UNDELETE_STREAM,
+                CommandCase.PURGE_STREAM,
                 CommandCase.ANNOUNCE_BACKUP,
                 CommandCase.TOPIC,
                 CommandCase.REGISTRY,

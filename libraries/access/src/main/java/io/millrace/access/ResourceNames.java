@@ -48,6 +48,11 @@ public record ResourceNames(String region, String account, String clusterId, Loo
             return List.of();
         }
 
+        /** Returns the reserved names of the deleted streams that had a name, if they have tags. */
+        default List<String> deletedWithTags(String name) {
+            return List.of();
+        }
+
         /** Returns what users have defined, such as queues. */
         default Definitions definitions() {
             return Definitions.NONE;

@@ -62,7 +62,8 @@ public record TagContext(MetadataImage image, String resource, RequestTags reque
             return Stream.empty();
         }
         return switch (path[0]) {
-            case "stream" -> image.stream(path[1]).stream().flatMap(stream -> streamTags(stream, path));
+            case "stream" ->
+                Stream.ofNullable(image.streams().get(path[1])).flatMap(stream -> streamTags(stream, path));
             case "deliverystream" ->
                 image.definitions().find(Deliveries.KIND, path[1]).stream().map(DefinitionState::getTagsMap);
             case "channel" ->

@@ -145,6 +145,8 @@ class BuiltInPolicyTest {
             "lambda:UntagResource",
             "lambda:UpdateEventSourceMapping",
             "millrace:AdoptTier",
+            "millrace:UndeleteStream",
+            "millrace:PurgeStream",
             "millrace:BalanceCluster",
             "millrace:AbortTransaction",
             "millrace:AlterQuota",

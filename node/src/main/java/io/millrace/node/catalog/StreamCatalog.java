@@ -48,7 +48,7 @@ public final class StreamCatalog {
 
     /** As {@link #stream(String)}, empty instead of a refusal. */
     public Optional<StreamInfo> find(long streamUid) {
-        return view.image().stream(streamUid);
+        return view.image().visibleStream(streamUid);
     }
 
     /**

@@ -97,7 +97,7 @@ public final class TrafficMetrics {
     /** Removes the series of shards and streams that the image does not hold. Looks at all shards, so not for each change of the image. */
     public void retain(MetadataImage image) {
         shards.values().removeIf(traffic -> {
-            boolean gone = image.stream(traffic.streamUid())
+            boolean gone = image.visibleStream(traffic.streamUid())
                     .flatMap(stream -> stream.shard(traffic.shard()))
                     .filter(shard -> shard.uid() == traffic.shardUid())
                     .isEmpty();

@@ -65,7 +65,7 @@ final class QueueCatalog {
 
     @SuppressWarnings("ReferenceEquality") // Images share what has not changed, and comparing contents would be slow.
     private Optional<QueueDefinition> usable(MetadataImage image, DefinitionState definition) {
-        StreamInfo stream = image.streams().get(definition.getStreamName());
+        StreamInfo stream = image.stream(definition.getStreamName()).orElse(null);
         if (stream == null
                 || stream.status() == StreamStatus.CREATING
                 || stream.shards().isEmpty()) {

@@ -7,6 +7,7 @@ import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.metadata.AccessKeyInfo;
 import io.millrace.common.metadata.Definitions;
+import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.queue.Queues;
@@ -31,7 +32,8 @@ final class ClusterLookup implements ResourceNames.Lookup {
 
     @Override
     public String streamOf(String shardIterator) {
-        return image.get().stream(iterators.read(shardIterator).streamUid())
+        return image.get()
+                .visibleStream(iterators.read(shardIterator).streamUid())
                 .map(StreamInfo::name)
                 .orElse(GONE);
     }
@@ -73,8 +75,16 @@ final class ClusterLookup implements ResourceNames.Lookup {
     @Override
     public List<String> streamsOfUsers() {
         MetadataImage now = image.get();
-        return now.streams().keySet().stream()
+        return now.visibleStreams().keySet().stream()
                 .filter(stream -> !Queues.isOwnStream(now, stream))
+                .toList();
+    }
+
+    @Override
+    public List<String> deletedWithTags(String name) {
+        return DeletedStreams.named(image.get(), name).stream()
+                .filter(stream -> !stream.tags().isEmpty())
+                .map(StreamInfo::name)
                 .toList();
     }
 

@@ -89,7 +89,7 @@ final class PoliciesInForce extends Collector {
 
     private static Map<String, String> resourcePolicies(MetadataImage now, ResourceNames names) {
         Map<String, String> policies = new HashMap<>();
-        for (StreamInfo stream : now.streams().values()) {
+        for (StreamInfo stream : now.visibleStreams().values()) {
             if (!stream.options().policy().isEmpty()) {
                 policies.put(
                         QueueResources.policyTarget(now, stream.name(), names),

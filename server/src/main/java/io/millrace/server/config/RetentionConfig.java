@@ -1,6 +1,7 @@
 package io.millrace.server.config;
 
 import java.time.Duration;
+import java.util.Optional;
 
 /** Retention. */
 public record RetentionConfig(
@@ -11,10 +12,17 @@ public record RetentionConfig(
                 doc = "The delay between removing records and checking for files that can be deleted. Files"
                         + " that the log still needs, or that mostly contain other records, are kept longer.",
                 fallback = "30s")
-        Duration reclaimInterval) {
+        Duration reclaimInterval,
+
+        @Setting(
+                doc =
+                        "How long a deleted stream can be brought back with `millrace stream undelete`. With `0s`, streams are deleted at once. The default is `24h`, or `0s` for a cluster that was created below feature level 8.")
+        Optional<Duration> deletedStreams) {
 
     public RetentionConfig {
         Check.between(Duration.ofMillis(100), Duration.ofHours(1), "interval", interval);
         Check.between(Duration.ofMillis(100), Duration.ofHours(1), "reclaim-interval", reclaimInterval);
+        deletedStreams.ifPresent(
+                period -> Check.between(Duration.ZERO, Duration.ofDays(365), "deleted-streams", period));
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
@@ -14,6 +15,7 @@ import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.api.v1.CreateFunctionRequest;
 import io.millrace.proto.api.v1.FunctionSpec;
 import io.millrace.proto.api.v1.PeekMessagesRequest;
+import io.millrace.proto.api.v1.PurgeStreamRequest;
 import io.millrace.proto.api.v1.QueueSpec;
 import io.millrace.proto.api.v1.ReceiveMessagesRequest;
 import io.millrace.proto.api.v1.SubscribeRequest;
@@ -79,6 +81,31 @@ class StreamDenyTest {
     void anUnknownQueueMayReadAnyStream() {
         assertThat(allowed(ALLOW_ALL + "," + BY_TAG, "new")).containsExactly("subscribe");
         assertThat(allowed(ALLOW_ALL, "new")).isEqualTo(ALL);
+    }
+
+    @Test
+    void aDenyByTagStillCoversADeletedStream() {
+        MetadataImage live = image(ALLOW_ALL + "," + BY_TAG.replace("kinesis:GetRecords", "millrace:PurgeStream"));
+        MetadataImage image = MetadataDelta.next(
+                live,
+                live.version() + 1,
+                live.streams().values().stream()
+                        .map(stream -> MetadataRecords.stream(
+                                MetadataRecords.state(stream).setName(DeletedStreams.reservedName(stream, 1))))
+                        .toList());
+        try (CallerAuthorization authorization = new CallerAuthorization(
+                ConfigLoader.of(Map.of()).gateway(),
+                () -> image,
+                () -> rule,
+                new SimulatedEnvironment(1),
+                new CollectorRegistry())) {
+            assertThat(List.of("secret", "open"))
+                    .filteredOn(name -> authorization.allows(
+                            ALICE,
+                            "millrace.api.v1.OperationsService/PurgeStream",
+                            PurgeStreamRequest.newBuilder().setStreamName(name).build()))
+                    .containsExactly("open");
+        }
     }
 
     private List<String> allowed(String statements, String stream) {

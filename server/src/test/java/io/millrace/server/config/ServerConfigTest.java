@@ -80,7 +80,8 @@ class ServerConfigTest {
         assertThat(config.write())
                 .isEqualTo(new WriteConfig(
                         DataSize.mib(1), DataSize.parse("256KiB"), 3, DataSize.mib(32), Duration.ofMillis(5)));
-        assertThat(config.retention()).isEqualTo(new RetentionConfig(Duration.ofSeconds(5), Duration.ofSeconds(30)));
+        assertThat(config.retention())
+                .isEqualTo(new RetentionConfig(Duration.ofSeconds(5), Duration.ofSeconds(30), Optional.empty()));
         assertThat(config.audit()).isEqualTo(new AuditConfig(DataSize.mib(8), Duration.ofDays(1)));
         assertThat(config.autoscale())
                 .isEqualTo(new AutoscaleConfig(
@@ -260,7 +261,7 @@ class ServerConfigTest {
               copy-rate: 50MiB
               flush-interval: 2m
             write: {entry-bytes: 256KiB, block-bytes: 64KiB, entries-in-flight: 4, budget: 16MiB, linger: 2ms}
-            retention: {interval: 1m, reclaim-interval: 3m}
+            retention: {interval: 1m, reclaim-interval: 3m, deleted-streams: 2h}
             cleaner: {read-rate: 5MiB, memory: 7MiB, interval: 2s}
             tier: {place: /mnt/tier, local-retention: 2h, delete-after: 3d, object-size: 8MiB, memory: 40MiB, upload-rate: 9MiB}
             audit: {read-rate: 3MiB, period: 6h}
@@ -413,7 +414,9 @@ class ServerConfigTest {
         assertThat(config.write())
                 .isEqualTo(new WriteConfig(
                         DataSize.parse("256KiB"), DataSize.parse("64KiB"), 4, DataSize.mib(16), Duration.ofMillis(2)));
-        assertThat(config.retention()).isEqualTo(new RetentionConfig(Duration.ofMinutes(1), Duration.ofMinutes(3)));
+        assertThat(config.retention())
+                .isEqualTo(new RetentionConfig(
+                        Duration.ofMinutes(1), Duration.ofMinutes(3), Optional.of(Duration.ofHours(2))));
         assertThat(config.cleaner())
                 .isEqualTo(new CleanerConfig(DataSize.mib(5), DataSize.mib(7), Duration.ofSeconds(2)));
         assertThat(config.tier())

@@ -1,6 +1,7 @@
 package io.millrace.client.internal.admin;
 
 import io.millrace.client.BalanceDescription;
+import io.millrace.client.DeletedStream;
 import io.millrace.client.NodesDescription;
 import io.millrace.client.OperationsClient;
 import io.millrace.client.TierDescription;
@@ -11,13 +12,16 @@ import io.millrace.proto.api.v1.DescribeBalanceRequest;
 import io.millrace.proto.api.v1.DescribeTierRequest;
 import io.millrace.proto.api.v1.DrainNodeRequest;
 import io.millrace.proto.api.v1.FinalizeUpgradeRequest;
+import io.millrace.proto.api.v1.ListDeletedStreamsRequest;
 import io.millrace.proto.api.v1.ListNodesRequest;
 import io.millrace.proto.api.v1.MovePartitionRequest;
 import io.millrace.proto.api.v1.OperationsServiceGrpc;
 import io.millrace.proto.api.v1.OperationsServiceGrpc.OperationsServiceStub;
 import io.millrace.proto.api.v1.PauseBalancerRequest;
+import io.millrace.proto.api.v1.PurgeStreamRequest;
 import io.millrace.proto.api.v1.RemoveNodeRequest;
 import io.millrace.proto.api.v1.ReplicaMove;
+import io.millrace.proto.api.v1.UndeleteStreamRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -154,6 +158,41 @@ public final class GrpcOperationsClient extends ServiceCalls<OperationsServiceSt
                         .setToGroup(toGroup)
                         .build(),
                 OperationsServiceStub::movePartition);
+    }
+
+    @Override
+    public List<DeletedStream> deletedStreams() {
+        return call(ListDeletedStreamsRequest.getDefaultInstance(), OperationsServiceStub::listDeletedStreams)
+                .getStreamsList()
+                .stream()
+                .map(stream -> new DeletedStream(
+                        stream.getStreamName(),
+                        stream.getStreamUid(),
+                        stream.getOpenShards(),
+                        Instant.ofEpochMilli(stream.getDeletedMillis()),
+                        Instant.ofEpochMilli(stream.getPurgeMillis())))
+                .toList();
+    }
+
+    @Override
+    public void undeleteStream(String name, long uid, String newName) {
+        call(
+                UndeleteStreamRequest.newBuilder()
+                        .setStreamName(name)
+                        .setStreamUid(uid)
+                        .setNewName(newName)
+                        .build(),
+                OperationsServiceStub::undeleteStream);
+    }
+
+    @Override
+    public void purgeStream(String name, long uid) {
+        call(
+                PurgeStreamRequest.newBuilder()
+                        .setStreamName(name)
+                        .setStreamUid(uid)
+                        .build(),
+                OperationsServiceStub::purgeStream);
     }
 
     private List<String> canStop(CanStopNodeRequest request) {

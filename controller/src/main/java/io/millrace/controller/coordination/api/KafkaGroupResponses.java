@@ -162,7 +162,7 @@ final class KafkaGroupResponses {
             assignment
                     .addTopicsBuilder()
                     .setTopicId(TopicIds.toBytes(TopicIds.of(image.cluster(), set.getStreamUid())))
-                    .setTopicName(image.stream(set.getStreamUid())
+                    .setTopicName(image.visibleStream(set.getStreamUid())
                             .map(StreamInfo::name)
                             .orElse(""))
                     .addAllPartitions(set.getPartitionsList());

@@ -28,7 +28,7 @@ final class ImportCheckpointsHandler {
     static CoordinationOutcome decide(
             CoordinationState state, MetadataImage image, Stamp stamp, ImportCheckpointsCommand command) {
         String name = command.getGroup();
-        StreamInfo stream = image.streams().get(command.getStream().getStream());
+        StreamInfo stream = image.stream(command.getStream().getStream()).orElse(null);
         if (stream == null || !stream.isMirror()) {
             return CoordinationOutcome.refused(
                     ErrorCode.RESOURCE_IN_USE,

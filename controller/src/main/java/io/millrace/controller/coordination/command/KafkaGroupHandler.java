@@ -275,7 +275,7 @@ public final class KafkaGroupHandler {
     public static List<KafkaGroupRecord.Builder> expired(KafkaGroup group, MetadataImage image, long nowMillis) {
         List<KafkaGroupRecord.Builder> changes = new ArrayList<>();
         for (KafkaOffsetState offset : group.offsets().values()) {
-            Optional<StreamInfo> stream = StreamPartition.of(offset).topic(image);
+            Optional<StreamInfo> stream = StreamPartition.of(offset).keptTopic(image);
             long idleMillis = nowMillis
                     - Math.max(offset.getCommittedMillis(), group.state().getChangedMillis());
             if (stream.isEmpty()

@@ -1,6 +1,7 @@
 package io.millrace.controller.coordination.command;
 
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.coordination.kafkastate.GroupError;
@@ -120,7 +121,11 @@ final class TransactionOffsets {
                 changes.add(KafkaGroupHandler.creation(name, stamp));
             }
             pending.getOffsetsList().stream()
-                    .filter(offset -> StreamPartition.of(offset).exists(image))
+                    .filter(offset -> StreamPartition.of(offset).exists(image)
+                            || StreamPartition.of(offset)
+                                    .keptTopic(image)
+                                    .filter(StreamInfo::isDeleted)
+                                    .isPresent())
                     .forEach(offset -> changes.add(KafkaGroups.recordOf(name)
                             .setOffset(offset.toBuilder().setCommittedMillis(stamp.nowMillis()))));
         }

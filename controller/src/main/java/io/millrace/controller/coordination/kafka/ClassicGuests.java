@@ -190,7 +190,7 @@ record ClassicGuests(ServerAssignedGroup group, MetadataImage image, long now) {
     private ByteString assignment(KafkaMemberState member) {
         Map<String, List<Integer>> partitions = new TreeMap<>();
         for (KafkaPartitionSet set : member.getAssignedList()) {
-            image.stream(set.getStreamUid())
+            image.visibleStream(set.getStreamUid())
                     .ifPresent(stream -> partitions.put(stream.name(), set.getPartitionsList()));
         }
         return ConsumerProtocol.assignment(partitions);

@@ -33,6 +33,11 @@ public record StreamPartition(long streamUid, int number) implements Comparable<
 
     /** Returns the stream of this partition, unless it is being deleted. */
     public Optional<StreamInfo> topic(MetadataImage image) {
+        return image.visibleStream(streamUid).filter(stream -> stream.status() != StreamStatus.DELETING);
+    }
+
+    /** Returns the stream of this partition even if it is deleted, for as long as it can come back with its offsets. */
+    public Optional<StreamInfo> keptTopic(MetadataImage image) {
         return image.stream(streamUid).filter(stream -> stream.status() != StreamStatus.DELETING);
     }
 

@@ -64,7 +64,7 @@ final class Announcer {
     }
 
     private static String reason(Optional<Lease> lease, MetadataImage image) {
-        if (lease.isEmpty() || image.stream(lease.get().streamUid()).isEmpty()) {
+        if (lease.isEmpty() || image.visibleStream(lease.get().streamUid()).isEmpty()) {
             return "the stream or the shard no longer exists";
         }
         return lease.get().isHeld()
@@ -79,7 +79,7 @@ final class Announcer {
             if (!worker.claims(lease) || worker.told().containsKey(lease.shardUid())) {
                 continue;
             }
-            image.stream(lease.streamUid())
+            image.visibleStream(lease.streamUid())
                     .flatMap(stream -> stream.shard(lease.shard())
                             .map(shard -> new AssignedLease(
                                     stream.name(),

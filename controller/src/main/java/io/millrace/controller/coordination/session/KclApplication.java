@@ -182,7 +182,7 @@ final class KclApplication {
 
     /** The stream whose shards fit all leases; with several, the one where the application is a registered consumer. */
     private Optional<StreamInfo> onlyStream() {
-        List<StreamInfo> fitting = image.streams().values().stream()
+        List<StreamInfo> fitting = image.visibleStreams().values().stream()
                 .filter(stream -> leases.stream()
                                 .anyMatch(lease -> stream.shard(lease.shard()).isPresent())
                         && leases.stream().allMatch(lease -> fits(stream, lease)))

@@ -61,7 +61,7 @@ record LeasePlan(MoveLeasesCommand moves, List<Lease> revocations) {
             if (!lease.isHeld() || moving) {
                 continue;
             }
-            boolean streamGone = image.stream(lease.streamUid()).isEmpty();
+            boolean streamGone = image.visibleStream(lease.streamUid()).isEmpty();
             boolean shardGone = !standings.containsKey(lease.shardUid());
             if (streamGone || live.holder(lease, nowNanos).isEmpty()) {
                 // Nobody to give it to: free it, so that a stopped group is seen to be stopped.

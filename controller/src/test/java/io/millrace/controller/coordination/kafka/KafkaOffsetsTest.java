@@ -8,6 +8,7 @@ import io.millrace.common.log.LogPosition;
 import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.controller.command.LimitUsage;
 import io.millrace.controller.command.MetadataCommands;
+import io.millrace.controller.command.UndeleteCommands;
 import io.millrace.controller.coordination.CoordinationLimits;
 import io.millrace.controller.coordination.GroupSettings;
 import io.millrace.controller.coordination.LeasePosition;
@@ -144,6 +145,19 @@ class KafkaOffsetsTest {
         rig.pass(Duration.ofSeconds(1));
 
         assertThat(rig.group().offsets()).isEmpty();
+    }
+
+    @Test
+    void offsetsStayUntilTheirDeletedTopicIsPurged() {
+        rig.commit("", -1, 1);
+        rig.world.accept(UndeleteCommands.keeping(MetadataCommands.deleteStream("a", true)));
+        rig.pass(Duration.ofSeconds(1));
+        assertThat(rig.group().offsets()).hasSize(1);
+
+        rig.world.accept(UndeleteCommands.purge("a", 0));
+        rig.pass(Duration.ofMinutes(11));
+        assertThat(rig.state().kafkaGroups().byName().values())
+                .allMatch(group -> group.offsets().isEmpty());
     }
 
     @Test

@@ -82,7 +82,7 @@ final class DeleteTopics {
                                 .build()))
                 .thenCompose(begun -> request.finished(
                         "The deletion of topic " + topic.getName(),
-                        image -> image.stream(topic.getStreamUid()).isEmpty()))
+                        image -> image.visibleStream(topic.getStreamUid()).isEmpty()))
                 .thenApply(gone -> new DeletableTopicResult()
                         .setName(topic.getName())
                         .setTopicId(new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits())));

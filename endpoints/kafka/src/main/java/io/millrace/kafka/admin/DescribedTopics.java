@@ -40,7 +40,7 @@ record DescribedTopics(Map<String, Topic> byName, Set<String> denied) {
 
     /** Returns the names of all topics that the caller may describe. */
     static List<String> visibleNames(RequestContext context) {
-        return context.backend().image().get().streams().keySet().stream()
+        return context.backend().image().get().visibleStreams().keySet().stream()
                 .filter(name -> context.allows(TopicServiceGrpc.getDescribeTopicsMethod(), query(name)))
                 .toList();
     }

@@ -144,7 +144,7 @@ final class ConsumerMembers {
         if (regex.isEmpty()) {
             return List.of();
         }
-        List<String> topics = context.backend().image().get().streams().values().stream()
+        List<String> topics = context.backend().image().get().visibleStreams().values().stream()
                 .map(StreamInfo::name)
                 .toList();
         try {

@@ -41,7 +41,7 @@ final class ConfigResources {
                                                 Integer.toString(node.broker().id())));
                             }
                             if (wanted.test(ConfigResource.Type.TOPIC)) {
-                                image.streams().values().stream()
+                                image.visibleStreams().values().stream()
                                         .filter(stream -> Visibility.isListed(context, stream))
                                         .forEach(stream -> add(response, ConfigResource.Type.TOPIC, stream.name()));
                             }

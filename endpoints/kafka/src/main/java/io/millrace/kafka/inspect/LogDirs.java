@@ -65,7 +65,7 @@ final class LogDirs {
     private static Map<String, IntPredicate> requested(MetadataImage image, DescribeLogDirsRequestData request) {
         Map<String, IntPredicate> requested = new TreeMap<>();
         if (request.topics() == null) {
-            image.streams().keySet().forEach(name -> requested.put(name, number -> true));
+            image.visibleStreams().keySet().forEach(name -> requested.put(name, number -> true));
         } else {
             Map<String, Set<Integer>> numbers = new HashMap<>();
             request.topics()

@@ -40,7 +40,9 @@ final class LocalTopics {
     DescribeTopicsResponse describe(DescribeTopicsRequest query) {
         DescribeTopicsResponse.Builder response =
                 DescribeTopicsResponse.newBuilder().setBrokers(brokers());
-        (query.getAll() ? image.streams().values().stream() : requested(query).flatMap(Optional::stream))
+        (query.getAll()
+                        ? image.visibleStreams().values().stream()
+                        : requested(query).flatMap(Optional::stream))
                 .filter(stream -> stream.status() != StreamStatus.DELETING)
                 .forEach(stream -> response.addTopics(topic(stream)));
         return response.build();

@@ -172,7 +172,7 @@ final class MetadataHandler implements Handler<MetadataRequestData> {
             return query;
         }
         return DescribeTopicsRequest.newBuilder()
-                .addAllNames(context.backend().image().get().streams().values().stream()
+                .addAllNames(context.backend().image().get().visibleStreams().values().stream()
                         .map(StreamInfo::name)
                         .filter(name -> mayDescribe(context, name))
                         .toList())

@@ -167,7 +167,10 @@ final class TransactionDescriptions {
             RequestContext context, TransactionDescription found) {
         var topics = new DescribeTransactionsResponseData.TopicDataCollection();
         for (WrittenPartitions written : found.getPartitionsList()) {
-            context.backend().image().get().stream(written.getStreamUid())
+            context.backend()
+                    .image()
+                    .get()
+                    .visibleStream(written.getStreamUid())
                     .map(StreamInfo::name)
                     .filter(name -> context.allows(
                             TopicServiceGrpc.getDescribeTopicsMethod(),

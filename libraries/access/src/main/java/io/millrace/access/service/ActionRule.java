@@ -61,7 +61,12 @@ record ActionRule<M extends Message>(
     /** The same with permissions for other things than the first. It follows {@code choosing}, which drops them. */
     ActionRule<M> and(List<String> more, BiFunction<M, ResourceNames, List<Permission>> others) {
         return new ActionRule<>(
-                method, Stream.concat(actions.stream(), more.stream()).toList(), needed, resource, others, tags);
+                method,
+                Stream.concat(actions.stream(), more.stream()).distinct().toList(),
+                needed,
+                resource,
+                others,
+                tags);
     }
 
     /** Returns the same rule with one more action, in addition to those of {@link #and}. */

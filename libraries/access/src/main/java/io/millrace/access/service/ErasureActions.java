@@ -8,7 +8,14 @@ import java.util.List;
 final class ErasureActions {
 
     private static final List<ActionRule<?>> RULES = List.of(ActionRules.ownable(
-            "EraseKeys", "millrace:EraseRecords", ActionRules.UPDATE_DESTINATION, EraseKeysRequest::getStreamName));
+                    "EraseKeys",
+                    "millrace:EraseRecords",
+                    ActionRules.UPDATE_DESTINATION,
+                    EraseKeysRequest::getStreamName)
+            .also(
+                    "millrace:EraseRecords",
+                    (request, names) ->
+                            IndirectPermissions.onDeleted("millrace:EraseRecords", request.getStreamName(), names)));
 
     static final PublicService SERVICE =
             new PublicService(ErasureServiceGrpc.getServiceDescriptor(), PublicService.Handler.NODE, RULES);

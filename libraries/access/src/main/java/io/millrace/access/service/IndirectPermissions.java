@@ -64,6 +64,13 @@ final class IndirectPermissions {
         return delivery.isEmpty() ? List.of() : List.of(new Permission(action, names.deliveryStream(delivery.get())));
     }
 
+    /** The name of a deleted stream no longer has its tags, but a Deny that depends on them must still hold. */
+    static List<Permission> onDeleted(String action, String stream, ResourceNames names) {
+        return names.lookup().deletedWithTags(stream).stream()
+                .map(reserved -> Permission.unlessDenied(action, names.stream(reserved)))
+                .toList();
+    }
+
     /** A key without a user is the administrator's, which a pattern such as {@code user/*} must not give away. */
     static List<Permission> createKey(CreateAccessKeyRequest request, ResourceNames names) {
         return Callers.ofUser(request.getUser()).equals(Callers.ADMIN)

@@ -3,18 +3,46 @@ package io.millrace.access.service;
 import static io.millrace.access.service.ActionRules.rule;
 
 import com.google.protobuf.Message;
+import io.millrace.access.Permission;
+import io.millrace.access.ResourceNames;
 import io.millrace.access.service.PublicService.Handler;
 import io.millrace.proto.api.v1.CanStopNodeRequest;
 import io.millrace.proto.api.v1.DrainNodeRequest;
 import io.millrace.proto.api.v1.OperationsServiceGrpc;
+import io.millrace.proto.api.v1.PurgeStreamRequest;
 import io.millrace.proto.api.v1.RemoveNodeRequest;
+import io.millrace.proto.api.v1.UndeleteStreamRequest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Declares OperationsService: nodes and upgrades. */
+/** Declares OperationsService: nodes, upgrades and deleted streams. */
 final class OperationsActions {
 
+    private static final String UNDELETE = "millrace:UndeleteStream";
+    private static final String PURGE = "millrace:PurgeStream";
+    private static final String CREATE = "kinesis:CreateStream";
+    private static final String DELETE = "kinesis:DeleteStream";
+    private static final String SUBSCRIBE = "kinesis:SubscribeToShard";
+
     private static final List<ActionRule<?>> RULES = List.of(
+            rule("ListDeletedStreams", "millrace:ListDeletedStreams", (request, names) -> "*"),
+            ActionRules.stream("UndeleteStream", UNDELETE, UndeleteStreamRequest::getStreamName)
+                    .and(
+                            List.of(
+                                    CREATE,
+                                    IndirectPermissions.READ_SOURCE,
+                                    SUBSCRIBE,
+                                    "firehose:CreateDeliveryStream"),
+                            OperationsActions::undelete),
+            ActionRules.stream("PurgeStream", PURGE, PurgeStreamRequest::getStreamName)
+                    .and(
+                            List.of(),
+                            (request, names) -> IndirectPermissions.onDeleted(PURGE, request.getStreamName(), names))
+                    .also(
+                            DELETE,
+                            (request, names) ->
+                                    List.of(Permission.unlessDenied(DELETE, names.stream(request.getStreamName())))),
             rule("ListNodes", "millrace:ListNodes", (request, names) -> names.node("*")),
             node("DrainNode", "millrace:DrainNode", DrainNodeRequest::getNodeId),
             node("RemoveNode", "millrace:RemoveNode", RemoveNodeRequest::getNodeId),
@@ -34,5 +62,20 @@ final class OperationsActions {
 
     private static <M extends Message> ActionRule<M> node(String method, String action, Function<M, String> name) {
         return rule(method, action, (request, names) -> names.node(name.apply(request)));
+    }
+
+    /** Another name takes the records away from the rules for the old one, so the caller must be able to read them there. */
+    private static List<Permission> undelete(UndeleteStreamRequest request, ResourceNames names) {
+        String old = request.getStreamName();
+        String name = request.getNewName().isEmpty() ? old : request.getNewName();
+        List<Permission> needed = new ArrayList<>(IndirectPermissions.onDeleted(UNDELETE, old, names));
+        needed.add(new Permission(CREATE, names.stream(name)));
+        needed.addAll(IndirectPermissions.takeStreamName(name, names));
+        if (!name.equals(old)) {
+            needed.add(new Permission(IndirectPermissions.READ_SOURCE, names.stream(old)));
+            needed.add(Permission.unlessDenied(SUBSCRIBE, names.stream(old)));
+            needed.add(Permission.unlessDenied(CREATE, names.stream(old)));
+        }
+        return needed;
     }
 }

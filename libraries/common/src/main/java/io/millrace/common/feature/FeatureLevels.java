@@ -203,6 +203,9 @@ public final class FeatureLevels {
     /** The tier has a catalog from which streams can be recovered. */
     public static final int TIER_CATALOG = 8;
 
+    /** Deleted streams are kept for a while under reserved names. */
+    public static final int UNDELETE = 8;
+
     /** Users can have SCRAM passwords. */
     public static final int PASSWORDS = 8;
 

@@ -156,6 +156,12 @@ public final class MetadataDelta {
     public MetadataImage apply(long version) {
         changed.values().forEach(delta -> {
             StreamInfo stream = delta.apply();
+            // Another stream of this delta may have taken the former name already.
+            Optional.ofNullable(streamNames.get(stream.uid()))
+                    .filter(former -> !former.equals(stream.name()))
+                    .map(streams::get)
+                    .filter(holder -> holder.uid() == stream.uid())
+                    .ifPresent(holder -> streams = streams.minus(holder.name()));
             streams = streams.plus(stream.name(), stream);
             streamNames = streamNames.plus(stream.uid(), stream.name());
         });

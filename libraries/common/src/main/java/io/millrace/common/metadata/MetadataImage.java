@@ -80,12 +80,24 @@ public record MetadataImage(
                 BalanceInfo.NONE);
     }
 
+    /** Finds a stream by its name. No name finds one of the {@link DeletedStreams}. */
     public Optional<StreamInfo> stream(String name) {
-        return Optional.ofNullable(streams.get(name));
+        return Optional.ofNullable(name.startsWith(DeletedStreams.MARK) ? null : streams.get(name));
     }
 
+    /** Finds a stream whose records are stored, even if it is deleted. Code that serves clients uses {@link #visibleStream}. */
     public Optional<StreamInfo> stream(long uid) {
-        return Optional.ofNullable(streamNames.get(uid)).flatMap(this::stream);
+        return Optional.ofNullable(streamNames.get(uid)).map(streams::get);
+    }
+
+    /** Finds a stream, unless it is one of the {@link DeletedStreams}. */
+    public Optional<StreamInfo> visibleStream(long uid) {
+        return stream(uid).filter(stream -> !stream.isDeleted());
+    }
+
+    /** Returns the streams by name, without the {@link DeletedStreams}. */
+    public TreePMap<String, StreamInfo> visibleStreams() {
+        return streams.headMap(DeletedStreams.MARK);
     }
 
     public Optional<NodeInfo> node(NodeId id) {
@@ -136,16 +148,16 @@ public record MetadataImage(
                         balance.state().getHighestDeletedGroup());
     }
 
-    /** Returns the number of open shards in all streams. */
+    /** Returns the number of open shards in all streams that are not deleted. */
     public int openShardCount() {
-        return streams.values().stream()
+        return visibleStreams().values().stream()
                 .mapToInt(stream -> stream.openShards().size())
                 .sum();
     }
 
     /** Returns the number of streams in on-demand mode. */
     public long onDemandStreamCount() {
-        return streams.values().stream()
+        return visibleStreams().values().stream()
                 .filter(stream -> stream.capacity().mode() == StreamMode.ON_DEMAND)
                 .count();
     }

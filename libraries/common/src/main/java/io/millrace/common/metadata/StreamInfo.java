@@ -111,6 +111,11 @@ public record StreamInfo(
                 StreamOptions.NONE);
     }
 
+    /** Returns whether this is one of the {@link DeletedStreams}, which no client may see. */
+    public boolean isDeleted() {
+        return name.startsWith(DeletedStreams.MARK);
+    }
+
     /** Returns whether the stream accepts only imports. */
     public boolean isMirror() {
         return !mirror.getOwner().isEmpty();

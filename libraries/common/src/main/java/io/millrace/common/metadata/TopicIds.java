@@ -20,7 +20,7 @@ public final class TopicIds {
     /** Returns the stream with the given ID. */
     public static Optional<StreamInfo> find(MetadataImage image, UUID id) {
         return id.getMostSignificantBits() == prefix(image.cluster())
-                ? image.stream(id.getLeastSignificantBits())
+                ? image.visibleStream(id.getLeastSignificantBits())
                 : Optional.empty();
     }
 

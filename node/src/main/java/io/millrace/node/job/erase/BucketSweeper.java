@@ -3,6 +3,7 @@ package io.millrace.node.job.erase;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
@@ -48,7 +49,7 @@ final class BucketSweeper {
     /** Searches about a number of bytes. */
     Step step(GroupReplica replica, StreamInfo stream, EraseKeysRequest request, ErasureState state, long maxBytes) {
         NavigableSet<String> folders = objects.folders(
-                stream.name(),
+                DeletedStreams.publicName(stream),
                 Stream.concat(Stream.of(stream.uid()), SavedStreams.replaced(view.image(), stream))
                         .collect(Collectors.toSet()));
         if (objects.isUnconfirmed()) {

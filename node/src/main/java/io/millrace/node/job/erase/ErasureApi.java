@@ -8,7 +8,10 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.metadata.DeletedStreams;
+import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
+import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.queue.Queues;
 import io.millrace.node.catalog.Refusals;
 import io.millrace.node.cluster.ClusterView;
@@ -24,7 +27,11 @@ import io.millrace.proto.api.v1.ErasureServiceGrpc;
 import io.millrace.proto.internal.v1.ErasureState;
 import java.time.Duration;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -69,11 +76,12 @@ public final class ErasureApi extends ErasureServiceGrpc.ErasureServiceImplBase 
         ClusterView view = context.view();
         view.image().cluster().require(FeatureLevels.COMPACTION, "erasures");
         var unused = new ErasedKeys(request.getKeysList());
-        StreamInfo stream = context.catalog().stream(request.getStreamName());
-        if (Queues.isOwnStream(view.image(), stream.name())) {
-            throw Refusals.streamNotFound(stream.name());
+        NavigableMap<Long, StreamInfo> streams = streams(request.getStreamName());
+        if (streams.isEmpty()) {
+            throw Refusals.streamNotFound(request.getStreamName());
         }
-        ErasureState state = state(request, stream);
+        ErasureState state = state(request, streams.navigableKeySet());
+        StreamInfo stream = Objects.requireNonNull(streams.get(state.getStreamUid()));
         EraseKeysRequest step =
                 request.toBuilder().setContinuation(state.toByteString()).build();
         CompletableFuture<EraseKeysResponse> earlier = begun.get(step);
@@ -82,7 +90,9 @@ public final class ErasureApi extends ErasureServiceGrpc.ErasureServiceImplBase 
         }
         GroupId group = steps.group(stream, state);
         if (view.image().group(group).isEmpty() && group.value() < view.image().nextGroupNumber()) {
-            return CompletableFuture.completedFuture(steps.skipGroup(stream, state));
+            return CompletableFuture.completedFuture(
+                    continued(request, state, steps.skipGroup(stream, state).toBuilder())
+                            .build());
         }
         Optional<GroupReplica> led =
                 view.replica(group).filter(replica -> replica.log().leadership().ready());
@@ -92,7 +102,34 @@ public final class ErasureApi extends ErasureServiceGrpc.ErasureServiceImplBase 
                     .map(leader -> context.peers().erase(leader, request))
                     .orElseThrow(() -> Refusals.notLeader(view, group));
         }
-        return await(step, begin(step, () -> steps.run(led.get(), stream, request, state)));
+        return await(step, begin(step, () -> {
+            ErasureSteps.Result result = steps.run(led.get(), stream, request, state);
+            return new ErasureSteps.Result(result.pause(), continued(request, state, result.response()));
+        }));
+    }
+
+    /** Returns the stream with a name and the deleted ones that had it, by UID. */
+    private NavigableMap<Long, StreamInfo> streams(String name) {
+        MetadataImage image = context.view().image();
+        NavigableMap<Long, StreamInfo> streams = new TreeMap<>();
+        DeletedStreams.named(image, name).forEach(stream -> streams.put(stream.uid(), stream));
+        image.stream(name)
+                .filter(stream -> stream.status() != StreamStatus.CREATING && !Queues.isOwnStream(image, name))
+                .ifPresent(stream -> streams.put(stream.uid(), stream));
+        return streams;
+    }
+
+    /** Goes on with the next older stream when one is done. */
+    private EraseKeysResponse.Builder continued(
+            EraseKeysRequest request, ErasureState state, EraseKeysResponse.Builder response) {
+        Long next = streams(request.getStreamName()).lowerKey(state.getStreamUid());
+        return next == null || !response.getContinuation().isEmpty()
+                ? response
+                : response.setContinuation(ErasureState.newBuilder()
+                        .setStreamUid(next)
+                        .setId(state.getId() + 1)
+                        .build()
+                        .toByteString());
     }
 
     private CompletableFuture<EraseKeysResponse> begin(EraseKeysRequest step, Supplier<ErasureSteps.Result> work) {
@@ -133,16 +170,16 @@ public final class ErasureApi extends ErasureServiceGrpc.ErasureServiceImplBase 
         });
     }
 
-    private ErasureState state(EraseKeysRequest request, StreamInfo stream) {
+    private ErasureState state(EraseKeysRequest request, NavigableSet<Long> uids) {
         if (request.getContinuation().isEmpty()) {
             return ErasureState.newBuilder()
-                    .setStreamUid(stream.uid())
+                    .setStreamUid(uids.last())
                     .setId(ids.nextLong())
                     .build();
         }
         try {
             ErasureState state = ErasureState.parseFrom(request.getContinuation());
-            if (state.getStreamUid() == stream.uid()
+            if (uids.contains(state.getStreamUid())
                     && state.getGroup() >= 0
                     && state.getSweep().getGroup() >= 0
                     && ((state.getGroup() == 0 && !state.hasSweep()) || !request.getDryRun())) {
@@ -154,7 +191,7 @@ public final class ErasureApi extends ErasureServiceGrpc.ErasureServiceImplBase 
         }
         throw new MillraceException(
                 ErrorCode.VALIDATION,
-                "The continuation belongs to another erasure, or stream " + stream.name()
-                        + " was created again; start the erasure again.");
+                "The continuation belongs to another erasure, or stream " + request.getStreamName()
+                        + " was purged or created again; start the erasure again.");
     }
 }

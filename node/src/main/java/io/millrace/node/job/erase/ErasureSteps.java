@@ -5,6 +5,7 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
@@ -138,7 +139,7 @@ public final class ErasureSteps {
             ErasureState.Builder found = state.toBuilder();
             Remains.add(
                     found,
-                    "Stream " + searched.name()
+                    "Stream " + DeletedStreams.publicName(searched)
                             + ", in which a rejoin has saved records of this stream, has a key. Erase the keys there too.");
             next = afterSaved(stream, found.build());
         } else {
@@ -221,7 +222,7 @@ public final class ErasureSteps {
     }
 
     private static Optional<ErasureState> end(StreamInfo stream, ErasureState state) {
-        Remains.requireNone(state, stream.name());
+        Remains.requireNone(state, DeletedStreams.publicName(stream));
         return Optional.empty();
     }
 

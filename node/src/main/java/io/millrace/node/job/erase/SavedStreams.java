@@ -1,5 +1,6 @@
 package io.millrace.node.job.erase;
 
+import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.DivergedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
@@ -20,9 +21,9 @@ final class SavedStreams {
 
     /** Returns the streams with saved records of a stream, in the order of their UIDs. */
     static List<StreamInfo> of(MetadataImage image, StreamInfo stream) {
-        String prefix = DivergedStreams.prefix(stream.name());
+        String prefix = DivergedStreams.prefix(DeletedStreams.publicName(stream));
         return image.streams().values().stream()
-                .filter(other -> other.name().startsWith(prefix)
+                .filter(other -> DeletedStreams.publicName(other).startsWith(prefix)
                         && other.status() != StreamStatus.DELETING
                         && !other.allShards().isEmpty()
                         && origin(other).isPresent())

@@ -2,6 +2,7 @@ package io.millrace.node.job.tier;
 
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
+import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.node.tier.Bucket;
@@ -9,7 +10,7 @@ import io.millrace.node.tier.ObjectNames;
 import io.millrace.objectstore.Content;
 import io.millrace.objectstore.ObjectStore;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -18,26 +19,26 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class StreamLabels {
     private final Bucket bucket;
-    private final Set<Long> labeled = ConcurrentHashMap.newKeySet();
+    private final Map<Long, String> labeled = new ConcurrentHashMap<>();
 
     StreamLabels(Bucket bucket) {
         this.bucket = bucket;
     }
 
     boolean isDue(ClusterInfo cluster, StreamInfo stream) {
-        return cluster.allows(FeatureLevels.TIER_OWNERS) && !labeled.contains(stream.uid());
+        return cluster.allows(FeatureLevels.TIER_OWNERS) && !stream.name().equals(labeled.get(stream.uid()));
     }
 
     /** Writes the label of a stream if it is due. Blocks. */
     void write(ClusterInfo cluster, StreamInfo stream) {
         if (isDue(cluster, stream)) {
-            String key = ObjectNames.labelPrefix(cluster.clusterId(), stream.name()) + stream.uid();
+            String key = ObjectNames.labelPrefix(cluster.clusterId(), DeletedStreams.publicName(stream)) + stream.uid();
             if (!bucket.call(Bucket.Operation.READ, store -> store.exists(key))) {
                 bucket.run(
                         Bucket.Operation.WRITE,
                         store -> store.write(key, Content.of(new byte[0]), ObjectStore.Traits.NONE));
             }
-            labeled.add(stream.uid());
+            labeled.put(stream.uid(), stream.name());
         }
     }
 
@@ -53,6 +54,6 @@ final class StreamLabels {
 
     /** Forgets deleted streams. */
     void retain(MetadataImage image) {
-        labeled.removeIf(uid -> image.stream(uid).isEmpty());
+        labeled.keySet().removeIf(uid -> image.stream(uid).isEmpty());
     }
 }

@@ -176,7 +176,7 @@ final class RemovalWorld implements AutoCloseable {
         }
     }
 
-    private void drive() {
+    void drive() {
         moves.tick();
         if (cluster.calls.contains("ReadRange")) {
             seen.add("replicas are compared");

@@ -3,11 +3,19 @@ package io.millrace.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.backup.Backup;
+import io.millrace.backup.TierComparison;
+import io.millrace.backup.place.PlaceOptions;
 import io.millrace.cli.MillraceCommand;
 import io.millrace.client.MillraceClient;
+import io.millrace.node.tier.TierOwners;
+import io.millrace.objectstore.DirectoryObjectStore;
+import io.millrace.objectstore.ObjectStore;
+import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -80,6 +89,10 @@ class TierRestoreIT {
         assertThat(run("cluster", "verify-backup", "--from", named, "--read-tier"))
                 .isZero();
 
+        assertThat(faultsWithoutKeys(tier, named, own.getFileName().toString()))
+                .singleElement()
+                .asString()
+                .contains("a data key that is newer");
         assertThat(read(start("earlier", tier, named))).isEqualTo(RECORDS);
         open.pop().close();
         open.pop().close();
@@ -116,6 +129,24 @@ class TierRestoreIT {
         assertThat(run("tier", "check", "--config", production.settings())).isOne();
         assertThat(run("cluster", "verify-backup", "--from", named)).isOne();
         assertThat(run("cluster", "verify-backup", "--from", copied)).isZero();
+    }
+
+    /** Compares the tier with a backup as if that lacked the key of the object that an erasure has written. */
+    private static List<String> faultsWithoutKeys(Path tier, String place, String clusterId) throws IOException {
+        ObjectStore store = new DirectoryObjectStore(tier, "", () -> 0, problem -> "");
+        try (InputStream rows = Files.newInputStream(
+                Path.of(Backup.open(new PlaceOptions().open(place)).location(), "tier-objects"))) {
+            List<ObjectRow> first = List.of(ObjectRow.parseDelimitedFrom(rows));
+            return TierComparison.of(
+                            store,
+                            TierOwners.usedBy(store, clusterId),
+                            clusterId,
+                            () -> first,
+                            row -> true,
+                            stream -> Optional.of(0),
+                            false)
+                    .faults();
+        }
     }
 
     private Running start(String name, Path tier, String backup) throws IOException {

@@ -5,6 +5,7 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.metadata.ClusterInfo;
+import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
@@ -166,9 +167,12 @@ final class TierMetadata {
                 .findFirst();
         List<MetadataRecord> changes = new ArrayList<>();
         image.stream(uid).ifPresent(old -> remove(image, old, name.equals(Optional.of(old.name())), changes));
-        name.flatMap(image::stream)
-                .filter(rival -> rival.uid() != uid)
-                .ifPresent(rival -> remove(image, rival, false, changes));
+        name.flatMap(image::stream).filter(rival -> rival.uid() != uid).ifPresent(rival -> {
+            // Its own document may yet give it another name. Otherwise, its deletion had not reached the catalog.
+            endReaders(image, rival, changes);
+            changes.add(MetadataRecords.stream(
+                    MetadataRecords.state(rival).setName(DeletedStreams.reservedName(rival, rival.createdMillis()))));
+        });
         for (MetadataRecord record : document.getRecordsList()) {
             MetadataRecord.Builder change = record.toBuilder();
             switch (record.getRecordCase()) {
@@ -192,20 +196,24 @@ final class TierMetadata {
         return MetadataDelta.next(image, image.version(), changes);
     }
 
-    /** A stream can be deleted only after the definitions that read it. */
     private static void remove(MetadataImage image, StreamInfo stream, boolean returns, List<MetadataRecord> changes) {
         changes.add(MetadataRecords.streamGone(stream.uid()));
         image.processes().values().stream()
                 .filter(process -> process.streamUid() == stream.uid())
                 .forEach(process -> changes.add(MetadataRecords.processGone(process.id())));
         if (!returns) {
-            image.definitions()
-                    .reading(stream.name())
-                    .forEach(reader -> changes.add(MetadataRecords.definition(reader.toBuilder()
-                            .setStage(DefinitionStage.DEFINITION_STAGE_DELETING)
-                            .setOwnsStream(false)
-                            .build())));
+            endReaders(image, stream, changes);
         }
+    }
+
+    /** A stream can be deleted only after the definitions that read it. */
+    private static void endReaders(MetadataImage image, StreamInfo stream, List<MetadataRecord> changes) {
+        image.definitions()
+                .reading(stream.name())
+                .forEach(reader -> changes.add(MetadataRecords.definition(reader.toBuilder()
+                        .setStage(DefinitionStage.DEFINITION_STAGE_DELETING)
+                        .setOwnsStream(false)
+                        .build())));
     }
 
     private static int group(MetadataImage image, int wanted) {

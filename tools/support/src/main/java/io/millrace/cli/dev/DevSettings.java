@@ -45,6 +45,7 @@ public record DevSettings(
     /** Small buffers, because three servers share one laptop, and quick elections, because they share one clock. */
     public static final Map<String, String> FRUGAL = Map.ofEntries(
             Map.entry("cluster.name", "dev"),
+            Map.entry("retention.deleted-streams", "0s"),
             Map.entry("gateway.authentication", "none"),
             Map.entry(
                     "delivery.allowed-hosts",

@@ -1,0 +1,89 @@
+package io.millrace.controller.undelete;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.common.clock.ClusterTime;
+import io.millrace.common.metadata.ClusterInfo;
+import io.millrace.common.metadata.DeletedStreams;
+import io.millrace.common.metadata.RestoreInfo;
+import io.millrace.controller.command.MetadataCommands;
+import io.millrace.controller.command.UndeleteCommands;
+import io.millrace.controller.command.World;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class PurgePolicyTest {
+    private final World world = World.withGroups().stream("a", 2).stream("b", 2).stream("live", 2);
+    private final PurgePolicy policy = new PurgePolicy(Optional.empty(), () -> 0.85);
+
+    @BeforeEach
+    void deleteTwoStreams() {
+        for (String name : List.of("b", "a")) {
+            world.wait(Duration.ofHours(1))
+                    .accept(UndeleteCommands.keeping(MetadataCommands.deleteStream(name, false)));
+        }
+    }
+
+    @Test
+    void aStreamIsPurgedAfterADay() {
+        world.wait(Duration.ofHours(23).minusSeconds(1));
+        assertThat(next(100, 0, true)).isEmpty();
+        world.wait(Duration.ofSeconds(1));
+        assertThat(next(100, 0, true)).isEqualTo("b");
+        world.accept(UndeleteCommands.purge("b", 0));
+        assertThat(next(100, 0, true)).isEmpty();
+    }
+
+    @Test
+    void theOldestMakesRoomForShards() {
+        assertThat(world.image().openShardCount()).isEqualTo(2);
+        assertThat(next(6, 0, true)).isEmpty();
+        assertThat(next(5, 0, true)).startsWith("b: the cluster needed its shards");
+    }
+
+    @Test
+    void aFillingDiskWaitsForTheLastPurgeUnlessWritersAreSlowed() {
+        assertThat(next(100, 0.81, true)).isEmpty();
+        assertThat(next(100, 0.83, true)).startsWith("b: the disk");
+        assertThat(next(100, 0.83, false)).isEmpty();
+        assertThat(next(100, 0.85, false)).startsWith("b: the disk");
+    }
+
+    @Test
+    void anUpgradedClusterOptsInOnceItIsFinalized() {
+        PurgePolicy set = new PurgePolicy(Optional.of(Duration.ofHours(2)), () -> 1);
+        assertThat(policy.period(cluster(8, 8))).hasHours(24);
+        assertThat(policy.period(cluster(7, 8))).isZero();
+        assertThat(set.period(cluster(7, 7))).isZero();
+        assertThat(set.period(cluster(7, 8))).hasHours(2);
+    }
+
+    @Test
+    void aRestoreBeginsThePeriodAgain() {
+        long later = world.nowMillis() + Duration.ofDays(9).toMillis();
+        assertThat(policy.purgeMillis(
+                        cluster(8, 8).restoredAs("new", new RestoreInfo("old", 1, later)),
+                        DeletedStreams.kept(world.image()).get(0)))
+                .isEqualTo(later + World.DAY.toMillis());
+    }
+
+    private static ClusterInfo cluster(int madeAt, int level) {
+        return new ClusterInfo("id", "", 1, level, ClusterTime.UNKNOWN, madeAt);
+    }
+
+    private String next(int maxShards, double fill, boolean settled) {
+        return policy.next(
+                        world.image(),
+                        world.nowMillis(),
+                        maxShards,
+                        Map.of(world.image().nodes().firstKey(), fill),
+                        settled)
+                .map(purge -> DeletedStreams.publicName(purge.stream())
+                        + purge.shortage().map(": "::concat).orElse(""))
+                .orElse("");
+    }
+}

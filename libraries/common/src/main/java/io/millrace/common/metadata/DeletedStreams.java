@@ -1,0 +1,45 @@
+package io.millrace.common.metadata;
+
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The streams that users have deleted, and whose records are still kept (ADR 0124). Each has the reserved name
+ * {@code ~MILLIS~UID~NAME}, which sorts after all valid names and by the time of the deletion. The format is stored. Pure.
+ */
+public final class DeletedStreams {
+    static final String MARK = "~";
+
+    private static final int PARTS = 4;
+
+    private DeletedStreams() {}
+
+    /** Returns the name that a stream gets when it is deleted. */
+    public static String reservedName(StreamInfo stream, long nowMillis) {
+        return String.format(Locale.ROOT, "~%015d~%d~%s", nowMillis, stream.uid(), stream.name());
+    }
+
+    /** Returns the name by which users know a stream, whether it is deleted or not. */
+    public static String publicName(StreamInfo stream) {
+        return stream.isDeleted() ? stream.name().split(MARK, PARTS)[PARTS - 1] : stream.name();
+    }
+
+    /** Returns when a deleted stream was deleted, in milliseconds since the epoch. */
+    public static long deletedMillis(StreamInfo stream) {
+        return Long.parseLong(stream.name().split(MARK, PARTS)[1]);
+    }
+
+    /** Returns those that are not being purged, in the order of their deletion. */
+    public static List<StreamInfo> kept(MetadataImage image) {
+        return image.streams().tailMap(MARK).values().stream()
+                .filter(stream -> stream.status() != StreamStatus.DELETING)
+                .toList();
+    }
+
+    /** Returns those of them that had a name. */
+    public static List<StreamInfo> named(MetadataImage image, String name) {
+        return kept(image).stream()
+                .filter(stream -> publicName(stream).equals(name))
+                .toList();
+    }
+}
