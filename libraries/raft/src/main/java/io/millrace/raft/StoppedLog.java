@@ -21,6 +21,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 public final class StoppedLog {
     private final Path groupDir;
     private final LogFiles files;
+    private final boolean forgotten;
 
     /**
      * The result of a replay.
@@ -30,16 +31,19 @@ public final class StoppedLog {
      */
     public record Replayed(LogPosition position, Optional<String> fault) {}
 
-    private StoppedLog(Path groupDir) throws IOException {
+    private StoppedLog(Path groupDir, boolean forgotten) throws IOException {
+        this.forgotten = forgotten;
         this.groupDir = groupDir;
         files = LogFiles.list(groupDir);
     }
 
     /** Finds a group's log in the directory of a Raft host. It is empty if there is none. */
     public static StoppedLog of(Path storageDir, String clusterName, GroupId group) throws IOException {
-        return new StoppedLog(storageDir
-                .resolve("log")
-                .resolve(new GroupUuid(clusterName).of(group).getUuid().toString()));
+        return new StoppedLog(
+                storageDir
+                        .resolve("log")
+                        .resolve(new GroupUuid(clusterName).of(group).getUuid().toString()),
+                new ForgottenLogs(storageDir).contains(group));
     }
 
     public boolean exists() {
@@ -80,6 +84,9 @@ public final class StoppedLog {
                     state.advance(at);
                 }
             }
+        }
+        if (forgotten) {
+            return new Replayed(at, Optional.of("it had lost its log, and had not caught up yet"));
         }
         LogCheck check = LogCheck.of(groupDir, files);
         return new Replayed(

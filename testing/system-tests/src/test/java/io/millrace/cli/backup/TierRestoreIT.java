@@ -204,7 +204,8 @@ class TierRestoreIT {
     private static Map<Path, String> objects(Path cluster) throws IOException {
         Map<Path, String> objects = new TreeMap<>();
         try (Stream<Path> files = Files.walk(cluster)) {
-            for (Path file : files.filter(it -> cluster.relativize(it).getNameCount() == 3)
+            for (Path file : files.filter(it ->
+                            cluster.relativize(it).getNameCount() == 3 && !it.startsWith(cluster.resolve("catalog")))
                     .toList()) {
                 objects.put(file, Files.readString(file, StandardCharsets.ISO_8859_1));
             }
