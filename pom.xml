@@ -33,6 +33,7 @@
     <module>libraries/web</module>
     <module>libraries/workers</module>
     <module>libraries/query</module>
+    <module>libraries/orc</module>
     <module>client-sdk</module>
     <module>testing/testkit</module>
     <module>libraries/formats</module>
@@ -177,6 +178,7 @@
     <maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
     <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
     <maven-resources-plugin.version>3.5.0</maven-resources-plugin.version>
+    <maven-shade-plugin.version>3.6.2</maven-shade-plugin.version>
     <maven-source-plugin.version>3.4.0</maven-source-plugin.version>
     <maven-surefire-plugin.version>3.6.1</maven-surefire-plugin.version>
     <maven-wrapper-plugin.version>3.3.4</maven-wrapper-plugin.version>
@@ -255,6 +257,11 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-query</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-orc</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -19,7 +19,6 @@
     <frocksdb.version>8.10.0-ververica-1.0</frocksdb.version>
     <jline.version>3.30.17</jline.version>
     <randomcutforest.version>4.4.0</randomcutforest.version>
-    <maven-shade-plugin.version>3.6.2</maven-shade-plugin.version>
   </properties>
 
   <dependencyManagement>

@@ -18,7 +18,7 @@ const STEPS = {
   EXTRACT_LOG_MESSAGES: 'extract log messages',
 };
 
-const FORMATS = { JSON: 'JSON', TEXT: 'Text', BYTES: 'Bytes', PARQUET: 'Parquet' };
+const FORMATS = { JSON: 'JSON', TEXT: 'Text', BYTES: 'Bytes', PARQUET: 'Parquet', ORC: 'ORC' };
 
 const stateOf = (delivery) => (delivery.stalledSinceMillis ? 'stalled' : delivery.status.replace('DELIVERY_', '').toLowerCase());
 

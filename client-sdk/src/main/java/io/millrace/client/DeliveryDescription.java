@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param destination the destination bucket and its settings, with defaults filled in for omitted values
  * @param endpoint the URL of the remote system that receives the records, in which case the bucket
  *     receives only undeliverable records; empty if the bucket receives all records
- * @param schema the name of the schema that defines the columns for {@link DeliveryFormat#PARQUET} or a
+ * @param schema the name of the schema that defines the columns for Parquet or ORC files, or for a
  *     PostgreSQL or Iceberg table; otherwise empty
  * @param decoding how records are converted to JSON, in which case the schema may be a subject; empty if they are not
  */

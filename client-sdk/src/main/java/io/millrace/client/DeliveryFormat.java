@@ -9,5 +9,7 @@ public enum DeliveryFormat {
     /** Records are concatenated unchanged. */
     BYTES,
     /** Each record is a JSON object and becomes a row in a Parquet file whose columns are defined by a schema. */
-    PARQUET
+    PARQUET,
+    /** Each record is a JSON object and becomes a row in an ORC file whose columns are defined by a schema. */
+    ORC
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param start the position at which to start: {@link StartPosition#trimHorizon()}, {@link StartPosition#latest()} or a
  *     timestamp
  * @param format the format in which records are written to objects
- * @param schema the name of the schema that defines the columns for {@link DeliveryFormat#PARQUET} or a
+ * @param schema the name of the schema that defines the columns for Parquet or ORC files, or for a
  *     PostgreSQL or Iceberg table; otherwise empty
  * @param destination the destination bucket and its settings
  * @param remote the system that receives the records, in which case the bucket receives only records that it

@@ -81,7 +81,7 @@ public final class DeliveryCommand {
                 paramLabel = "FORMAT",
                 converter = FormatConverter.class,
                 description = "Output format. json and text end each record with a line feed, bytes writes records "
-                        + "unchanged, and parquet writes a table with the columns of a schema (default: json).")
+                        + "unchanged, and parquet and orc write a table with the columns of a schema (default: json).")
         private Optional<DeliveryFormat> format = Optional.empty();
 
         @Option(
@@ -89,7 +89,7 @@ public final class DeliveryCommand {
                 paramLabel = "SCHEMA",
                 defaultValue = "",
                 description =
-                        "Schema that defines the columns of Parquet files or a table: a column list, or a subject of the"
+                        "Schema that defines the columns of Parquet or ORC files or a table: a column list, or a subject of the"
                                 + " registry, whose records are then decoded.")
         private String schema = "";
 
@@ -97,7 +97,7 @@ public final class DeliveryCommand {
                 names = "--compression",
                 paramLabel = "KIND",
                 description = "Compression: none, gzip, zstd, zip, snappy or hadoop_snappy (default: none, or snappy "
-                        + "within Parquet files).")
+                        + "within Parquet and ORC files).")
         private Optional<ObjectCompression> compression = Optional.empty();
 
         @Option(
@@ -136,30 +136,31 @@ public final class DeliveryCommand {
             if (freshness.toSeconds() < 1) {
                 throw CommandFailure.usage("--freshness must be between 1s and 15m");
             }
-            boolean isParquet =
-                    format.map(DeliveryFormat.PARQUET::equals).orElse(!schema.isEmpty() && !remote.isTable());
+            boolean isColumnar = format.map(it -> it == DeliveryFormat.PARQUET || it == DeliveryFormat.ORC)
+                    .orElse(!schema.isEmpty() && !remote.isTable());
             if (remote.isDatabase() && schema.isEmpty()) {
                 throw CommandFailure.usage("--postgres needs --schema NAME, which names the columns; `millrace schema"
                         + " guess FILE` infers one from a sample, and `millrace schema put` stores it");
             }
-            if (!remote.isTable() && isParquet == schema.isEmpty()) {
+            if (!remote.isTable() && isColumnar == schema.isEmpty()) {
                 throw CommandFailure.usage(
-                        isParquet
-                                ? "--format parquet needs --schema NAME; `millrace schema guess FILE` infers"
+                        isColumnar
+                                ? "--format " + format.orElseThrow().name().toLowerCase(Locale.ROOT)
+                                        + " needs --schema NAME; `millrace schema guess FILE` infers"
                                         + " one from a sample, and `millrace schema put` stores it"
-                                : "--schema applies only to --format parquet, --postgres or --iceberg");
+                                : "--schema applies only to --format parquet, --format orc, --postgres or --iceberg");
             }
             return new NewDelivery(
                     name,
                     stream,
                     from,
-                    isParquet ? DeliveryFormat.PARQUET : format.orElse(remote.defaultFormat()),
+                    format.orElse(isColumnar ? DeliveryFormat.PARQUET : remote.defaultFormat()),
                     schema,
                     new ObjectDestination(
                             bucket,
                             key,
                             errorPrefix,
-                            compression.orElse(isParquet ? ObjectCompression.SNAPPY : ObjectCompression.NONE),
+                            compression.orElse(isColumnar ? ObjectCompression.SNAPPY : ObjectCompression.NONE),
                             freshness),
                     remote.destination(stream, in),
                     Optional.ofNullable(tags).orElse(Map.of()),
@@ -174,16 +175,12 @@ public final class DeliveryCommand {
         @Override
         public DeliveryFormat convert(String text) {
             String name = text.toUpperCase(Locale.ROOT);
-            if (name.equals("ORC")) {
-                throw new TypeConversionException(
-                        "ORC is not supported because it requires 50 MB of Hadoop libraries. Use parquet, which"
-                                + " the same programs can read");
-            }
+
             return Stream.of(DeliveryFormat.values())
                     .filter(format -> format.name().equals(name))
                     .findFirst()
                     .orElseThrow(() -> new TypeConversionException(
-                            "there is no format '" + text + "': choose json, text, bytes or parquet"));
+                            "there is no format '" + text + "': choose json, text, bytes, parquet or orc"));
         }
     }
 

@@ -84,8 +84,14 @@ class DeliveryCommandsTest {
         assertThat(create("--format", "Parquet")).isEqualTo(ExitCode.USAGE);
         assertThat(cli.err).contains("--format parquet needs --schema NAME");
         assertThat(create("--format", "json", "--schema", "clicks")).isEqualTo(ExitCode.USAGE);
-        assertThat(create("--format", "orc", "--schema", "clicks")).isEqualTo(ExitCode.USAGE);
-        assertThat(cli.err).contains("ORC is not supported").contains("Use parquet");
+    }
+
+    @Test
+    void orcFilesHaveSnappyByDefault() {
+        assertThat(create("--format", "orc", "--schema", "clicks")).isZero();
+        assertThat(cli.cluster.deliveries.made.get("lake"))
+                .returns(DeliveryFormat.ORC, NewDelivery::format)
+                .returns(ObjectCompression.SNAPPY, it -> it.destination().compression());
     }
 
     @Test

@@ -267,11 +267,17 @@ final class DeliveryRequests {
         }
         if (spec.getFormat() == RecordFormat.RECORD_FORMAT_UNSPECIFIED
                 || spec.getFormat() == RecordFormat.UNRECOGNIZED) {
-            throw invalid("format", spec.getFormat(), "be FORMAT_JSON, FORMAT_TEXT, FORMAT_BYTES or FORMAT_PARQUET");
+            throw invalid(
+                    "format",
+                    spec.getFormat(),
+                    "be FORMAT_JSON, FORMAT_TEXT, FORMAT_BYTES, FORMAT_PARQUET or FORMAT_ORC");
         }
         DestinationRules destination = destination(spec);
         if (spec.hasBackup() && (spec.hasHttp() || !spec.getBackup().hasNames())) {
             throw invalid("backup", "", "have names, and belong to a delivery to a bucket");
+        }
+        if (spec.hasOrc() && spec.getFormat() != RecordFormat.FORMAT_ORC) {
+            throw invalid("orc", spec.getFormat(), "be set only for FORMAT_ORC");
         }
         checkSchema(spec, destination);
         checkDecoding(spec, cluster);
@@ -313,7 +319,7 @@ final class DeliveryRequests {
     }
 
     private static void checkSchema(DeliverySpec spec, DestinationRules destination) {
-        boolean isParquet = spec.getFormat() == RecordFormat.FORMAT_PARQUET;
+        boolean isColumnar = Deliveries.isColumnar(spec.getFormat());
         boolean needsSchema = destination.needsSchema(spec);
         if (needsSchema == spec.getSchemaName().isEmpty()) {
             throw invalid(
@@ -321,17 +327,18 @@ final class DeliveryRequests {
                     spec.getSchemaName(),
                     needsSchema
                             ? "be the name of a schema for "
-                                    + (isParquet ? "FORMAT_PARQUET" : destination.description())
-                            : "be empty except for FORMAT_PARQUET, PostgreSQL and Iceberg");
+                                    + (isColumnar ? spec.getFormat().name() : destination.description())
+                            : "be empty except for FORMAT_PARQUET, FORMAT_ORC, PostgreSQL and Iceberg");
         }
         ObjectCompression compression = spec.getObject().getCompression();
-        if (isParquet
+        if (isColumnar
                 && (compression == ObjectCompression.COMPRESSION_ZIP
                         || compression == ObjectCompression.COMPRESSION_HADOOP_SNAPPY)) {
             throw invalid(
                     "compression",
                     compression,
-                    "be COMPRESSION_NONE, COMPRESSION_GZIP, COMPRESSION_ZSTD or COMPRESSION_SNAPPY for FORMAT_PARQUET");
+                    "be COMPRESSION_NONE, COMPRESSION_GZIP, COMPRESSION_ZSTD or COMPRESSION_SNAPPY for "
+                            + spec.getFormat());
         }
     }
 

@@ -41,6 +41,7 @@ final class DeliveryMessages {
                             case JSON -> RecordFormat.FORMAT_JSON;
                             case TEXT -> RecordFormat.FORMAT_TEXT;
                             case BYTES -> RecordFormat.FORMAT_BYTES;
+                            case ORC -> RecordFormat.FORMAT_ORC;
                             case PARQUET -> RecordFormat.FORMAT_PARQUET;
                         })
                 .setSchemaName(delivery.schema());
@@ -221,6 +222,7 @@ final class DeliveryMessages {
             case FORMAT_JSON -> DeliveryFormat.JSON;
             case FORMAT_TEXT -> DeliveryFormat.TEXT;
             case FORMAT_BYTES -> DeliveryFormat.BYTES;
+            case FORMAT_ORC -> DeliveryFormat.ORC;
             case FORMAT_PARQUET -> DeliveryFormat.PARQUET;
             case RECORD_FORMAT_UNSPECIFIED, UNRECOGNIZED -> throw NewerCluster.delivery("format " + format);
         };

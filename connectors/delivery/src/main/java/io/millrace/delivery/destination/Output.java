@@ -2,6 +2,7 @@ package io.millrace.delivery.destination;
 
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.format.RecordFormat;
+import io.millrace.delivery.parquet.OrcLayout;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -50,6 +51,23 @@ public sealed interface Output {
 
     /** Parquet files in the bucket. */
     record Parquet(Schema columns) implements Output {
+
+        @Override
+        public RecordFormat format() {
+            return RecordFormat.JSON;
+        }
+
+        @Override
+        public Optional<Schema> schema() {
+            return Optional.of(columns);
+        }
+    }
+
+    /** ORC files in the bucket. */
+    record Orc(Schema columns, OrcLayout layout) implements Output {
+        public Orc {
+            layout.check(columns);
+        }
 
         @Override
         public RecordFormat format() {

@@ -1,10 +1,12 @@
 package io.millrace.delivery.destination;
 
+import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.delivery.FirehosePrefix;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.name.DeliveryStreamNames;
 import io.millrace.delivery.name.ObjectNames;
+import io.millrace.delivery.parquet.OrcFile;
 import io.millrace.delivery.parquet.ParquetFile;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.proto.api.v1.Delivery;
@@ -76,10 +78,16 @@ public final class Routes {
                 compression(object));
     }
 
-    /** Whether the objects of this bucket are Parquet files. */
-    public static boolean isParquet(Delivery delivery, ObjectDestination object) {
-        return delivery.getSpec().getFormat() == io.millrace.proto.api.v1.RecordFormat.FORMAT_PARQUET
+    /** Whether the objects of this bucket are Parquet or ORC files. */
+    public static boolean isColumnar(Delivery delivery, ObjectDestination object) {
+        return Deliveries.isColumnar(delivery.getSpec().getFormat())
                 && object.equals(delivery.getSpec().getObject());
+    }
+
+    public static String columnarExtension(Delivery delivery) {
+        return delivery.getSpec().getFormat() == io.millrace.proto.api.v1.RecordFormat.FORMAT_ORC
+                ? OrcFile.EXTENSION
+                : ParquetFile.EXTENSION;
     }
 
     private static FirehosePrefix errors(ObjectDestination object, String type) {
@@ -90,18 +98,19 @@ public final class Routes {
     /** Returns object names in the notation of Amazon Data Firehose. */
     public static ObjectNames names(Delivery delivery, ObjectDestination object, FirehosePrefix records) {
         FirehoseNames names = object.getNames();
-        boolean isParquet = isParquet(delivery, object);
-        String usual = isParquet ? ParquetFile.EXTENSION : compression(object).extension();
+        boolean isColumnar = isColumnar(delivery, object);
+        String usual =
+                isColumnar ? columnarExtension(delivery) : compression(object).extension();
         String extension = names.getFileExtension().isEmpty() ? usual : names.getFileExtension();
         return new DeliveryStreamNames(
                 delivery.getName(),
                 delivery.getId(),
                 delivery.getVersion(),
                 records,
-                errors(object, isParquet ? FirehosePrefix.FORMAT_CONVERSION_FAILED : FirehosePrefix.PROCESSING_FAILED),
+                errors(object, isColumnar ? FirehosePrefix.FORMAT_CONVERSION_FAILED : FirehosePrefix.PROCESSING_FAILED),
                 FirehosePrefix.zone(names.getTimeZone()),
                 extension,
-                isParquet ? "" : extension);
+                isColumnar ? "" : extension);
     }
 
     /** Returns the compression of a bucket's objects. */

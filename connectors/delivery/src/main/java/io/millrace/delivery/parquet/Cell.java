@@ -9,9 +9,11 @@ import io.millrace.common.schema.ColumnType.Plain;
 import io.millrace.common.schema.ColumnType.Sequence;
 import io.millrace.formats.value.MisfitException;
 import java.nio.ByteBuffer;
+import org.apache.orc.TypeDescription;
 import org.apache.parquet.io.api.RecordConsumer;
 import org.apache.parquet.schema.Type;
 import org.jspecify.annotations.Nullable;
+import shaded.orc.hadoop.hive.ql.exec.vector.ColumnVector;
 
 /**
  * Encodes the converted values of a type of column. They are kept as bytes while their range grows, and given to the file
@@ -27,6 +29,12 @@ interface Cell {
 
     /** The type in the file. */
     Type type(String name);
+
+    /** Takes the value from the row again, and puts it at an index of an ORC file's column. */
+    void fill(ByteBuffer row, ColumnVector vector, int index);
+
+    /** The type in an ORC file. */
+    TypeDescription orcType();
 
     static Cell of(ColumnType type) {
         if (type instanceof Plain plain) {
@@ -57,5 +65,21 @@ interface Cell {
     /** Whether the next value of the row is there. */
     static boolean isNextThere(ByteBuffer row) {
         return row.get() != 0;
+    }
+
+    static void fillOptional(Cell cell, ByteBuffer row, ColumnVector vector, int index) {
+        if (isNextThere(row)) {
+            cell.fill(row, vector, index);
+        } else {
+            vector.noNulls = false;
+            vector.isNull[index] = true;
+        }
+    }
+
+    /** Makes room for the elements of lists or maps. The vector at least doubles, so that filling it takes linear time. */
+    static void grow(ColumnVector vector, int size) {
+        if (vector.isNull.length < size) {
+            vector.ensureSize(Math.max(size, 2 * vector.isNull.length), true);
+        }
     }
 }

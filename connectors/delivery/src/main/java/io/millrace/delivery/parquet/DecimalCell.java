@@ -5,12 +5,16 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.apache.orc.TypeDescription;
 import org.apache.parquet.io.api.Binary;
 import org.apache.parquet.io.api.RecordConsumer;
 import org.apache.parquet.schema.LogicalTypeAnnotation;
 import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.apache.parquet.schema.Type;
 import org.apache.parquet.schema.Types;
+import shaded.orc.hadoop.hive.common.type.HiveDecimal;
+import shaded.orc.hadoop.hive.ql.exec.vector.ColumnVector;
+import shaded.orc.hadoop.hive.ql.exec.vector.DecimalColumnVector;
 
 /**
  * Decimal fractions.
@@ -66,5 +70,22 @@ record DecimalCell(int precision, int scale) implements Cell {
                         .length(BYTES)
                         .as(decimal)
                         .named(name);
+    }
+
+    @Override
+    public void fill(ByteBuffer row, ColumnVector vector, int index) {
+        var number = ((DecimalColumnVector) vector).vector[index];
+        if (isLong()) {
+            number.setFromLongAndScale(row.getLong(), scale);
+        } else {
+            number.set(HiveDecimal.create(
+                    new BigDecimal(new BigInteger(row.array(), row.arrayOffset() + row.position(), BYTES), scale)));
+            row.position(row.position() + BYTES);
+        }
+    }
+
+    @Override
+    public TypeDescription orcType() {
+        return TypeDescription.createDecimal().withScale(scale).withPrecision(precision);
     }
 }

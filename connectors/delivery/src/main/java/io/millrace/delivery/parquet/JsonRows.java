@@ -2,6 +2,7 @@ package io.millrace.delivery.parquet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.client.ConsumerRecord;
+import io.millrace.common.schema.ColumnType;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.format.UnprocessableException;
@@ -17,6 +18,7 @@ import io.millrace.formats.value.ValueBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Payloads with a JSON object each, or several, as rows: four bytes for the length, then the columns. A payload gives all of its rows or none. Any
@@ -32,6 +34,7 @@ public final class JsonRows implements PayloadFormat.OfTrees {
     private final RowMapper mapper;
 
     private final RowConversion conversion;
+    private final ColumnType.@Nullable Group orcType;
     private final ChangeRule rule;
 
     public JsonRows(Schema schema) {
@@ -39,6 +42,16 @@ public final class JsonRows implements PayloadFormat.OfTrees {
     }
 
     JsonRows(Schema schema, ChangeRule rule, Conversions conversions) {
+        this(schema, rule, conversions, false);
+    }
+
+    /** Returns a format that also rejects the values which ORC files cannot hold. */
+    public static JsonRows forOrc(Schema schema) {
+        return new JsonRows(schema, ChangeRule.NONE, Conversions.FINITE, true);
+    }
+
+    private JsonRows(Schema schema, ChangeRule rule, Conversions conversions, boolean isForOrc) {
+        orcType = isForOrc ? new ColumnType.Group(schema.columns()) : null;
         this.rule = rule;
         conversion = conversions.row(schema.columns());
         columns = new ObjectCell(schema.columns());
@@ -85,7 +98,11 @@ public final class JsonRows implements PayloadFormat.OfTrees {
         if (values.isEmpty()) {
             return;
         }
-        columns.take(conversion.convert(values.get(), new ValueBudget()), buffer);
+        List<?> row = conversion.convert(values.get(), new ValueBudget());
+        if (orcType != null) {
+            OrcFile.check(row, orcType);
+        }
+        columns.take(row, buffer);
         rows.add(buffer.finishRow());
     }
 }

@@ -3,9 +3,12 @@ package io.millrace.delivery.parquet;
 import io.millrace.formats.value.MisfitException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.apache.orc.TypeDescription;
 import org.apache.parquet.io.api.RecordConsumer;
 import org.apache.parquet.schema.Type;
 import org.apache.parquet.schema.Types;
+import shaded.orc.hadoop.hive.ql.exec.vector.ColumnVector;
+import shaded.orc.hadoop.hive.ql.exec.vector.ListColumnVector;
 
 /**
  * Lists, in the three levels that the Parquet format has for them ("LogicalTypes.md, Lists").
@@ -49,5 +52,22 @@ record ListCell(Cell element) implements Cell {
     @Override
     public Type type(String name) {
         return Types.optionalList().element(element.type(ELEMENT)).named(name);
+    }
+
+    @Override
+    public void fill(ByteBuffer row, ColumnVector vector, int index) {
+        ListColumnVector lists = (ListColumnVector) vector;
+        int size = row.getInt();
+        lists.offsets[index] = lists.childCount;
+        lists.lengths[index] = size;
+        Cell.grow(lists.child, lists.childCount + size);
+        for (int i = 0; i < size; i++) {
+            Cell.fillOptional(element, row, lists.child, lists.childCount++);
+        }
+    }
+
+    @Override
+    public TypeDescription orcType() {
+        return TypeDescription.createList(element.orcType());
     }
 }

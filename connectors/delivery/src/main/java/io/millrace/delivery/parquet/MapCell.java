@@ -3,10 +3,13 @@ package io.millrace.delivery.parquet;
 import io.millrace.formats.value.MisfitException;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import org.apache.orc.TypeDescription;
 import org.apache.parquet.io.api.RecordConsumer;
 import org.apache.parquet.schema.PrimitiveType;
 import org.apache.parquet.schema.Type;
 import org.apache.parquet.schema.Types;
+import shaded.orc.hadoop.hive.ql.exec.vector.ColumnVector;
+import shaded.orc.hadoop.hive.ql.exec.vector.MapColumnVector;
 
 /**
  * Objects with any members, in the three levels that the Parquet format has for maps ("LogicalTypes.md, Maps").
@@ -61,5 +64,24 @@ record MapCell(Cell keys, Cell values) implements Cell {
                 .as(key.getLogicalTypeAnnotation())
                 .named(KEY);
         return Types.optionalMap().key(required).value(values.type(VALUE)).named(name);
+    }
+
+    @Override
+    public void fill(ByteBuffer row, ColumnVector vector, int index) {
+        MapColumnVector maps = (MapColumnVector) vector;
+        int size = row.getInt();
+        maps.offsets[index] = maps.childCount;
+        maps.lengths[index] = size;
+        Cell.grow(maps.keys, maps.childCount + size);
+        Cell.grow(maps.values, maps.childCount + size);
+        for (int i = 0; i < size; i++) {
+            keys.fill(row, maps.keys, maps.childCount);
+            Cell.fillOptional(values, row, maps.values, maps.childCount++);
+        }
+    }
+
+    @Override
+    public TypeDescription orcType() {
+        return TypeDescription.createMap(keys.orcType(), values.orcType());
     }
 }

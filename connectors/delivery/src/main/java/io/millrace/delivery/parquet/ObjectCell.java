@@ -5,10 +5,13 @@ import io.millrace.formats.value.MisfitException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import org.apache.orc.TypeDescription;
 import org.apache.parquet.io.api.RecordConsumer;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.Type;
 import org.apache.parquet.schema.Types;
+import shaded.orc.hadoop.hive.ql.exec.vector.ColumnVector;
+import shaded.orc.hadoop.hive.ql.exec.vector.StructColumnVector;
 
 /** Objects, and whole rows.  */
 final class ObjectCell implements Cell {
@@ -66,5 +69,25 @@ final class ObjectCell implements Cell {
         Type[] types = new Type[cells.size()];
         Arrays.setAll(types, i -> cells.get(i).type(columns.get(i).name()));
         return types;
+    }
+
+    @Override
+    public void fill(ByteBuffer row, ColumnVector vector, int index) {
+        fillMembers(row, ((StructColumnVector) vector).fields, index);
+    }
+
+    void fillMembers(ByteBuffer row, ColumnVector[] vectors, int index) {
+        for (int i = 0; i < vectors.length; i++) {
+            Cell.fillOptional(cells.get(i), row, vectors[i], index);
+        }
+    }
+
+    @Override
+    public TypeDescription orcType() {
+        TypeDescription struct = TypeDescription.createStruct();
+        for (int i = 0; i < cells.size(); i++) {
+            struct.addField(columns.get(i).name(), cells.get(i).orcType());
+        }
+        return struct;
     }
 }

@@ -4,10 +4,8 @@ import io.millrace.common.schema.Schema;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.ObjectBytes;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
@@ -34,8 +32,6 @@ public final class ParquetFile {
     /** Readers take a row group at a time into memory, and so does the writer. */
     private static final long ROW_GROUP = 64L << 20;
 
-    private static final int DEFAULT_ROW = 4 << 10;
-
     private ParquetFile() {}
 
     /**
@@ -48,7 +44,7 @@ public final class ParquetFile {
         ObjectBytes file = new ObjectBytes();
         ObjectCell columns = new ObjectCell(schema.columns());
         try (ParquetWriter<ByteBuffer> writer = writer(file, new Rows(columns, columns.message()), compression);
-                RowSplitter splitter = new RowSplitter(writer)) {
+                RowSplitter splitter = new RowSplitter(writer::write)) {
             rows.moveTo(splitter);
         } catch (IOException e) {
             throw new UncheckedIOException("memory cannot be written", e);
@@ -94,51 +90,6 @@ public final class ParquetFile {
             case ZIP, HADOOP_SNAPPY ->
                 throw new IllegalArgumentException("Parquet does not support pages compressed with " + compression);
         };
-    }
-
-    /** Takes the rows apart again, in whatever pieces they come. */
-    private static final class RowSplitter extends OutputStream {
-
-        private final ParquetWriter<ByteBuffer> writer;
-        private byte[] row = new byte[DEFAULT_ROW];
-        private int have;
-
-        RowSplitter(ParquetWriter<ByteBuffer> writer) {
-            this.writer = writer;
-        }
-
-        @Override
-        public void write(int b) throws IOException {
-            write(new byte[] {(byte) b}, 0, 1);
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int count) throws IOException {
-            int from = offset;
-            int end = offset + count;
-            while (from < end) {
-                int part = Math.min(end - from, needed() - have);
-                System.arraycopy(bytes, from, row, have, part);
-                from += part;
-                have += part;
-                if (have > Integer.BYTES && have == needed()) {
-                    writer.write(ByteBuffer.wrap(row, Integer.BYTES, have - Integer.BYTES));
-                    have = 0;
-                }
-            }
-        }
-
-        /** Bytes of the row with its length, which comes first. */
-        private int needed() {
-            if (have < Integer.BYTES) {
-                return Integer.BYTES;
-            }
-            int needed = Integer.BYTES + ByteBuffer.wrap(row).getInt();
-            if (needed > row.length) {
-                row = Arrays.copyOf(row, Math.max(needed, 2 * row.length));
-            }
-            return needed;
-        }
     }
 
     private static final class FileBuilder extends ParquetWriter.Builder<ByteBuffer, FileBuilder> {

@@ -6,16 +6,24 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDate;
+import org.apache.orc.TypeDescription;
 import org.apache.parquet.io.api.Binary;
 import org.apache.parquet.io.api.RecordConsumer;
 import org.apache.parquet.schema.LogicalTypeAnnotation;
 import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.apache.parquet.schema.Type;
 import org.apache.parquet.schema.Types;
+import shaded.orc.hadoop.hive.ql.exec.vector.BytesColumnVector;
+import shaded.orc.hadoop.hive.ql.exec.vector.ColumnVector;
+import shaded.orc.hadoop.hive.ql.exec.vector.DateColumnVector;
+import shaded.orc.hadoop.hive.ql.exec.vector.DoubleColumnVector;
+import shaded.orc.hadoop.hive.ql.exec.vector.LongColumnVector;
+import shaded.orc.hadoop.hive.ql.exec.vector.TimestampColumnVector;
 
 /** The types without parameters. */
 record PlainCell(Plain column) implements Cell {
     private static final long MICROS_PER_SECOND = 1_000_000;
+    private static final long MICROS_PER_MILLI = 1000;
     private static final int NANOS_PER_MICRO = 1000;
 
     @Override
@@ -79,5 +87,46 @@ record PlainCell(Plain column) implements Cell {
             default -> null;
         };
         return Types.optional(stored).as(meaning).named(name);
+    }
+
+    @Override
+    public void fill(ByteBuffer row, ColumnVector vector, int index) {
+        switch (column) {
+            case TEXT, BINARY -> {
+                int length = row.getInt();
+                ((BytesColumnVector) vector).setVal(index, row.array(), row.arrayOffset() + row.position(), length);
+                row.position(row.position() + length);
+            }
+            case BOOLEAN -> ((LongColumnVector) vector).vector[index] = row.get();
+            case INTEGER -> ((LongColumnVector) vector).vector[index] = row.getLong();
+            case INT, SMALLINT, TINYINT -> ((LongColumnVector) vector).vector[index] = row.getInt();
+            case DOUBLE -> ((DoubleColumnVector) vector).vector[index] = row.getDouble();
+            case FLOAT -> ((DoubleColumnVector) vector).vector[index] = row.getFloat();
+            // Unless a vector is marked as proleptic, the writer shifts its days before 1582.
+            case DATE -> ((DateColumnVector) vector).setUsingProlepticCalendar(true).vector[index] = row.getInt();
+            case TIMESTAMP -> {
+                TimestampColumnVector times = ((TimestampColumnVector) vector).setUsingProlepticCalendar(true);
+                long micros = row.getLong();
+                times.time[index] = Math.floorDiv(micros, MICROS_PER_MILLI);
+                times.nanos[index] = (int) Math.floorMod(micros, MICROS_PER_SECOND) * NANOS_PER_MICRO;
+            }
+        }
+    }
+
+    @Override
+    public TypeDescription orcType() {
+        return switch (column) {
+            case TEXT -> TypeDescription.createString();
+            case BINARY -> TypeDescription.createBinary();
+            case BOOLEAN -> TypeDescription.createBoolean();
+            case INTEGER -> TypeDescription.createLong();
+            case INT -> TypeDescription.createInt();
+            case SMALLINT -> TypeDescription.createShort();
+            case TINYINT -> TypeDescription.createByte();
+            case DOUBLE -> TypeDescription.createDouble();
+            case FLOAT -> TypeDescription.createFloat();
+            case DATE -> TypeDescription.createDate();
+            case TIMESTAMP -> TypeDescription.createTimestamp();
+        };
     }
 }

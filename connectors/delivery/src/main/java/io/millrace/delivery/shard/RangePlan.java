@@ -13,6 +13,8 @@ import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.format.RecordFormat;
 import io.millrace.delivery.format.RecordStep;
 import io.millrace.delivery.parquet.JsonRows;
+import io.millrace.delivery.parquet.OrcFile;
+import io.millrace.delivery.parquet.OrcLayout;
 import io.millrace.delivery.parquet.ParquetFile;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -44,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * @param columns schema of the Parquet file that the records are rows of; then {@code compression} is that of its pages. Null: they are no rows.
  *     Empty in the log if they are too many
  * @param finishFailures how often a file of the range could not be finished; stored from feature level 6
+ * @param orc present if the file with the columns is an ORC file; stored from feature level 8
  */
 record RangePlan(
         String bucket,
@@ -61,7 +64,8 @@ record RangePlan(
 
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ObjectPlan backup,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String columns,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int finishFailures) {
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int finishFailures,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable OrcLayout orc) {
 
     /** After this many failures to finish a file, the records of the range go to the error output. */
     static final int MAX_FINISH_FAILURES = 3;
@@ -103,7 +107,8 @@ record RangePlan(
                 options,
                 backup,
                 text,
-                finishFailures);
+                finishFailures,
+                orc);
     }
 
     RangePlan withFinishFailure() {
@@ -130,7 +135,8 @@ record RangePlan(
                 options,
                 backup,
                 columns,
-                failures);
+                failures,
+                orc);
     }
 
     /** Whether a second try can put records into other objects than the first. What an endpoint has refused is not asked for again. */
@@ -143,14 +149,22 @@ record RangePlan(
 
     /** What is made of payloads. */
     PayloadFormat payloads() {
-        return columns == null ? format : new JsonRows(Schema.parseOfAnySize(columns));
+        if (columns == null) {
+            return format;
+        }
+        Schema schema = Schema.parseOfAnySize(columns);
+        return orc == null ? new JsonRows(schema) : JsonRows.forOrc(schema);
     }
 
     /** The gathered records of an object in the form in which they are written. */
     ObjectBytes finished(ObjectBytes records, String name) {
-        return columns == null
-                ? compression.compress(records, name)
-                : ParquetFile.of(records, Schema.parseOfAnySize(columns), compression);
+        if (columns == null) {
+            return compression.compress(records, name);
+        }
+        Schema schema = Schema.parseOfAnySize(columns);
+        return orc == null
+                ? ParquetFile.of(records, schema, compression)
+                : OrcFile.of(records, schema, compression, orc);
     }
 
     /** The same for dead letters, which are always lines of text. */

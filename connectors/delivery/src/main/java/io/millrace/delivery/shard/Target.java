@@ -60,7 +60,8 @@ public record Target(String name, String id, String arn, List<RecordStep> steps,
     PayloadFormat payloads() {
         return output().recipient()
                 .flatMap(Recipient::payloads)
-                .or(() -> output().schema().map(JsonRows::new))
+                .or(() -> output().schema()
+                        .map(it -> output() instanceof Output.Orc ? JsonRows.forOrc(it) : new JsonRows(it)))
                 .orElse(output().format());
     }
 
@@ -78,7 +79,7 @@ public record Target(String name, String id, String arn, List<RecordStep> steps,
                 .filter(it -> RecordStep.decodes(steps))
                 .orElseThrow(
                         () -> new IllegalStateException(
-                                "an interrupted Parquet file needs the columns of a subject; give the delivery its schema and --decode again"));
+                                "an interrupted file needs the columns of a subject; give the delivery its schema and --decode again"));
         return stored.withColumns(
                 columns.toString(),
                 Stream.concat(Stream.of(steps.get(0)), stored.steps().stream().skip(1))
@@ -177,7 +178,8 @@ public record Target(String name, String id, String arn, List<RecordStep> steps,
                         .map(it -> new ObjectPlan(it.bucket(), it.key(origin), it.compression()))
                         .orElse(null),
                 output().schema().map(Schema::toString).orElse(null),
-                0);
+                0,
+                output() instanceof Output.Orc orc ? orc.layout() : null);
     }
 
     /**

@@ -1,9 +1,14 @@
 package io.millrace.delivery.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.common.schema.Schema;
+import io.millrace.delivery.destination.Output;
+import io.millrace.delivery.parquet.OrcLayout;
 import io.millrace.delivery.parquet.ReadParquet;
 import io.millrace.delivery.shard.TestShard.Steps;
+import io.millrace.proto.api.v1.OrcOptions;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -77,6 +82,33 @@ class ParquetDeliveryTest {
 
         assertThat(shard.store.objects).containsAllEntriesOf(first).hasSize(3);
         assertThat(rows(shard)).containsExactly("n: 0", "n: 1", "n: few");
+    }
+
+    @Test
+    void anInterruptedOrcFileKeepsItsFormatAndLayout() {
+        TestShard shard = new TestShard(2);
+        Target orc = TestShard.target(new Output.Orc(
+                Schema.parse("n integer"),
+                OrcLayout.of(OrcOptions.newBuilder().addBloomFilterColumns("n").build())));
+        ShardDelivery before = shard.hold(
+                new SimulatedEnvironment(1),
+                orc,
+                () -> {
+                    if (!shard.store.files.isEmpty()) {
+                        throw new Killed();
+                    }
+                },
+                MEMORY);
+        shard.records.forEach(before::take);
+        assertThatThrownBy(before::cutEarly).isInstanceOf(Killed.class);
+        Map<String, String> first = Map.copyOf(shard.store.objects);
+        assertThat(first.values()).singleElement().asString().startsWith("ORC");
+
+        ShardDelivery after =
+                shard.hold(new SimulatedEnvironment(2), TestShard.parquetTarget("n text"), Steps.NONE, MEMORY);
+        shard.records.forEach(after::take);
+        assertThat(shard.unread()).isEmpty();
+        assertThat(shard.store.objects).isEqualTo(first);
     }
 
     /** The process is gone. */

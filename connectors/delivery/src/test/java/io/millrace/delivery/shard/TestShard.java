@@ -113,6 +113,10 @@ final class TestShard {
 
     /** Writes Parquet files with these columns. */
     static Target parquetTarget(String columns) {
+        return target(new Output.Parquet(Schema.parse(columns)));
+    }
+
+    static Target target(Output output) {
         Target objects = target(Compression.NONE);
         return new Target(
                 objects.name(),
@@ -120,7 +124,7 @@ final class TestShard {
                 objects.arn(),
                 objects.steps(),
                 new Route(
-                        new Output.Parquet(Schema.parse(columns)),
+                        output,
                         objects.route().bucket(),
                         objects.route().names(),
                         objects.route().traits(),

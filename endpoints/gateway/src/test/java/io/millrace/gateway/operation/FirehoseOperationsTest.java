@@ -21,6 +21,7 @@ import io.millrace.gateway.wire.OutputWriter;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.ObjectCompression;
+import io.millrace.proto.api.v1.OrcOptions;
 import io.millrace.proto.api.v1.PutRecordsResponse;
 import io.millrace.proto.api.v1.PutRecordsResult;
 import io.millrace.proto.api.v1.PutToDeliveryRequest;
@@ -429,7 +430,7 @@ class FirehoseOperationsTest {
             "DynamicPartitioningConfiguration": {"Enabled": true}|Enabled is required with a Prefix with partition keys
             "DataFormatConversionConfiguration": {"Enabled": true}|needs DatabaseName and TableName
             "DataFormatConversionConfiguration": {"SchemaConfiguration": {"DatabaseName": "a", "TableName": "b", "VersionId": "3"}}|Use LATEST
-            "DataFormatConversionConfiguration": {"SchemaConfiguration": {"DatabaseName": "a", "TableName": "b"}, "OutputFormatConfiguration": {"Serializer": {"OrcSerDe": {}}}}|OrcSerDe is not supported: its library needs 50 MB
+            "DataFormatConversionConfiguration": {"SchemaConfiguration": {"DatabaseName": "a", "TableName": "b"}, "OutputFormatConfiguration": {"Serializer": {"OrcSerDe": {"EnablePadding": true}}}}|EnablePadding is not supported
             "DataFormatConversionConfiguration": {"SchemaConfiguration": {"DatabaseName": "a", "TableName": "b"}}, "CompressionFormat": "GZIP"|CompressionFormat must be UNCOMPRESSED
             "ProcessingConfiguration": {"Enabled": true, "Processors": [{"Type": "Lambda"}]}|Lambda needs a LambdaArn
             "ProcessingConfiguration": {"Processors": [{"Type": "RecordDeAggregation"}]}|needs SubRecordType
@@ -536,5 +537,26 @@ class FirehoseOperationsTest {
             """)
     void icebergOptionsThatAreNotSupportedAreNamed(String table, String members, String words) throws Exception {
         assertThat(refusal("CreateDeliveryStream", iceberg(table, members))).contains(words);
+    }
+
+    @Test
+    void orcKeepsItsOptions() throws Exception {
+        String conversion = """
+                {"SchemaConfiguration": {"DatabaseName": "shop", "TableName": "orders"},
+                "OutputFormatConfiguration": {"Serializer": {"OrcSerDe": {"Compression": "ZLIB", "RowIndexStride": 2000,
+                "BloomFilterColumns": ["id"], "BloomFilterFalsePositiveProbability": 0.01, "FormatVersion": "V0_11"}}}}""";
+        call("CreateDeliveryStream", extended(", \"DataFormatConversionConfiguration\": " + conversion));
+        assertThat(spec().getFormat()).isEqualTo(RecordFormat.FORMAT_ORC);
+        assertThat(spec().getObject().getCompression()).isEqualTo(ObjectCompression.COMPRESSION_GZIP);
+        assertThat(spec().getOrc())
+                .isEqualTo(OrcOptions.newBuilder()
+                        .setRowIndexStride(2000)
+                        .addBloomFilterColumns("id")
+                        .setBloomFilterFalsePositiveProbability(0.01)
+                        .setHive11(true)
+                        .build());
+        assertThat(call("DescribeDeliveryStream", create("\"Limit\": 1"))
+                        .findValue("DataFormatConversionConfiguration"))
+                .isEqualTo(JSON.readTree(conversion));
     }
 }

@@ -8,6 +8,7 @@ import io.millrace.common.metadata.StreamInfo;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.DeliveryStatus;
+import io.millrace.proto.api.v1.RecordFormat;
 import io.millrace.proto.storage.v1.DefinitionState;
 import java.util.List;
 
@@ -79,6 +80,11 @@ public final class Deliveries {
                 .map(Schemas::spec)
                 .ifPresent(delivery::setSchema);
         return delivery.build();
+    }
+
+    /** Returns whether objects of a format are files with the columns of a schema, which are compressed internally. */
+    public static boolean isColumnar(RecordFormat format) {
+        return format == RecordFormat.FORMAT_PARQUET || format == RecordFormat.FORMAT_ORC;
     }
 
     /** What a delivery does. */

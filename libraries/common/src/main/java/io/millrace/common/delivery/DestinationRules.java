@@ -2,7 +2,6 @@ package io.millrace.common.delivery;
 
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.proto.api.v1.DeliverySpec;
-import io.millrace.proto.api.v1.RecordFormat;
 
 /** What a controller needs to know about a kind of destination. {@link Destinations} finds the implementations. */
 public interface DestinationRules {
@@ -20,7 +19,7 @@ public interface DestinationRules {
 
     /** Whether a specification of this kind must name a schema. Otherwise it must not. */
     default boolean needsSchema(DeliverySpec spec) {
-        return spec.getFormat() == RecordFormat.FORMAT_PARQUET;
+        return Deliveries.isColumnar(spec.getFormat());
     }
 
     /**

@@ -215,6 +215,9 @@ public final class FeatureLevels {
     /** Deliveries name their Protobuf message, give Debezium's times their types, and write Parquet files of any width. */
     public static final int TYPED_TABLES = 8;
 
+    /** Deliveries write ORC files. */
+    public static final int ORC = 8;
+
     /** The registry stores schemas of Protobuf's edition 2024. */
     public static final int PROTOBUF_2024 = 8;
 

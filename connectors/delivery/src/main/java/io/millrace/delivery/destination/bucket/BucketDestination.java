@@ -3,6 +3,7 @@ package io.millrace.delivery.destination.bucket;
 import io.millrace.common.delivery.BucketChecks;
 import io.millrace.common.delivery.FirehosePrefix;
 import io.millrace.common.delivery.KeyTemplate;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.destination.Destination;
@@ -12,7 +13,7 @@ import io.millrace.delivery.destination.Routes;
 import io.millrace.delivery.format.RecordFormat;
 import io.millrace.delivery.name.ChannelNames;
 import io.millrace.delivery.name.ObjectNames;
-import io.millrace.delivery.parquet.ParquetFile;
+import io.millrace.delivery.parquet.OrcLayout;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliverySpec;
@@ -20,7 +21,7 @@ import io.millrace.proto.api.v1.ObjectDestination;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Objects in a bucket: the payloads one after the other, or Parquet files. */
+/** Objects in a bucket: the payloads one after the other, or Parquet or ORC files. */
 public final class BucketDestination implements Destination {
 
     /** The error output of deliveries that name none, so that undelivered records are never lost. */
@@ -38,6 +39,10 @@ public final class BucketDestination implements Destination {
 
     @Override
     public DeliverySpec checked(String name, DeliverySpec spec, ClusterInfo cluster) {
+        if (isOrc(spec)) {
+            cluster.require(FeatureLevels.ORC, "ORC files");
+            var unused = OrcLayout.of(spec.getOrc());
+        }
         return spec.toBuilder()
                 .setObject(BucketChecks.checked(name, spec.getObject()))
                 .build();
@@ -48,7 +53,11 @@ public final class BucketDestination implements Destination {
         DeliverySpec spec = delivery.getSpec();
         ObjectDestination object = spec.getObject();
         return new Route(
-                schema(delivery).<Output>map(Output.Parquet::new).orElseGet(() -> new Output.Plain(format(spec))),
+                schema(delivery)
+                        .<Output>map(columns -> isOrc(spec)
+                                ? new Output.Orc(columns, OrcLayout.of(spec.getOrc()))
+                                : new Output.Parquet(columns))
+                        .orElseGet(() -> new Output.Plain(format(spec))),
                 object.getBucket(),
                 object.hasNames()
                         ? Routes.names(
@@ -63,7 +72,7 @@ public final class BucketDestination implements Destination {
                 spec.hasBackup() ? Optional.of(Routes.backup(delivery, spec.getBackup())) : Optional.empty());
     }
 
-    /** Returns the columns of the Parquet files, or empty if the delivery writes another format. */
+    /** Returns the columns of the Parquet or ORC files, or empty if the delivery writes another format. */
     private static Optional<Schema> schema(Delivery delivery) {
         if (delivery.getSpec().getSchemaName().isEmpty()) {
             return Optional.empty();
@@ -79,10 +88,10 @@ public final class BucketDestination implements Destination {
                 delivery.getId(),
                 KeyTemplate.parse(object.getKeyTemplate()),
                 deadLetters(object.getErrorPrefix()),
-                Routes.isParquet(delivery, object)
-                        ? ParquetFile.EXTENSION
+                Routes.isColumnar(delivery, object)
+                        ? Routes.columnarExtension(delivery)
                         : Routes.compression(object).extension(),
-                Routes.isParquet(delivery, object)
+                Routes.isColumnar(delivery, object)
                         ? ""
                         : Routes.compression(object).extension());
     }
@@ -94,12 +103,16 @@ public final class BucketDestination implements Destination {
 
     private static RecordFormat format(DeliverySpec spec) {
         return switch (spec.getFormat()) {
-            case FORMAT_JSON, FORMAT_PARQUET -> RecordFormat.JSON;
+            case FORMAT_JSON, FORMAT_PARQUET, FORMAT_ORC -> RecordFormat.JSON;
             case FORMAT_TEXT -> RecordFormat.TEXT;
             case FORMAT_BYTES -> RecordFormat.BYTES;
             case RECORD_FORMAT_UNSPECIFIED, UNRECOGNIZED ->
                 throw new IllegalArgumentException(
                         "this server's version does not support the format; upgrade the server");
         };
+    }
+
+    private static boolean isOrc(DeliverySpec spec) {
+        return spec.getFormat() == io.millrace.proto.api.v1.RecordFormat.FORMAT_ORC;
     }
 }

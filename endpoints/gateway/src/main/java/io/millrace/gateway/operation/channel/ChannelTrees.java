@@ -85,7 +85,7 @@ final class ChannelTrees {
 
     private static String format(RecordFormat format) {
         return switch (format) {
-            case FORMAT_JSON, FORMAT_PARQUET -> "JSON";
+            case FORMAT_JSON, FORMAT_PARQUET, FORMAT_ORC -> "JSON";
             case FORMAT_TEXT -> "STRING";
             case FORMAT_BYTES, RECORD_FORMAT_UNSPECIFIED, UNRECOGNIZED -> "BYTE_ARRAY";
         };

@@ -1,5 +1,6 @@
 package io.millrace.gateway.operation.firehose;
 
+import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.delivery.FirehosePrefix;
 import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.RequestContext;
@@ -36,7 +37,7 @@ final class DeliveryStreamInputs {
     private static final String PARTITIONS = "DynamicPartitioningConfiguration";
     static final int DEFAULT_RETRY_SECONDS = 300;
     private static final int DEFAULT_MIB = 5;
-    private static final int DEFAULT_PARQUET_MIB = 128;
+    private static final int DEFAULT_COLUMNAR_MIB = 128;
     private static final int DEFAULT_SECONDS = 300;
 
     private DeliveryStreamInputs() {}
@@ -74,8 +75,8 @@ final class DeliveryStreamInputs {
             default -> {
                 spec.setObject(usualObjects());
                 apply(destination, "S3BackupConfiguration", spec);
-                if (spec.getFormat() == RecordFormat.FORMAT_PARQUET && !destination.has(HINTS)) {
-                    spec.getObjectBuilder().setSizeMib(DEFAULT_PARQUET_MIB);
+                if (Deliveries.isColumnar(spec.getFormat()) && !destination.has(HINTS)) {
+                    spec.getObjectBuilder().setSizeMib(DEFAULT_COLUMNAR_MIB);
                 }
             }
         }

@@ -2,6 +2,7 @@ package io.millrace.gateway.operation.firehose;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.common.delivery.Deliveries;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.JsonText;
 import io.millrace.gateway.operation.backend.NamedOperation;
@@ -12,7 +13,6 @@ import io.millrace.proto.api.v1.DeliveryStatus;
 import io.millrace.proto.api.v1.DeliveryStreamOptions;
 import io.millrace.proto.api.v1.ObjectCompression;
 import io.millrace.proto.api.v1.ObjectDestination;
-import io.millrace.proto.api.v1.RecordFormat;
 import io.millrace.proto.api.v1.RecordProcessor;
 import java.util.List;
 
@@ -109,7 +109,7 @@ final class DeliveryStreamTrees {
         tree.putObject("BufferingHints")
                 .put("SizeInMBs", object.getSizeMib())
                 .put("IntervalInSeconds", object.getFreshnessSeconds());
-        ObjectCompression whole = spec.getFormat() == RecordFormat.FORMAT_PARQUET && object.equals(spec.getObject())
+        ObjectCompression whole = Deliveries.isColumnar(spec.getFormat()) && object.equals(spec.getObject())
                 ? ObjectCompression.COMPRESSION_NONE
                 : object.getCompression();
         tree.put(

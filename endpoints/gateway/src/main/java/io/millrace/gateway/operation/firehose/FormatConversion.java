@@ -1,21 +1,26 @@
 package io.millrace.gateway.operation.firehose;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.common.delivery.Deliveries;
 import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.backend.Failures;
 import io.millrace.gateway.operation.backend.Input;
 import io.millrace.gateway.operation.backend.JsonText;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.ObjectCompression;
+import io.millrace.proto.api.v1.OrcOptions;
 import io.millrace.proto.api.v1.RecordFormat;
+import java.util.Optional;
 
-/** DataFormatConversionConfiguration: JSON that becomes Parquet files, with a schema of ours in place of a table of Amazon Glue. */
+/** DataFormatConversionConfiguration: JSON that becomes Parquet or ORC files, with a schema of ours in place of a table of Amazon Glue. */
 final class FormatConversion {
 
     static final String MEMBER = "DataFormatConversionConfiguration";
     static final String NONE = "{\"Enabled\":false}";
 
     private static final String UNCOMPRESSED = "UNCOMPRESSED";
+    private static final String PARQUET = "ParquetSerDe";
+    private static final String ORC = "OrcSerDe";
 
     private FormatConversion() {}
 
@@ -31,8 +36,9 @@ final class FormatConversion {
         }
         Input conversion =
                 new Input((ObjectNode) JsonText.read(spec.getDeliveryStream().getFormatConversion(), NONE));
+        spec.clearOrc();
         if (conversion.has("Enabled") && !conversion.flag("Enabled")) {
-            if (spec.getFormat() == RecordFormat.FORMAT_PARQUET) {
+            if (Deliveries.isColumnar(spec.getFormat())) {
                 spec.setFormat(RecordFormat.FORMAT_BYTES).clearSchemaName();
                 if (!s3.has("CompressionFormat")) {
                     spec.getObjectBuilder().clearCompression();
@@ -42,14 +48,21 @@ final class FormatConversion {
         }
         if (s3.has("CompressionFormat") && !s3.text("CompressionFormat").equals(UNCOMPRESSED)) {
             throw Failures.invalid("CompressionFormat must be " + UNCOMPRESSED + " with " + MEMBER
-                    + ": Parquet files are compressed internally, as set by Compression of ParquetSerDe.");
+                    + ": the files are compressed internally, as set by Compression of ParquetSerDe or OrcSerDe.");
         }
         checkDeserializer(conversion.structure("InputFormatConfiguration").structure("Deserializer"));
-        spec.setFormat(RecordFormat.FORMAT_PARQUET)
+        Input serializer = conversion.structure("OutputFormatConfiguration").structure("Serializer");
+        boolean isOrc = serializer.has(ORC);
+        if (isOrc && serializer.has(PARQUET)) {
+            throw Failures.invalid("Serializer has both " + PARQUET + " and " + ORC + "; specify only one.");
+        }
+        spec.setFormat(isOrc ? RecordFormat.FORMAT_ORC : RecordFormat.FORMAT_PARQUET)
                 .setSchemaName(schema(conversion.structure("SchemaConfiguration")))
                 .getObjectBuilder()
-                .setCompression(compression(
-                        conversion.structure("OutputFormatConfiguration").structure("Serializer")));
+                .setCompression(compression(serializer.structure(isOrc ? ORC : PARQUET)));
+        if (isOrc) {
+            spec.setOrc(orc(serializer.structure(ORC)));
+        }
     }
 
     private static String schema(Input schema) {
@@ -81,15 +94,35 @@ final class FormatConversion {
     }
 
     private static ObjectCompression compression(Input serializer) {
-        if (serializer.has("OrcSerDe")) {
-            throw Failures.invalid(
-                    "OrcSerDe is not supported: its library needs 50 MB of Hadoop. Use ParquetSerDe, whose files"
-                            + " the same programs read.");
-        }
-        return switch (serializer.structure("ParquetSerDe").text("Compression")) {
-            case UNCOMPRESSED -> ObjectCompression.COMPRESSION_NONE;
-            case "GZIP" -> ObjectCompression.COMPRESSION_GZIP;
+        return switch (serializer.text("Compression")) {
+            case UNCOMPRESSED, "NONE" -> ObjectCompression.COMPRESSION_NONE;
+            case "GZIP", "ZLIB" -> ObjectCompression.COMPRESSION_GZIP;
             default -> ObjectCompression.COMPRESSION_SNAPPY;
         };
+    }
+
+    private static OrcOptions orc(Input given) {
+        if (given.flag("EnablePadding")) {
+            throw Failures.invalid(
+                    "EnablePadding is not supported, because objects have no HDFS blocks; set it to false.");
+        }
+        OrcOptions.Builder orc = OrcOptions.newBuilder()
+                .addAllBloomFilterColumns(given.texts("BloomFilterColumns"))
+                .setHive11(given.text("FormatVersion").equals("V0_11"));
+        number(given, "StripeSizeBytes").map(Number::intValue).ifPresent(orc::setStripeSizeBytes);
+        number(given, "RowIndexStride").map(Number::intValue).ifPresent(orc::setRowIndexStride);
+        number(given, "BloomFilterFalsePositiveProbability")
+                .map(Number::doubleValue)
+                .ifPresent(orc::setBloomFilterFalsePositiveProbability);
+        number(given, "DictionaryKeyThreshold").map(Number::doubleValue).ifPresent(orc::setDictionaryKeyThreshold);
+        return orc.build();
+    }
+
+    /** The service model has no type for fractions, and lets any value through. */
+    private static Optional<Number> number(Input given, String name) {
+        if (given.has(name) && !given.tree().path(name).isNumber()) {
+            throw Failures.invalid(name + " must be a number.");
+        }
+        return Optional.ofNullable(given.tree().path(name).numberValue());
     }
 }
