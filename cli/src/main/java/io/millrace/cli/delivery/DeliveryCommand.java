@@ -45,7 +45,7 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "delivery",
         description =
-                "Deliver the records of streams to buckets, Iceberg tables, search indexes, Splunk and PostgreSQL.",
+                "Deliver the records of streams to buckets, Iceberg tables, search indexes, Splunk, PostgreSQL and Redshift.",
         synopsisSubcommandLabel = "COMMAND")
 public final class DeliveryCommand {
 
@@ -162,7 +162,7 @@ public final class DeliveryCommand {
                             errorPrefix,
                             compression.orElse(isColumnar ? ObjectCompression.SNAPPY : ObjectCompression.NONE),
                             freshness),
-                    remote.destination(stream, in),
+                    remote.destination(stream, format.orElse(remote.defaultFormat()), in),
                     Optional.ofNullable(tags).orElse(Map.of()),
                     decoding.change(in)
                             .apply(Optional.of(RecordDecoding.BUILT_IN).filter(it -> remote.decodesKeys())));

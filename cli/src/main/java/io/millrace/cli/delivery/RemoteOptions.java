@@ -6,6 +6,7 @@ import io.millrace.client.DeliveryFormat;
 import io.millrace.client.IcebergDestination;
 import io.millrace.client.KeyFormat;
 import io.millrace.client.PostgresDestination;
+import io.millrace.client.RedshiftDestination;
 import io.millrace.client.RemoteDestination;
 import io.millrace.client.SearchDestination;
 import io.millrace.client.SearchDestination.Rotation;
@@ -49,7 +50,8 @@ final class RemoteOptions {
     @Option(
             names = "--user",
             paramLabel = "NAME",
-            description = "User name for OpenSearch or PostgreSQL, or the OAuth client ID for a REST catalog.")
+            description =
+                    "User name for OpenSearch, PostgreSQL or Redshift, or the OAuth client ID for a REST catalog.")
     private Optional<String> user = Optional.empty();
 
     @Option(
@@ -90,8 +92,9 @@ final class RemoteOptions {
     @Option(
             names = "--table",
             paramLabel = "NAME",
-            description = "TABLE or NAMESPACE.TABLE in PostgreSQL (default: the name of the stream in lower case, with"
-                    + " underscores for dots and hyphens).")
+            description =
+                    "TABLE or NAMESPACE.TABLE in PostgreSQL or Redshift (default: the name of the stream in lower case, with"
+                            + " underscores for dots and hyphens).")
     private Optional<String> table = Optional.empty();
 
     @Option(
@@ -112,6 +115,9 @@ final class RemoteOptions {
 
     @Mixin
     private final IcebergOptions iceberg = new IcebergOptions();
+
+    @Mixin
+    private final RedshiftOptions redshift = new RedshiftOptions();
 
     /** Whether the records become rows of a table, whose columns a schema may name. */
     boolean isTable() {
@@ -142,7 +148,11 @@ final class RemoteOptions {
      *
      * @param in standard input
      */
-    Optional<RemoteDestination> destination(String stream, InputStream in) throws IOException {
+    Optional<RemoteDestination> destination(String stream, DeliveryFormat format, InputStream in) throws IOException {
+        String usualTable = stream.toLowerCase(Locale.ROOT).replaceAll("[.-]", "_");
+        if (redshift.namesDatabase()) {
+            return Optional.of(change(in).apply(redshift.defaults(usualTable, user, format)));
+        }
         if (iceberg.namesTable()) {
             return Optional.of(change(in).apply(new IcebergDestination(IcebergDestination.Catalog.DEFAULT, "")));
         }
@@ -151,8 +161,8 @@ final class RemoteOptions {
                 throw CommandFailure.usage(
                         "--postgres needs --user NAME, and usually --access-key-file with the password");
             }
-            String name = stream.toLowerCase(Locale.ROOT).replaceAll("[.-]", "_");
-            return Optional.of(change(in).apply(new PostgresDestination("", name, "", "")));
+
+            return Optional.of(change(in).apply(new PostgresDestination("", usualTable, "", "")));
         }
         if (splunk.isPresent()) {
             if (accessKeyFile.isEmpty()) {
@@ -169,6 +179,10 @@ final class RemoteOptions {
             throw CommandFailure.usage(
                     "--catalog, --warehouse, --oauth-url, --oauth-scope, --partition-by and --location"
                             + " belong to --iceberg NAMESPACE.TABLE; add that option too");
+        }
+        if (redshift.byName().values().stream().anyMatch(Optional::isPresent)) {
+            throw CommandFailure.usage(
+                    "--iam-role, --columns and --copy-options belong to --redshift URL; add that option too");
         }
         if (isGiven()) {
             throw CommandFailure.usage(
@@ -205,6 +219,10 @@ final class RemoteOptions {
                         key,
                         keyColumns.map(RemoteOptions::columns).orElse(it.keyColumns()),
                         keyFormat.orElse(it.keyFormat()));
+            }
+            if (present instanceof RedshiftDestination it) {
+                requireOnly("Redshift", "--redshift", "--table", "--user", "--iam-role", "--columns", "--copy-options");
+                return redshift.change(it, table, user, key);
             }
             if (present instanceof SplunkDestination it) {
                 requireOnly("Splunk", "--splunk", "--splunk-endpoint", "--splunk-acks");
@@ -245,6 +263,7 @@ final class RemoteOptions {
         options.put("--primary-key", keyColumns);
         options.put("--key-format", keyFormat);
         options.putAll(iceberg.byName());
+        options.putAll(redshift.byName());
         return options;
     }
 

@@ -11,6 +11,7 @@ import io.millrace.client.NewDelivery;
 import io.millrace.client.ObjectCompression;
 import io.millrace.client.ObjectDestination;
 import io.millrace.client.PostgresDestination;
+import io.millrace.client.RedshiftDestination;
 import io.millrace.client.RetriedErrors;
 import io.millrace.client.SearchDestination;
 import io.millrace.client.SearchDestination.Rotation;
@@ -257,5 +258,22 @@ class DeliveryCommandsTest {
                         "shop.clicks",
                         List.of("day(at)", "bucket(16, id)", "region"),
                         ""));
+    }
+
+    @Test
+    void redshiftLoadsJsonByDefault() {
+        assertThat(create("--redshift", "redshift://db/shop", "--user", "ann")).isEqualTo(ExitCode.USAGE);
+        assertThat(cli.err).contains("--iam-role");
+        assertThat(create("--redshift", "jdbc:redshift://db/shop", "--user", "ann", "--iam-role", "arn"))
+                .isZero();
+        assertThat(cli.cluster.deliveries.made.get("lake").remote().orElseThrow())
+                .isEqualTo(new RedshiftDestination(
+                        "redshift://db/shop",
+                        "clicks",
+                        "ann",
+                        "",
+                        "arn",
+                        "",
+                        "JSON 'auto ignorecase' TIMEFORMAT 'auto'"));
     }
 }

@@ -11,6 +11,7 @@ import io.millrace.common.error.QuotedText;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.delivery.destination.CatalogSettings;
+import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.destination.TableSink;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.RecordStep;
@@ -307,6 +308,10 @@ public final class DeliveryEngine implements AutoCloseable {
         try {
             Target target = decodings.target(delivery, this::targetWithoutDecoding, message -> pin(delivery, message));
             target.output().recipient().ifPresent(recipient -> recipient.check(endpoints));
+            if (target.output() instanceof Output.Staged staged) {
+                staged.warehouse()
+                        .check(endpoints, places.location(target.route().bucket()));
+            }
             target.steps().forEach(this::check);
             decodings.check(delivery);
             for (Target.Check object : target.checks(

@@ -273,8 +273,10 @@ final class DeliveryRequests {
                     "be FORMAT_JSON, FORMAT_TEXT, FORMAT_BYTES, FORMAT_PARQUET or FORMAT_ORC");
         }
         DestinationRules destination = destination(spec);
-        if (spec.hasBackup() && (spec.hasHttp() || !spec.getBackup().hasNames())) {
-            throw invalid("backup", "", "have names, and belong to a delivery to a bucket");
+        if (spec.hasBackup()
+                && ((spec.hasHttp() && !spec.getHttp().hasRedshift())
+                        || !spec.getBackup().hasNames())) {
+            throw invalid("backup", "", "have names, and belong to a delivery to a bucket or to Redshift");
         }
         if (spec.hasOrc() && spec.getFormat() != RecordFormat.FORMAT_ORC) {
             throw invalid("orc", spec.getFormat(), "be set only for FORMAT_ORC");

@@ -80,6 +80,9 @@ final class DeliveryPages {
         if (spec.getHttp().hasIceberg()) {
             return "Iceberg table";
         }
+        if (spec.getHttp().hasRedshift()) {
+            return "Redshift";
+        }
         if (spec.getHttp().hasPostgres()) {
             return "PostgreSQL";
         }

@@ -53,6 +53,7 @@ import io.millrace.proto.api.v1.RecordFormat;
 import io.millrace.proto.api.v1.RecordKeyFormat;
 import io.millrace.proto.api.v1.RecordProcessor;
 import io.millrace.proto.api.v1.RecordStep;
+import io.millrace.proto.api.v1.RedshiftTable;
 import io.millrace.proto.api.v1.ReportDeliveryRequest;
 import io.millrace.proto.api.v1.ResumeDeliveryRequest;
 import io.millrace.proto.api.v1.Schema;
@@ -838,5 +839,26 @@ class DeliveryApiTest {
         assertThat(replace("old", decoded).getSpec().getTypedTables()).isFalse();
         assertThat(create("named", named).getSpec().getTypedTables()).isTrue();
         assertThat(create("keyed", keyed).getSpec().getTypedTables()).isTrue();
+    }
+
+    @Test
+    void orcAndRedshiftWaitForTheirFeatureLevel() {
+        cluster.madeAtLevel(FeatureLevels.REDSHIFT - 1);
+        ready();
+        DeliverySpec.Builder orc =
+                spec().setFormat(RecordFormat.FORMAT_ORC).setSchemaName("s").setDecoding(Decoding.getDefaultInstance());
+        DeliverySpec.Builder redshift = endpoint(it -> it.setUrl("redshift://db.example/shop")
+                .setRoleArn("arn:aws:iam::123456789012:role/r")
+                .setRedshift(RedshiftTable.newBuilder().setName("t").setUser("u")));
+        refused(ErrorCode.RESOURCE_IN_USE, "ORC files", () -> create("orc", orc));
+        refused(ErrorCode.RESOURCE_IN_USE, "Redshift", () -> create("redshift", redshift));
+
+        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
+        assertThat(create("redshift", redshift).getSpec().getHttp().getRetrySeconds())
+                .isEqualTo(3600);
+        redshift.getHttpBuilder().getFailedBuilder().setCompression(ObjectCompression.COMPRESSION_SNAPPY);
+        refused(ErrorCode.VALIDATION, "GZIP for Redshift", () -> create("snappy", redshift));
+        orc.getOrcBuilder().setBloomFilterFalsePositiveProbability(Double.NaN);
+        refused(ErrorCode.VALIDATION, "false_positive", () -> create("orc", orc));
     }
 }

@@ -187,6 +187,9 @@ final class DeliveryMessages {
             return "Iceberg table " + http.getIceberg().getName()
                     + (http.getUrl().isEmpty() ? "" : " in " + http.getUrl());
         }
+        if (http.hasRedshift()) {
+            return http.getUrl() + " table " + http.getRedshift().getName();
+        }
         if (http.hasPostgres()) {
             return http.getUrl() + " table " + http.getPostgres().getName();
         }

@@ -3,6 +3,7 @@ package io.millrace.client.internal.admin;
 import io.millrace.client.IcebergDestination;
 import io.millrace.client.KeyFormat;
 import io.millrace.client.PostgresDestination;
+import io.millrace.client.RedshiftDestination;
 import io.millrace.client.RemoteDestination;
 import io.millrace.client.SearchDestination;
 import io.millrace.client.SplunkDestination;
@@ -12,6 +13,7 @@ import io.millrace.proto.api.v1.HttpDestination;
 import io.millrace.proto.api.v1.IcebergTable;
 import io.millrace.proto.api.v1.PostgresTable;
 import io.millrace.proto.api.v1.RecordKeyFormat;
+import io.millrace.proto.api.v1.RedshiftTable;
 import java.util.Optional;
 
 /** Converts remote destinations to and from the protocol's messages. Pure. */
@@ -40,6 +42,13 @@ final class RemoteMessages {
                     .setLocation(iceberg.location())
                     .clearPartitionBy()
                     .addAllPartitionBy(iceberg.partitionBy());
+        } else if (remote instanceof RedshiftDestination redshift) {
+            http.setRoleArn(redshift.roleArn())
+                    .getRedshiftBuilder()
+                    .setName(redshift.table())
+                    .setUser(redshift.user())
+                    .setColumns(redshift.columns())
+                    .setCopyOptions(redshift.copyOptions());
         } else if (remote instanceof PostgresDestination postgres) {
             http.getPostgresBuilder()
                     .setName(postgres.table())
@@ -74,6 +83,17 @@ final class RemoteMessages {
                     http.getAccessKey(),
                     table.getKeyColumnsList(),
                     keyFormat(table)));
+        }
+        if (http.hasRedshift()) {
+            RedshiftTable table = http.getRedshift();
+            return Optional.of(new RedshiftDestination(
+                    http.getUrl(),
+                    table.getName(),
+                    table.getUser(),
+                    http.getAccessKey(),
+                    http.getRoleArn(),
+                    table.getColumns(),
+                    table.getCopyOptions()));
         }
         if (http.hasSplunk()) {
             EndpointType endpoint = http.getSplunk().getEvents() ? EndpointType.EVENT : EndpointType.RAW;

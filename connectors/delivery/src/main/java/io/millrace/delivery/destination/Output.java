@@ -92,6 +92,15 @@ public sealed interface Output {
         }
     }
 
+    /**
+     * Objects in the bucket, which a warehouse then loads.
+     *
+     * @param manifests the folder of their manifests, with its slash
+     * @param failures the folder of the loads that were given up
+     */
+    record Staged(RecordFormat format, Warehouse warehouse, Duration retryDuration, String manifests, String failures)
+            implements Output {}
+
     /** Batches that are sent to another system. The bucket receives only the records that this system does not accept. */
     record Remote(Recipient to, Duration retryDuration) implements Output {
 

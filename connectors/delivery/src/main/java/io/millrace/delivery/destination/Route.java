@@ -33,4 +33,8 @@ public record Route(
         return new Route(
                 output.withoutRetries(), bucket, names, traits, compression, freshness, size, Optional.empty());
     }
+
+    public Route withOutput(Output other) {
+        return new Route(other, bucket, names, traits, compression, freshness, size, backup);
+    }
 }

@@ -25,6 +25,12 @@ public final class ObjectBytes extends OutputStream implements Content {
     private long length;
     private long allocated;
 
+    public static ObjectBytes of(byte[] contents) {
+        ObjectBytes bytes = new ObjectBytes();
+        bytes.write(contents);
+        return bytes;
+    }
+
     /** Bytes written. */
     @Override
     public long length() {

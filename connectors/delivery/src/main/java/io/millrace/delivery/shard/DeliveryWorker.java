@@ -1,5 +1,6 @@
 package io.millrace.delivery.shard;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import io.millrace.client.ConsumerGroup;
 import io.millrace.client.ConsumerGroup.HeldShard;
 import io.millrace.client.ConsumerRecord;
@@ -128,7 +129,9 @@ public final class DeliveryWorker implements Worker {
                 target.calls() ? parts.callers() : parts.writers(),
                 series,
                 parts.storesFailures(),
-                source.overlap());
+                source.overlap(),
+                // A warehouse runs one load at a time, so more threads would only wait for its lock.
+                MoreExecutors.newSequentialExecutor(parts.callers()));
         table = sink.map(it -> new TableWriter(it, shardParts, parts.writers()));
     }
 

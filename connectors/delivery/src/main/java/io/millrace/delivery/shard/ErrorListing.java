@@ -55,9 +55,7 @@ public final class ErrorListing {
         for (String beginning : target.errorBeginnings(stream)) {
             List<String> keys = store.list(beginning, "", MAX_LISTED);
             incomplete |= keys.size() == MAX_LISTED;
-            keys.stream()
-                    .filter(key -> target.route().names().idOfErrors(key).isPresent())
-                    .forEach(objects::add);
+            keys.stream().filter(target::isError).forEach(objects::add);
         }
         return ListErrorsResponse.newBuilder()
                 .setObjectCount(objects.size())

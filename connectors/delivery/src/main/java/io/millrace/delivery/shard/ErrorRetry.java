@@ -2,6 +2,7 @@ package io.millrace.delivery.shard;
 
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.hash.MessageDigests;
+import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.destination.TableSink;
 import io.millrace.delivery.format.Compression;
@@ -12,6 +13,7 @@ import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.shard.Range.Entry;
 import io.millrace.delivery.shard.RequestWriter.TryAgainException;
 import io.millrace.objectstore.ObjectStore;
+import io.millrace.workers.http.EndpointException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -91,6 +93,10 @@ public final class ErrorRetry {
                 .flatMap(beginning -> first(sink, beginning, after).stream())
                 .min(Comparator.naturalOrder())
                 .map(object -> {
+                    if (parts.target().output() instanceof Output.Staged staged
+                            && FailedLoads.isReport(staged, object)) {
+                        return new FailedLoads(parts, staged).retry(object);
+                    }
                     try {
                         return table.isPresent()
                                 ? retry(table.get(), sink, stream, object)
@@ -105,10 +111,7 @@ public final class ErrorRetry {
         String last = after;
         while (true) {
             List<String> page = sink.list(beginning, last, PAGE);
-            Optional<String> own = page.stream()
-                    .filter(key ->
-                            parts.target().route().names().idOfErrors(key).isPresent())
-                    .findFirst();
+            Optional<String> own = page.stream().filter(parts.target()::isError).findFirst();
             if (own.isPresent() || page.size() < PAGE) {
                 return own;
             }
@@ -182,7 +185,11 @@ public final class ErrorRetry {
                     .filter(record -> (record.stage() == Stage.FINISHED) == finished)
                     .toList();
             if (!some.isEmpty()) {
-                left.take(deliver(stream, object, some));
+                try {
+                    left.take(deliver(stream, object, some));
+                } catch (EndpointException notLoaded) {
+                    return new Outcome(object, 0, records.size(), String.valueOf(notLoaded.getMessage()));
+                }
             }
         }
         long leftCount = left.lines();
@@ -234,8 +241,14 @@ public final class ErrorRetry {
             RangeWriter writer = new RangeWriter(parts);
             writer.give(range);
             ObjectBytes left = range.leave();
+            Optional<RangeLoader> loader = RangeLoader.of(parts);
+            loader.ifPresent(it -> it.identify(range, identity(object, records)));
             range.compress();
             writer.store(range, false);
+            loader.ifPresent(it -> {
+                it.stage(range);
+                it.load(range);
+            });
             return left;
         } catch (TryAgainException e) {
             throw new IllegalStateException("a redelivery makes no second attempt", e);

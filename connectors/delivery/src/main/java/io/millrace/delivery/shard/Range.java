@@ -19,7 +19,7 @@ final class Range {
     /** A record as it stands in one of the range's objects. */
     record Entry(ConsumerRecord record, RecordContents contents) {}
 
-    private final RangePlan plan;
+    private RangePlan plan;
     private final long firstArrival;
     private ObjectBytes records = new ObjectBytes();
     private ObjectBytes deadLetters = new ObjectBytes();
@@ -34,6 +34,7 @@ final class Range {
     private boolean damaged;
     private boolean written;
     private boolean answered;
+    private boolean awaitsLoad;
     private final Attempts attempts = new Attempts();
     /** Objects by their names, when partition keys say which record is where; {@link #records} is empty then. */
     private Map<String, ObjectBytes> partitions = new LinkedHashMap<>();
@@ -186,6 +187,30 @@ final class Range {
 
     boolean isWritten() {
         return written;
+    }
+
+    void identified(LoadPlan load) {
+        plan = plan.withLoad(load);
+    }
+
+    /** Returns the name of the object with the records. */
+    String key() {
+        LoadPlan load = plan.load();
+        return load == null ? plan.key() : load.key(plan.key());
+    }
+
+    /** Sets whether the range has a manifest that a warehouse is still to load. */
+    void awaitLoad(boolean awaits) {
+        awaitsLoad = awaits;
+    }
+
+    boolean awaitsLoad() {
+        return awaitsLoad;
+    }
+
+    void loadFailed() {
+        awaitsLoad = false;
+        deadLetterCount = count - droppedCount();
     }
 
     RangePlan plan() {

@@ -47,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  *     Empty in the log if they are too many
  * @param finishFailures how often a file of the range could not be finished; stored from feature level 6
  * @param orc present if the file with the columns is an ORC file; stored from feature level 8
+ * @param load present once a range for a warehouse has ended; stored from feature level 8
  */
 record RangePlan(
         String bucket,
@@ -65,7 +66,8 @@ record RangePlan(
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ObjectPlan backup,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String columns,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int finishFailures,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable OrcLayout orc) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable OrcLayout orc,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable LoadPlan load) {
 
     /** After this many failures to finish a file, the records of the range go to the error output. */
     static final int MAX_FINISH_FAILURES = 3;
@@ -108,7 +110,12 @@ record RangePlan(
                 backup,
                 text,
                 finishFailures,
-                orc);
+                orc,
+                load);
+    }
+
+    RangePlan withLoad(LoadPlan planned) {
+        return with(records, steps, requestId, finishFailures, planned);
     }
 
     RangePlan withFinishFailure() {
@@ -121,6 +128,11 @@ record RangePlan(
     }
 
     private RangePlan with(long count, List<RecordStep> left, @Nullable String id, int failures) {
+        return with(count, left, id, failures, load);
+    }
+
+    private RangePlan with(
+            long count, List<RecordStep> left, @Nullable String id, int failures, @Nullable LoadPlan planned) {
         return new RangePlan(
                 bucket,
                 key,
@@ -136,7 +148,8 @@ record RangePlan(
                 backup,
                 columns,
                 failures,
-                orc);
+                orc,
+                planned);
     }
 
     /** Whether a second try can put records into other objects than the first. What an endpoint has refused is not asked for again. */

@@ -65,7 +65,7 @@ final class RangeWriter {
     void store(Range range, boolean mayBeWhole) {
         RangePlan plan = range.plan();
         ObjectStore sink = sink(range);
-        write(sink, range, plan.key(), range.records(), mayBeWhole);
+        write(sink, range, range.key(), range.records(), mayBeWhole);
         range.partitions().forEach((key, contents) -> write(sink, range, key, contents, mayBeWhole));
         write(sink, range, plan.deadLetterKey(), range.deadLetters(), mayBeWhole);
         ObjectPlan backup = plan.backup();

@@ -56,6 +56,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
      * @param series the metrics of the delivery
      * @param storesFailures whether leases may record that a file could not be finished
      * @param overlap the records that may have been delivered before a restore
+     * @param loads runs the tasks that wait for a warehouse
      */
     record Parts(
             Target target,
@@ -67,13 +68,40 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
             Executor writers,
             DeliveryMetrics.Series series,
             BooleanSupplier storesFailures,
-            Overlap overlap) {}
+            Overlap overlap,
+            Executor loads) {
+        Parts(
+                Target target,
+                Function<String, ObjectStore> sinks,
+                EndpointCalls endpoints,
+                FunctionCalls functions,
+                DeliveryMemory memory,
+                Environment environment,
+                Executor writers,
+                DeliveryMetrics.Series series,
+                BooleanSupplier storesFailures,
+                Overlap overlap) {
+            this(
+                    target,
+                    sinks,
+                    endpoints,
+                    functions,
+                    memory,
+                    environment,
+                    writers,
+                    series,
+                    storesFailures,
+                    overlap,
+                    writers);
+        }
+    }
 
     private final String shard;
     private final Parts parts;
     private final Lease lease;
     private final RandomSource random;
     private final RangeWriter writer;
+    private final Optional<RangeLoader> loader;
     private final PayloadFormat payloads;
 
     /** The format of the prepared range that must be written again. */
@@ -122,6 +150,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
         this.lease = lease;
         this.random = parts.environment().random("delivery");
         this.writer = new RangeWriter(parts);
+        this.loader = RangeLoader.of(parts);
         this.watch = new StallWatch(shard, parts.environment().time());
         this.payloads = parts.target().payloads();
         this.repeatedPayloads =
@@ -268,7 +297,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
 
     private void tryToWrite(Range range) {
         trying = true;
-        parts.writers().execute(() -> write(range));
+        (range.awaitsLoad() ? parts.loads() : parts.writers()).execute(() -> write(range));
     }
 
     private void write(Range range) {
@@ -276,6 +305,13 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
             if (!range.isWritten()) {
                 writeObjects(range);
                 range.written();
+                if (range.awaitsLoad()) {
+                    parts.loads().execute(() -> write(range));
+                    return;
+                }
+            } else if (range.awaitsLoad()) {
+                prepare(range);
+                loader.orElseThrow().loadOrGiveUp(range);
             }
             lease.checkpoint(range.last());
             done(range);
@@ -294,8 +330,12 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
     private void writeObjects(Range range) {
         RangePlan plan = range.plan();
         boolean again = plan.records() > 0;
+        loader.ifPresent(it -> it.identify(range));
         // Every attempt prepares the range again, so a worker that has lost the lease stops writing.
         prepare(range);
+        if (again && loader.isPresent() && loader.get().resume(range)) {
+            return;
+        }
         long before = range.allocated();
         try {
             give(range, again);
@@ -308,6 +348,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
             expired(plan, expired);
         }
         writer.store(range, expired > 0);
+        loader.ifPresent(it -> it.stage(range));
     }
 
     private void prepare(Range range) {

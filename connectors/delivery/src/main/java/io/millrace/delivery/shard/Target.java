@@ -124,11 +124,19 @@ public record Target(String name, String id, String arn, List<RecordStep> steps,
 
     /** What the names of objects with undelivered records begin with, as far as that is always the same. */
     List<String> errorBeginnings(String stream) {
+        if (output() instanceof Output.Staged staged) {
+            return List.of(beginning(stream, route.names()::deadLetters), staged.failures());
+        }
         return Stream.concat(
                         Stream.of(beginning(stream, route.names()::deadLetters)),
                         isRemote() ? Stream.of(beginning(stream, route.names()::records)) : Stream.empty())
                 .distinct()
                 .toList();
+    }
+
+    /** Returns whether an object belongs to the error output. */
+    boolean isError(String key) {
+        return route.names().idOfErrors(key).isPresent() || FailedLoads.isReport(output(), key);
     }
 
     /** The request that an object among the errors was made of; empty: it was not made of a request. */
@@ -179,7 +187,8 @@ public record Target(String name, String id, String arn, List<RecordStep> steps,
                         .orElse(null),
                 output().schema().map(Schema::toString).orElse(null),
                 0,
-                output() instanceof Output.Orc orc ? orc.layout() : null);
+                output() instanceof Output.Orc orc ? orc.layout() : null,
+                null);
     }
 
     /**
@@ -198,14 +207,22 @@ public record Target(String name, String id, String arn, List<RecordStep> steps,
      */
     public List<Check> checks(String stream, long millis, long unique) {
         ObjectNames.Origin origin = new ObjectNames.Origin(stream, millis, "");
-        int length = plan(origin).toBytes().length;
+        RangePlan sample = plan(origin);
+        int length = (output() instanceof Output.Staged staged ? sample.withLoad(LoadPlan.of("", staged)) : sample)
+                .toBytes()
+                .length;
         if (length > LONGEST_PLAN) {
             throw new IllegalArgumentException("prefixes, processors and index names are " + (length - LONGEST_PLAN)
                     + " characters too long together; shorten them");
         }
         String name = "_check-" + Long.toHexString(unique);
         return Stream.concat(
-                        Stream.of(new Check(route.bucket(), folder(route.names().records(origin)) + name)),
+                        Stream.concat(
+                                        Stream.of(folder(route.names().records(origin))),
+                                        output() instanceof Output.Staged staged
+                                                ? Stream.of(staged.manifests(), staged.failures())
+                                                : Stream.empty())
+                                .map(folder -> new Check(route.bucket(), folder + name)),
                         route.backup().stream().map(it -> new Check(it.bucket(), folder(it.key(origin)) + name)))
                 .distinct()
                 .toList();

@@ -23,9 +23,11 @@ import io.millrace.objectstore.ObjectStore;
 import io.millrace.workers.http.Endpoint;
 import io.millrace.workers.http.EndpointAnswer;
 import io.millrace.workers.http.EndpointCalls;
+import io.millrace.workers.http.EndpointRequest;
 import io.millrace.workers.http.NamedFunction;
 import io.prometheus.client.CollectorRegistry;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -251,11 +253,20 @@ final class TestShard {
         }
 
         default EndpointCalls around(EndpointCalls calls) {
-            return (endpoint, request) -> {
-                step();
-                EndpointAnswer answer = calls.call(endpoint, request);
-                step();
-                return answer;
+            return new EndpointCalls() {
+                @Override
+                public EndpointAnswer call(Endpoint endpoint, EndpointRequest request) {
+                    step();
+                    EndpointAnswer answer = calls.call(endpoint, request);
+                    step();
+                    return answer;
+                }
+
+                @Override
+                public List<InetAddress> addresses(URI url) {
+                    step();
+                    return calls.addresses(url);
+                }
             };
         }
 

@@ -242,7 +242,6 @@ class FirehoseOperationsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            "RedshiftDestinationConfiguration": {}|RedshiftDestinationConfiguration is not supported
             "SnowflakeDestinationConfiguration": {}|SnowflakeDestinationConfiguration is not supported
             "Tags": [{"Key": "a"}]|Exactly one destination configuration
             "DeliveryStreamType": "MSKAsSource"|DeliveryStreamType MSKAsSource is not supported
@@ -558,5 +557,26 @@ class FirehoseOperationsTest {
         assertThat(call("DescribeDeliveryStream", create("\"Limit\": 1"))
                         .findValue("DataFormatConversionConfiguration"))
                 .isEqualTo(JSON.readTree(conversion));
+    }
+
+    @Test
+    void redshiftIsDescribedWithoutItsPassword() throws Exception {
+        call("CreateDeliveryStream", create("""
+                "RedshiftDestinationConfiguration": {"RoleARN": "arn:aws:iam::123456789012:role/loader", "Username": "ann",
+                "Password": "SECRET", "ClusterJDBCURL": "jdbc:redshift://db.example:5439/shop",
+                "CopyCommand": {"DataTableName": "orders", "CopyOptions": "JSON 'auto'"},
+                "S3Configuration": {%1$s, "BufferingHints": {"SizeInMBs": 9, "IntervalInSeconds": 60}},
+                "S3BackupMode": "Enabled", "S3BackupConfiguration": {%1$s}}""".formatted(S3)));
+        assertThat(spec().getHttp().getUrl()).isEqualTo("redshift://db.example:5439/shop");
+        assertThat(spec().getHttp().getSizeMib()).isEqualTo(9);
+        JsonNode described =
+                call("DescribeDeliveryStream", create("\"Limit\": 1")).findValue("RedshiftDestinationDescription");
+        assertThat(described
+                        .at("/S3DestinationDescription/BufferingHints/IntervalInSeconds")
+                        .asInt())
+                .isEqualTo(60);
+        assertThat(described.toString())
+                .contains("jdbc:redshift://", "JSON 'auto'", "S3BackupDescription")
+                .doesNotContain("SECRET");
     }
 }

@@ -218,6 +218,9 @@ public final class FeatureLevels {
     /** Deliveries write ORC files. */
     public static final int ORC = 8;
 
+    /** Deliveries load tables of Amazon Redshift. */
+    public static final int REDSHIFT = 8;
+
     /** The registry stores schemas of Protobuf's edition 2024. */
     public static final int PROTOBUF_2024 = 8;
 

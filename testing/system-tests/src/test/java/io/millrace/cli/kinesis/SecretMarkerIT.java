@@ -266,7 +266,9 @@ class SecretMarkerIT {
                 destinations.add("'SplunkDestinationConfiguration':{'HECEndpointType':'Raw','HECEndpoint':'" + url
                         + "','HECToken':'" + value + "'," + rest + "}");
             }
-            destinations.add("'RedshiftDestinationConfiguration':{'Password':'" + value + "'}");
+            destinations.add("'RedshiftDestinationConfiguration':{'Username':'ann','Password':'" + value
+                    + "','ClusterJDBCURL':'jdbc:" + url("/shop").replaceFirst("https?", "redshift")
+                    + "','CopyCommand':{'DataTableName':'t','CopyOptions':'CREDENTIALS " + value + "'}," + rest + "}");
         }
         for (int i = 0; i < destinations.size(); i++) {
             String body = "{'DeliveryStreamName':'hose-" + i + "'," + destinations.get(i) + "}";

@@ -9,8 +9,11 @@ import com.sun.net.httpserver.HttpServer;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewAccessKey;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.LocalPostgres;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.Program;
+import io.millrace.testkit.RedshiftStandIn;
+import io.millrace.testkit.S3Proxy;
 import io.millrace.testkit.TestHandlers;
 import io.millrace.testkit.Tool;
 import io.millrace.testkit.cluster.TestCluster;
@@ -126,6 +129,39 @@ class TerraformIT {
             assertThat(apply(true)).contains("0 added, 2 changed, 0 destroyed");
             assertThat(terraform("destroy", "-auto-approve", "-var=changed=true"))
                     .contains("4 destroyed");
+        }
+    }
+
+    @Test
+    @Needs(Tool.POSTGRESQL)
+    void managesOrcAndRedshift(@TempDir Path objects) throws IOException {
+        Path provider = provider();
+        Files.createDirectory(objects.resolve("lake"));
+        S3Proxy.CREDENTIALS.forEach(System::setProperty);
+        try (LocalPostgres postgres = new LocalPostgres();
+                RedshiftStandIn redshift =
+                        new RedshiftStandIn(postgres, path -> Files.readAllBytes(objects.resolve(path)));
+                S3Proxy store = S3Proxy.start(objects);
+                TestCluster cluster = TestCluster.builder(directory.resolve("data"))
+                        .unlimited()
+                        .setting("gateway.authentication", "required")
+                        .setting("delivery.places", "lake=" + store.url())
+                        .start()) {
+            postgres.sql("CREATE TABLE orders (id bigint)");
+            cluster.client().schemas().put("shop.orders", "id bigint");
+            environment.add("TF_VAR_password=" + LocalPostgres.PASSWORD);
+            prepare(
+                    "warehouse.tf",
+                    provider,
+                    cluster.gateway(0).toString(),
+                    redshift.url(),
+                    cluster.key("terraform", "Administrator"));
+            assertThat(apply(false)).contains("2 added");
+            assertThat(apply(true)).contains("0 added, 2 changed, 0 destroyed");
+            assertThat(terraform("destroy", "-auto-approve", "-var=changed=true"))
+                    .contains("2 destroyed");
+        } finally {
+            S3Proxy.CREDENTIALS.keySet().forEach(System::clearProperty);
         }
     }
 

@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
@@ -80,6 +81,13 @@ public final class Database {
         }
     }
 
+    /** Opens a connection for a database with other rules, which the caller must close. Its statements commit by themselves. */
+    public Connection connect(EndpointCalls calls, Map<String, String> driverOptions) throws SQLException {
+        Properties properties = properties(calls.addresses(url.forAllowedHosts()));
+        properties.putAll(driverOptions);
+        return Objects.requireNonNull(new Driver().connect(url.jdbc(), properties));
+    }
+
     private Connection begin(List<InetAddress> addresses) throws SQLException {
         Optional<Connection> kept = idle.take();
         if (kept.isPresent()) {
@@ -134,7 +142,7 @@ public final class Database {
     }
 
     /** Returns the primary message of a failure. Its details are left out, because they quote rows. */
-    static String reason(Exception e) {
+    public static String reason(Exception e) {
         ServerErrorMessage error = e instanceof PSQLException it ? it.getServerErrorMessage() : null;
         if (error != null) {
             return EndpointAnswer.shown(error.getMessage() + " (SQLSTATE " + error.getSQLState() + ")");

@@ -18,6 +18,11 @@ public record DatabaseUrl(String host, int port, String database, boolean tls) {
 
     /** Returns empty unless the text has the form {@code postgresql://HOST[:PORT]/DATABASE[?sslmode=MODE]}. */
     public static Optional<DatabaseUrl> parse(String text) {
+        return parse(text, "postgres(ql)?", DEFAULT_PORT);
+    }
+
+    /** Returns the same for the schemes that match a regular expression. */
+    public static Optional<DatabaseUrl> parse(String text, String schemes, int defaultPort) {
         URI url;
         try {
             url = new URI(text);
@@ -27,7 +32,7 @@ public record DatabaseUrl(String host, int port, String database, boolean tls) {
         String query = Objects.requireNonNullElse(url.getRawQuery(), WITH_TLS);
         String database = Objects.requireNonNullElse(url.getPath(), "").replaceFirst("^/", "");
         boolean isValid = text.length() <= MAX_LENGTH
-                && ("postgresql".equalsIgnoreCase(url.getScheme()) || "postgres".equalsIgnoreCase(url.getScheme()))
+                && String.valueOf(url.getScheme()).matches("(?i)" + schemes)
                 && url.getHost() != null
                 && url.getPort() != 0
                 && url.getPort() <= MAX_PORT
@@ -35,7 +40,7 @@ public record DatabaseUrl(String host, int port, String database, boolean tls) {
                 && url.getRawFragment() == null
                 && (query.equals(WITH_TLS) || query.equals(WITHOUT_TLS))
                 && Table.isIdentifier(database);
-        int port = url.getPort() < 0 ? DEFAULT_PORT : url.getPort();
+        int port = url.getPort() < 0 ? defaultPort : url.getPort();
         return isValid
                 ? Optional.of(new DatabaseUrl(url.getHost(), port, database, query.equals(WITH_TLS)))
                 : Optional.empty();

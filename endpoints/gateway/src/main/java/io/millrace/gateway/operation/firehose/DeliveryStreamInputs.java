@@ -33,6 +33,7 @@ final class DeliveryStreamInputs {
     private static final String ELASTICSEARCH = "ElasticsearchDestination";
     private static final String SPLUNK = "SplunkDestination";
     private static final String ICEBERG = "IcebergDestination";
+    private static final String REDSHIFT = "RedshiftDestination";
     private static final String HINTS = "BufferingHints";
     private static final String PARTITIONS = "DynamicPartitioningConfiguration";
     static final int DEFAULT_RETRY_SECONDS = 300;
@@ -60,6 +61,10 @@ final class DeliveryStreamInputs {
             case SPLUNK -> {
                 spec.getHttpBuilder().setFailed(usualObjects());
                 SplunkDestinations.apply(destination, "S3Configuration", spec);
+            }
+            case REDSHIFT -> {
+                spec.getHttpBuilder().setFailed(usualObjects());
+                RedshiftDestinations.apply(destination, "Configuration", spec);
             }
             case ICEBERG -> {
                 spec.getHttpBuilder().setFailed(usualObjects());
@@ -108,6 +113,7 @@ final class DeliveryStreamInputs {
         switch (own) {
             case HTTP -> HttpEndpoints.apply(destination, "S3Update", spec);
             case SPLUNK -> SplunkDestinations.apply(destination, "S3Update", spec);
+            case REDSHIFT -> RedshiftDestinations.apply(destination, "Update", spec);
             case ICEBERG -> IcebergDestinations.apply(destination, spec);
             case OPENSEARCH, ELASTICSEARCH -> SearchDestinations.apply(destination, "S3Update", spec);
             default -> apply(destination, "S3BackupUpdate", spec);
@@ -122,6 +128,9 @@ final class DeliveryStreamInputs {
         }
         if (spec.getHttp().hasIceberg()) {
             return ICEBERG;
+        }
+        if (spec.getHttp().hasRedshift()) {
+            return REDSHIFT;
         }
         if (spec.getHttp().hasSplunk()) {
             return SPLUNK;
@@ -161,18 +170,17 @@ final class DeliveryStreamInputs {
 
     /** The one destination of a call: the beginning of its member's name. */
     private static String destination(Input input, String end) {
-        List<String> offered = List.of(S3, "S3Destination", HTTP, SPLUNK, ICEBERG, OPENSEARCH, ELASTICSEARCH);
+        List<String> offered = List.of(S3, "S3Destination", HTTP, SPLUNK, ICEBERG, REDSHIFT, OPENSEARCH, ELASTICSEARCH);
         List<String> given = Stream.concat(
-                        offered.stream(),
-                        Stream.of(
-                                "RedshiftDestination", "AmazonOpenSearchServerlessDestination", "SnowflakeDestination"))
+                        offered.stream(), Stream.of("AmazonOpenSearchServerlessDestination", "SnowflakeDestination"))
                 .filter(kind -> input.has(kind + end))
                 .toList();
-        String advice =
-                String.join(end + ", ", S3, HTTP, SPLUNK, ICEBERG, OPENSEARCH) + end + " or " + ELASTICSEARCH + end;
+        String advice = String.join(end + ", ", S3, HTTP, SPLUNK, ICEBERG, REDSHIFT, OPENSEARCH) + end + " or "
+                + ELASTICSEARCH + end;
         given.stream().filter(kind -> !offered.contains(kind)).findFirst().ifPresent(kind -> {
             throw Failures.invalid(kind + end + " is not supported: this version of Millrace delivers to buckets, HTTP"
-                    + " endpoints, Splunk, Iceberg tables, OpenSearch and Elasticsearch. Use " + advice + ".");
+                    + " endpoints, Splunk, Iceberg tables, Redshift, OpenSearch and Elasticsearch. Use " + advice
+                    + ".");
         });
         if (given.size() != 1) {
             throw Failures.invalid("Exactly one destination " + end.toLowerCase(Locale.ROOT)
@@ -203,7 +211,7 @@ final class DeliveryStreamInputs {
         }
     }
 
-    private static void applyBackup(Input s3, String member, DeliverySpec.Builder spec) {
+    static void applyBackup(Input s3, String member, DeliverySpec.Builder spec) {
         boolean isOn = s3.has("S3BackupMode") ? s3.text("S3BackupMode").equals("Enabled") : spec.hasBackup();
         if (!isOn) {
             spec.clearBackup();

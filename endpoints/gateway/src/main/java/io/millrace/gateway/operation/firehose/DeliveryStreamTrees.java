@@ -59,6 +59,9 @@ final class DeliveryStreamTrees {
         if (spec.getHttp().hasIceberg()) {
             return IcebergDestinations.tree(spec);
         }
+        if (spec.getHttp().hasRedshift()) {
+            return RedshiftDestinations.tree(spec);
+        }
         if (spec.getHttp().hasSplunk()) {
             return SplunkDestinations.tree(spec);
         }
@@ -129,10 +132,7 @@ final class DeliveryStreamTrees {
     private static ObjectNode extendedS3(DeliverySpec spec, ObjectDestination object) {
         ObjectNode tree = s3(spec, object);
         processing(tree, spec);
-        tree.put("S3BackupMode", spec.hasBackup() ? "Enabled" : "Disabled");
-        if (spec.hasBackup()) {
-            tree.set("S3BackupDescription", backup(spec));
-        }
+        showBackup(tree, spec);
         String conversion = spec.getDeliveryStream().getFormatConversion();
         if (!conversion.isEmpty()) {
             tree.set(FormatConversion.MEMBER, JsonText.read(conversion, FormatConversion.NONE));
@@ -151,6 +151,13 @@ final class DeliveryStreamTrees {
         String zone = object.getNames().getTimeZone();
         return tree.put("FileExtension", object.getNames().getFileExtension())
                 .put("CustomTimeZone", zone.isEmpty() ? "UTC" : zone);
+    }
+
+    static void showBackup(ObjectNode tree, DeliverySpec spec) {
+        tree.put("S3BackupMode", spec.hasBackup() ? "Enabled" : "Disabled");
+        if (spec.hasBackup()) {
+            tree.set("S3BackupDescription", backup(spec));
+        }
     }
 
     /** One from before feature level 6 has the role and the logging options of its delivery. */

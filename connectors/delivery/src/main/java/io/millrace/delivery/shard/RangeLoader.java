@@ -1,0 +1,129 @@
+package io.millrace.delivery.shard;
+
+import io.millrace.common.env.RandomSource;
+import io.millrace.common.hash.MessageDigests;
+import io.millrace.delivery.destination.Output;
+import io.millrace.delivery.format.ObjectBytes;
+import io.millrace.delivery.shard.RequestWriter.TryAgainException;
+import io.millrace.objectstore.ObjectStore;
+import io.millrace.workers.http.EndpointException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Objects;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has a warehouse load the objects of ranges. A manifest is written after all objects of its range, and from then on they may have been
+ * loaded. They are therefore not made again, because a function could put other records into them. One thread at a time; calls block.
+ */
+final class RangeLoader {
+    private static final Logger LOG = LoggerFactory.getLogger(RangeLoader.class);
+
+    private final ShardDelivery.Parts parts;
+    private final Output.Staged output;
+    private final RandomSource random;
+
+    private RangeLoader(ShardDelivery.Parts parts, Output.Staged output) {
+        this.parts = parts;
+        this.output = output;
+        random = parts.environment().random("delivery-loads");
+    }
+
+    /** Returns empty if the delivery has no warehouse. */
+    static Optional<RangeLoader> of(ShardDelivery.Parts parts) {
+        return parts.target().output() instanceof Output.Staged staged
+                ? Optional.of(new RangeLoader(parts, staged))
+                : Optional.empty();
+    }
+
+    /** Gives a range that has ended its ID, unless it has one. */
+    void identify(Range range) {
+        if (range.plan().load() == null) {
+            range.identified(LoadPlan.of(
+                    range.plan().key() + "/" + range.last().sequenceNumber() + "/"
+                            + range.last().subSequenceNumber(),
+                    output));
+        }
+    }
+
+    /** Gives records from the error output their ID, which differs if another attempt delivers other ones of them. */
+    void identify(Range range, String origin) {
+        MessageDigest hash = MessageDigests.sha256();
+        try (InputStream in = new DigestInputStream(range.records().open(), hash)) {
+            in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            throw new UncheckedIOException("memory cannot be read", e);
+        }
+        range.identified(LoadPlan.of(origin + "/" + HexFormat.of().formatHex(hash.digest()), output));
+    }
+
+    /** Returns whether an earlier holder has written the range's manifest, so that only the load remains. */
+    boolean resume(Range range) {
+        range.awaitLoad(store(range).exists(plan(range).manifest()));
+        return range.awaitsLoad();
+    }
+
+    /** Writes the manifest of a stored range, unless all its records were rejected or dropped. */
+    void stage(Range range) {
+        if (range.records().length() > 0
+                || (range.plan().records() > 0 && store(range).exists(range.key()))) {
+            store(range)
+                    .write(
+                            plan(range).manifest(),
+                            ObjectBytes.of(
+                                    output.warehouse().manifest(range.plan().bucket(), range.key())),
+                            new ObjectStore.Traits(
+                                    range.plan().bucketOwner(), range.plan().storageClass()));
+            range.awaitLoad(true);
+        }
+    }
+
+    /** @throws EndpointException if the range is not known to be loaded */
+    void load(Range range) {
+        if (range.awaitsLoad()) {
+            output.warehouse()
+                    .load(
+                            parts.endpoints(),
+                            plan(range).id(),
+                            range.plan().bucket(),
+                            plan(range).manifest(),
+                            range.plan().compression());
+            range.awaitLoad(false);
+        }
+    }
+
+    /** @throws TryAgainException unless the range is now loaded, or among the failed loads */
+    void loadOrGiveUp(Range range) {
+        try {
+            load(range);
+        } catch (EndpointException e) {
+            Optional<Duration> pause = range.attempts().failed(output.retryDuration(), random);
+            if (pause.isPresent() && e.kind().canChange()) {
+                throw new TryAgainException(e, pause.get());
+            }
+            String manifest = new FailedLoads(parts, output).add(range, plan(range), String.valueOf(e.getMessage()));
+            LOG.warn(
+                    "Delivery {} has left the manifest {} for `millrace delivery retry-errors`: {}",
+                    parts.target().name(),
+                    manifest,
+                    e.getMessage());
+            range.loadFailed();
+        }
+    }
+
+    private static LoadPlan plan(Range range) {
+        return Objects.requireNonNull(range.plan().load());
+    }
+
+    private ObjectStore store(Range range) {
+        return parts.sinks().apply(range.plan().bucket());
+    }
+}
