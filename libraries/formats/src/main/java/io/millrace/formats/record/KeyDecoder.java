@@ -22,7 +22,11 @@ import org.jspecify.annotations.Nullable;
 public final class KeyDecoder {
     private static final int MAX_SCHEMAS = 1000;
 
-    /** @param isInteger whether a plain key would be the value of an integer column */
+    /**
+     * How a table reads its keys.
+     *
+     * @param isInteger whether a plain key would be the value of an integer column
+     */
     public record Settings(KeyFormat format, String stream, boolean isInteger) {
         /** Leaves all keys as they are. */
         public static final Settings NONE = new Settings(KeyFormat.TEXT, "", false);
