@@ -136,6 +136,23 @@ const SetOffset = ({ group, partition, reload }) => (
   />
 );
 
+function ReadStreams({ group }) {
+  const [most, setMost] = useState(20);
+  return (
+    <Panel title="Streams">
+      <dl>
+        {group.reads.slice(0, most).map(({ stream, from, millis }) => [
+          <dt key={stream}>
+            <a href={streamPath(stream)}>{stream}</a>
+          </dt>,
+          <dd key={`${stream} from`}>{group.kafkaProtocol ? 'from its committed offsets' : `from ${START_NAMES[from] ?? time(millis)}`}</dd>,
+        ])}
+      </dl>
+      <More shown={most} matching={group.reads.length} onMore={() => setMost(most + 100)} />
+    </Panel>
+  );
+}
+
 function Partitions({ group, reload }) {
   const { partitions, allPartitions } = group;
   return (
@@ -272,16 +289,7 @@ export function Group({ name }) {
           <Empty>No workers are running.</Empty>
         )}
       </Panel>
-      <Panel title="Streams">
-        <dl>
-          {group.reads.map(({ stream, from, millis }) => [
-            <dt key={stream}>
-              <a href={streamPath(stream)}>{stream}</a>
-            </dt>,
-            <dd key={`${stream} from`}>{group.kafkaProtocol ? 'from its committed offsets' : `from ${START_NAMES[from] ?? time(millis)}`}</dd>,
-          ])}
-        </dl>
-      </Panel>
+      <ReadStreams group={group} />
     </Page>
   );
 }

@@ -63,13 +63,17 @@ export function HottestKeys({ shards, stream }) {
   );
 }
 
+const MAX_NAMES = 5;
+
+const someOf = (names) => names.slice(0, MAX_NAMES).join(', ') + (names.length > MAX_NAMES ? ` and ${count(names.length - MAX_NAMES)} more` : '');
+
 export function GroupRows({ groups, withStreams }) {
   return groups.map((group) => (
     <tr key={group.name}>
       <td>
         <a href={groupPath(group.name)}>{group.name}</a> <InternalTag of={group} />
       </td>
-      {withStreams && <td class="soft extra">{group.streams.join(', ')}</td>}
+      {withStreams && <td class="soft extra">{someOf(group.streams)}</td>}
       <td>
         <GroupState group={group} />
       </td>

@@ -17,13 +17,24 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Consumer groups as tables and as JSON. */
 final class GroupViews {
 
     private static final Set<String> UNHELD = Set.of("HOLDER_SILENT", "ASSIGNING", "NO_WORKER", "STREAM_MISSING");
 
+    /** A group that subscribes to a pattern may read thousands. The JSON output has all of them. */
+    private static final int MAX_NAMED_STREAMS = 5;
+
     private GroupViews() {}
+
+    private static String someOf(Set<String> streams) {
+        String first = streams.stream().sorted().limit(MAX_NAMED_STREAMS).collect(Collectors.joining(","));
+        return streams.size() > MAX_NAMED_STREAMS
+                ? first + " and " + Human.count(streams.size() - MAX_NAMED_STREAMS) + " more"
+                : first;
+    }
 
     static List<String> table(List<GroupDescription> groups) {
         boolean withKind =
@@ -40,7 +51,7 @@ final class GroupViews {
                     Human.count(group.workerCount()),
                     Human.count(group.heldLeases()),
                     Human.count(group.unheldLeases()),
-                    String.join(",", new TreeMap<>(group.streams()).keySet())));
+                    someOf(group.streams().keySet())));
             if (withKind) {
                 cells.add(group.kafkaProtocol().isPresent() ? "kafka" : "millrace");
             }
@@ -57,9 +68,13 @@ final class GroupViews {
                 .map(protocol -> "Kafka group " + since + ", " + protocol + " protocol")
                 .orElse("group " + since + ", failover " + Human.duration(group.failover()) + ", drain "
                         + Human.duration(group.drain())));
-        new TreeMap<>(group.streams())
-                .forEach((stream, start) -> page.add("reads " + stream
-                        + start.map(it -> " from " + words(it)).orElse("")));
+        if (group.kafkaProtocol().isPresent() && group.streams().size() > MAX_NAMED_STREAMS) {
+            page.add("reads " + someOf(group.streams().keySet()));
+        } else {
+            new TreeMap<>(group.streams())
+                    .forEach((stream, start) -> page.add("reads " + stream
+                            + start.map(it -> " from " + words(it)).orElse("")));
+        }
         page.add("");
         Table workers = Table.of("WORKER", "HOST", ">LEASES", ">HEARD", "SESSION");
         group.workers()

@@ -7,6 +7,7 @@ import io.millrace.cli.format.ReadOptions;
 import io.millrace.cli.input.DurationConverter;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
+import io.millrace.cli.terminal.Human;
 import io.millrace.client.ReaderOptions;
 import io.millrace.client.StartPosition;
 import io.millrace.client.StreamReader;
@@ -110,6 +111,10 @@ public final class TailCommand implements Callable<Integer> {
                     now,
                     start -> cluster.reader(stream, options(cluster, start).untilTip()));
             last.records().forEach(printer::print);
+            if (last.records().isEmpty() && lines > 0 && !follow) {
+                connection.remark("No records arrived in the last " + Human.duration(since)
+                        + ". To see older ones, raise --since.");
+            }
             if (follow) {
                 try (StreamReader reader = cluster.reader(stream, options(cluster, last.start()))) {
                     while (!reader.isFinished() && printer.isRead()) {

@@ -33,6 +33,10 @@ public final class LogOutput extends ContextAwareBase implements Configurator {
     private static final java.util.logging.Logger RAFT_CONNECTIONS =
             java.util.logging.Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.netty");
 
+    /** It warns with a stack trace whenever a reader stops in the middle of a response. */
+    private static final java.util.logging.Logger CLIENT_STREAMS =
+            java.util.logging.Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler");
+
     @Override
     public ExecutionStatus configure(LoggerContext context) {
         install(context, new LogConfig(LogLevel.WARN, LogFormat.TEXT), "System.err");
@@ -90,6 +94,7 @@ public final class LogOutput extends ContextAwareBase implements Configurator {
         // Peers come and go: our own lines tell what that means.
         context.getLogger("org.apache.ratis.grpc").setLevel(Level.ERROR);
         RAFT_CONNECTIONS.setLevel(java.util.logging.Level.SEVERE);
+        CLIENT_STREAMS.setFilter(line -> !String.valueOf(line.getThrown()).contains("Stream closed before write"));
         // What strangers send to the gateway is no warning to its operator.
         context.getLogger("com.linecorp.armeria.internal.common").setLevel(Level.ERROR);
         // Armeria mistakes the relocated Netty in Ratis' bundle for a second version of its own, and warns at each
