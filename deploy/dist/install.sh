@@ -22,6 +22,8 @@ install -d -m 0750 "$root/etc/millrace" "$root/var/lib/millrace"
 rm -rf "$root/usr/share/millrace/lib"
 cp -R "$here/lib" "$root/usr/share/millrace/lib"
 install -m 0755 "$here/bin/millrace" "$root/usr/bin/millrace"
+# Earlier versions had all pages in this directory, where they would go out of date.
+rm -f "$root/usr/share/doc/millrace/"*.md
 cp -R "$here/docs/." "$root/usr/share/doc/millrace/"
 install -m 0644 "$here/LICENSE" "$here/NOTICE" "$here/THIRD-PARTY.txt" "$root/usr/share/doc/millrace/"
 install -m 0644 "$here/systemd/millrace.service" "$root/lib/systemd/system/millrace.service"

@@ -1,4 +1,4 @@
-# Settings of this server; all are in /usr/share/doc/millrace/configuration.md.
+# Settings of this server; all are in /usr/share/doc/millrace/reference/configuration.md.
 # As it is, this is a cluster of one server without replicas, for this machine alone.
 node:
   id: node-1

@@ -20,7 +20,7 @@ WORKDIR /var/lib/millrace
 VOLUME /var/lib/millrace
 
 # listen.advertised-host, node.id, node.zone, cluster.controllers and cluster.secret belong to each server;
-# docs/configuration.md has all settings.
+# docs/reference/configuration.md has all settings.
 ENV MILLRACE_LISTEN_HOST=0.0.0.0 \
     MILLRACE_DATA_DIR=/var/lib/millrace/data \
     JDK_JAVA_OPTIONS="-XX:MaxRAMPercentage=50"

@@ -30,7 +30,7 @@ x-settings: &settings
   MILLRACE_KAFKA_PORT: "9092"
   MILLRACE_KAFKA_EXTERNAL_PORT: "9094"
   MILLRACE_REGISTRY_PORT: "8081"
-  # Tiered storage, such as records=https://store:9000 (docs/tiers.md). Without it, all records stay on the volumes.
+  # Tiered storage, such as records=https://store:9000 (docs/operate/tiers.md). Without it, all records stay on the volumes.
   MILLRACE_TIER_PLACE: ${MILLRACE_TIER_PLACE:-}
   AWS_ACCESS_KEY_ID: ${TIER_ACCESS_KEY_ID:-}
   AWS_SECRET_ACCESS_KEY: ${TIER_SECRET_ACCESS_KEY:-}
@@ -72,7 +72,7 @@ services:
     volumes: ["data-c:/var/lib/millrace"]
     networks: {cluster: {ipv4_address: 10.74.0.13}}
     ports: ["127.0.0.1:7420:7400", "127.0.0.1:7422:7402", "127.0.0.1:4587:4567", "127.0.0.1:9112:9094", "127.0.0.1:8101:8081"]
-  # Three more nodes, with --profile six: what "Add nodes" in docs/operate.md does.
+  # Three more nodes, with --profile six: what "Add nodes" in docs/operate/operate.md does.
   millrace-d:
     <<: *server
     profiles: [six]

@@ -354,7 +354,7 @@ tests:
           - exp_labels: {severity: page, instance: a, job: millrace}
             exp_annotations:
               summary: "a does not respond"
-              runbook: docs/alerts.md#millraceserverdown
+              runbook: docs/operate/alerts.md#millraceserverdown
   - name: MillraceNodeSilent
     interval: 15s
     input_series:
@@ -372,7 +372,7 @@ tests:
           - exp_labels: {severity: page}
             exp_annotations:
               summary: "1 nodes send no heartbeats to the controllers"
-              runbook: docs/alerts.md#millracenodesilent
+              runbook: docs/operate/alerts.md#millracenodesilent
   - name: MillraceNodeSilent is silent about a node that was stopped in order
     interval: 15s
     input_series:
@@ -401,7 +401,7 @@ tests:
           - exp_labels: {severity: page}
             exp_annotations:
               summary: "the controllers have no leader, so streams cannot be changed"
-              runbook: docs/alerts.md#millracenocontrollerleader
+              runbook: docs/operate/alerts.md#millracenocontrollerleader
   - name: MillraceGroupWithoutLeader
     interval: 15s
     input_series:
@@ -419,7 +419,7 @@ tests:
           - exp_labels: {severity: page, group: group-1}
             exp_annotations:
               summary: "group-1 has no leader, so its shards accept no records"
-              runbook: docs/alerts.md#millracegroupwithoutleader
+              runbook: docs/operate/alerts.md#millracegroupwithoutleader
   - name: MillraceReplicaBehind
     interval: 15s
     input_series:
@@ -437,7 +437,7 @@ tests:
           - exp_labels: {severity: ticket, group: group-1, instance: b}
             exp_annotations:
               summary: "b is 8000 log entries behind in group-1"
-              runbook: docs/alerts.md#millracereplicabehind
+              runbook: docs/operate/alerts.md#millracereplicabehind
   - name: MillraceReplicaNotRunning
     interval: 15s
     input_series:
@@ -453,7 +453,7 @@ tests:
           - exp_labels: {severity: ticket, group: group-1, instance: a}
             exp_annotations:
               summary: "a does not run its replica of group-1"
-              runbook: docs/alerts.md#millracereplicanotrunning
+              runbook: docs/operate/alerts.md#millracereplicanotrunning
   - name: MillraceDiskFilling
     interval: 15s
     input_series:
@@ -471,7 +471,7 @@ tests:
           - exp_labels: {severity: ticket, instance: a}
             exp_annotations:
               summary: "the disk of a is 80% full"
-              runbook: docs/alerts.md#millracediskfilling
+              runbook: docs/operate/alerts.md#millracediskfilling
   - name: MillraceDiskAlmostFull
     interval: 15s
     input_series:
@@ -489,7 +489,7 @@ tests:
           - exp_labels: {severity: page, instance: a}
             exp_annotations:
               summary: "the disk of a is 90% full"
-              runbook: docs/alerts.md#millracediskalmostfull
+              runbook: docs/operate/alerts.md#millracediskalmostfull
   - name: MillraceCompactedTopicGrows
     interval: 1m
     input_series:
@@ -506,7 +506,7 @@ tests:
           - exp_labels: {severity: ticket, stream: growing}
             exp_annotations:
               summary: "the compacted topic growing keeps 12M records until you run: millrace stream start-cleaning growing"
-              runbook: docs/alerts.md#millracecompactedtopicgrows
+              runbook: docs/operate/alerts.md#millracecompactedtopicgrows
   - name: MillraceTierUnavailable
     interval: 1m
     input_series:
@@ -521,7 +521,7 @@ tests:
           - exp_labels: {severity: page, instance: a}
             exp_annotations:
               summary: "a cannot use the tier"
-              runbook: docs/alerts.md#millracetierunavailable
+              runbook: docs/operate/alerts.md#millracetierunavailable
   - name: MillraceTierUploadsBehind
     interval: 1m
     input_series:
@@ -536,7 +536,7 @@ tests:
           - exp_labels: {severity: ticket, instance: a}
             exp_annotations:
               summary: "uploads of a to the tier are more than an hour behind"
-              runbook: docs/alerts.md#millracetieruploadsbehind
+              runbook: docs/operate/alerts.md#millracetieruploadsbehind
   - name: MillraceTierObjectsCorrupt
     interval: 1m
     input_series:
@@ -551,7 +551,7 @@ tests:
           - exp_labels: {severity: page, instance: a}
             exp_annotations:
               summary: "a has found missing or corrupt objects in the tier"
-              runbook: docs/alerts.md#millracetierobjectscorrupt
+              runbook: docs/operate/alerts.md#millracetierobjectscorrupt
   - name: MillraceTierNotConfigured
     interval: 1m
     input_series:
@@ -566,7 +566,7 @@ tests:
           - exp_labels: {severity: ticket, instance: a}
             exp_annotations:
               summary: "a leads shards with tiered records, but has no tier.place"
-              runbook: docs/alerts.md#millracetiernotconfigured
+              runbook: docs/operate/alerts.md#millracetiernotconfigured
   - name: MillraceCompactionStalled
     interval: 1m
     input_series:
@@ -581,7 +581,7 @@ tests:
           - exp_labels: {severity: ticket, stream: prices}
             exp_annotations:
               summary: "the cleaner keeps failing on 2 partitions of prices"
-              runbook: docs/alerts.md#millracecompactionstalled
+              runbook: docs/operate/alerts.md#millracecompactionstalled
   - name: MillraceRetentionStalled
     interval: 1m
     input_series:
@@ -596,7 +596,7 @@ tests:
           - exp_labels: {severity: ticket, instance: a}
             exp_annotations:
               summary: "a keeps failing to delete expired records"
-              runbook: docs/alerts.md#millraceretentionstalled
+              runbook: docs/operate/alerts.md#millraceretentionstalled
   - name: MillraceServerRestarts
     interval: 15s
     input_series:
@@ -612,7 +612,7 @@ tests:
           - exp_labels: {severity: page, job: millrace, instance: a}
             exp_annotations:
               summary: "a was started 3 times within half an hour"
-              runbook: docs/alerts.md#millraceserverrestarts
+              runbook: docs/operate/alerts.md#millraceserverrestarts
   - name: MillraceSlowDisk
     interval: 15s
     input_series:
@@ -628,7 +628,7 @@ tests:
           - exp_labels: {severity: ticket, group: group-1, instance: a, quantile: "0.99"}
             exp_annotations:
               summary: "flushing the log of group-1 takes 0.5 s on a"
-              runbook: docs/alerts.md#millraceslowdisk
+              runbook: docs/operate/alerts.md#millraceslowdisk
   - name: MillraceSlowPuts
     interval: 15s
     input_series:
@@ -648,7 +648,7 @@ tests:
           - exp_labels: {severity: ticket}
             exp_annotations:
               summary: "1% of the puts take more than 0.995 s"
-              runbook: docs/alerts.md#millraceslowputs
+              runbook: docs/operate/alerts.md#millraceslowputs
   - name: MillraceGatewayErrors
     interval: 15s
     input_series:
@@ -670,7 +670,7 @@ tests:
           - exp_labels: {severity: page}
             exp_annotations:
               summary: "25% of the Kinesis calls fail with a server error"
-              runbook: docs/alerts.md#millracegatewayerrors
+              runbook: docs/operate/alerts.md#millracegatewayerrors
   - name: MillraceThrottled
     interval: 15s
     input_series:
@@ -686,7 +686,7 @@ tests:
           - exp_labels: {severity: ticket, stream: s, direction: write}
             exp_annotations:
               summary: "s rejects 2 write calls per second"
-              runbook: docs/alerts.md#millracethrottled
+              runbook: docs/operate/alerts.md#millracethrottled
   - name: MillraceConsumerBehind
     interval: 15s
     input_series:
@@ -702,7 +702,7 @@ tests:
           - exp_labels: {severity: ticket, stream: s, consumer: c}
             exp_annotations:
               summary: "c is 600 s behind in s"
-              runbook: docs/alerts.md#millraceconsumerbehind
+              runbook: docs/operate/alerts.md#millraceconsumerbehind
   - name: MillraceGroupBehind
     interval: 15s
     input_series:
@@ -725,7 +725,7 @@ tests:
           - exp_labels: {severity: ticket, group: g}
             exp_annotations:
               summary: "consumer group g is 10m 0s behind"
-              runbook: docs/alerts.md#millracegroupbehind
+              runbook: docs/operate/alerts.md#millracegroupbehind
   - name: MillraceGroupNeverCommitted
     interval: 15s
     input_series:
@@ -741,7 +741,7 @@ tests:
           - exp_labels: {severity: ticket, group: g}
             exp_annotations:
               summary: "Kafka group g has committed no offset in 1 of its topics"
-              runbook: docs/alerts.md#millracegroupnevercommitted
+              runbook: docs/operate/alerts.md#millracegroupnevercommitted
   - name: MillraceGroupLosesRecords
     interval: 15s
     input_series:
@@ -759,7 +759,7 @@ tests:
           - exp_labels: {severity: page, group: g}
             exp_annotations:
               summary: "records expire before consumer group g has read them: 80% of the retention period has passed"
-              runbook: docs/alerts.md#millracegrouplosesrecords
+              runbook: docs/operate/alerts.md#millracegrouplosesrecords
   - name: MillraceDeliveryBehind
     interval: 15s
     input_series:
@@ -777,7 +777,7 @@ tests:
           - exp_labels: {severity: ticket, group: delivery.archive}
             exp_annotations:
               summary: "delivery.archive has not delivered records that have used 60% of their retention"
-              runbook: docs/alerts.md#millracedeliverybehind
+              runbook: docs/operate/alerts.md#millracedeliverybehind
   - name: MillraceProcessStuck
     interval: 15s
     input_series:
@@ -795,7 +795,7 @@ tests:
           - exp_labels: {severity: ticket, instance: a}
             exp_annotations:
               summary: "2 changes have been under way for more than half an hour"
-              runbook: docs/alerts.md#millraceprocessstuck
+              runbook: docs/operate/alerts.md#millraceprocessstuck
   - name: MillraceReplicasDiverged
     interval: 15s
     input_series:
@@ -811,7 +811,7 @@ tests:
           - exp_labels: {severity: page, group: group-1}
             exp_annotations:
               summary: "group-1: replicas held different blocks"
-              runbook: docs/alerts.md#millracereplicasdiverged
+              runbook: docs/operate/alerts.md#millracereplicasdiverged
       - eval_time: 90m
         alertname: MillraceReplicasDiverged
         exp_alerts: []
@@ -830,7 +830,7 @@ tests:
           - exp_labels: {severity: page, group: group-1}
             exp_annotations:
               summary: "group-1: replicas differ in 2 ranges, and no majority agrees"
-              runbook: docs/alerts.md#millraceauditundecided
+              runbook: docs/operate/alerts.md#millraceauditundecided
       - eval_time: 15m
         alertname: MillraceAuditUndecided
         exp_alerts: []
@@ -849,7 +849,7 @@ tests:
           - exp_labels: {severity: page, instance: a}
             exp_annotations:
               summary: "a lacks the data keys of 2 encrypted streams"
-              runbook: docs/alerts.md#millracedatakeyunavailable
+              runbook: docs/operate/alerts.md#millracedatakeyunavailable
   - name: MillraceQueueBehind
     interval: 15s
     input_series:
@@ -867,7 +867,7 @@ tests:
           - exp_labels: {severity: ticket, queue: mail}
             exp_annotations:
               summary: "the oldest message of queue mail has used 75% of its retention period"
-              runbook: docs/alerts.md#millracequeuebehind
+              runbook: docs/operate/alerts.md#millracequeuebehind
   - name: MillraceQueueStalled
     interval: 15s
     input_series:
@@ -883,7 +883,7 @@ tests:
           - exp_labels: {severity: ticket, queue: mail}
             exp_annotations:
               summary: "queue mail cannot read or move its messages"
-              runbook: docs/alerts.md#millracequeuestalled
+              runbook: docs/operate/alerts.md#millracequeuestalled
   - name: MillraceFunctionStalled
     interval: 15s
     input_series:
@@ -899,7 +899,7 @@ tests:
           - exp_labels: {severity: ticket, function: billing}
             exp_annotations:
               summary: "function billing has been stalled for 12m 0s"
-              runbook: docs/alerts.md#millracefunctionstalled
+              runbook: docs/operate/alerts.md#millracefunctionstalled
   - name: MillraceWorkerStalled
     interval: 15s
     input_series:
@@ -915,7 +915,7 @@ tests:
           - exp_labels: {severity: ticket, group: function.billing}
             exp_annotations:
               summary: "function.billing has made no progress for 12m 0s, and no server reports why"
-              runbook: docs/alerts.md#millraceworkerstalled
+              runbook: docs/operate/alerts.md#millraceworkerstalled
   - name: MillraceDeliveryStalled
     interval: 15s
     input_series:
@@ -931,7 +931,7 @@ tests:
           - exp_labels: {severity: ticket, delivery: archive, cause: destination}
             exp_annotations:
               summary: "delivery archive has made no progress for 12m 0s (destination)"
-              runbook: docs/alerts.md#millracedeliverystalled
+              runbook: docs/operate/alerts.md#millracedeliverystalled
   - name: MillraceQueryDown
     interval: 15s
     input_series:
@@ -947,7 +947,7 @@ tests:
           - exp_labels: {severity: ticket, job: millrace-sql, instance: q}
             exp_annotations:
               summary: "SQL query q does not respond"
-              runbook: docs/alerts.md#millracequerydown
+              runbook: docs/operate/alerts.md#millracequerydown
   - name: MillraceQueryStalled
     interval: 15s
     input_series:
@@ -963,7 +963,7 @@ tests:
           - exp_labels: {severity: ticket, instance: q}
             exp_annotations:
               summary: "SQL query q has made no progress for 8m 0s"
-              runbook: docs/alerts.md#millracequerystalled
+              runbook: docs/operate/alerts.md#millracequerystalled
   - name: MillraceQueryBehind
     interval: 15s
     input_series:
@@ -979,7 +979,7 @@ tests:
           - exp_labels: {severity: ticket, instance: q, stream: orders}
             exp_annotations:
               summary: "SQL query q is 10m 0s behind in orders"
-              runbook: docs/alerts.md#millracequerybehind
+              runbook: docs/operate/alerts.md#millracequerybehind
   - name: MillraceRecordsLost
     interval: 15s
     input_series:
@@ -995,7 +995,7 @@ tests:
           - exp_labels: {severity: page, group: "1"}
             exp_annotations:
               summary: "group 1: no replica has an intact copy of 2 blocks"
-              runbook: docs/alerts.md#millracerecordslost
+              runbook: docs/operate/alerts.md#millracerecordslost
   - name: MillraceBlocksDamaged
     interval: 15s
     input_series:
@@ -1011,7 +1011,7 @@ tests:
           - exp_labels: {severity: ticket, group: group-1}
             exp_annotations:
               summary: "group-1: an audit found blocks that fail their checksums"
-              runbook: docs/alerts.md#millraceblocksdamaged
+              runbook: docs/operate/alerts.md#millraceblocksdamaged
   - name: MillraceAuditNotCompleting
     interval: 15s
     input_series:
@@ -1029,7 +1029,7 @@ tests:
           - exp_labels: {severity: ticket, group: group-1}
             exp_annotations:
               summary: "group-1: its replicas were compared 3h 48m 20s ago"
-              runbook: docs/alerts.md#millraceauditnotcompleting
+              runbook: docs/operate/alerts.md#millraceauditnotcompleting
   - name: audits that are switched off
     interval: 15s
     input_series:
@@ -1058,7 +1058,7 @@ tests:
           - exp_labels: {severity: ticket, instance: a}
             exp_annotations:
               summary: "the clock of a is 1d 0h 0m 0s off"
-              runbook: docs/alerts.md#millraceclockwrong
+              runbook: docs/operate/alerts.md#millraceclockwrong
       - eval_time: 5m
         alertname: MillraceClockWrong
         exp_alerts: []
@@ -1077,7 +1077,7 @@ tests:
           - exp_labels: {severity: page}
             exp_annotations:
               summary: "the cluster's time followed its servers' clocks by 1h 0m 0s; check the clocks within a day"
-              runbook: docs/alerts.md#millraceclockfollowed
+              runbook: docs/operate/alerts.md#millraceclockfollowed
       - eval_time: 24h10m
         alertname: MillraceClockFollowed
         exp_alerts: []
@@ -1098,7 +1098,7 @@ tests:
           - exp_labels: {severity: ticket, instance: a, file: /tls.crt}
             exp_annotations:
               summary: "/tls.crt of a expires in 13d 23h 0m 0s"
-              runbook: docs/alerts.md#millracecertificateexpires
+              runbook: docs/operate/alerts.md#millracecertificateexpires
       - eval_time: 6h
         alertname: MillraceCertificateExpires
         exp_alerts: []
@@ -1119,11 +1119,11 @@ tests:
           - exp_labels: {severity: ticket, mirror: slow}
             exp_annotations:
               summary: "mirror slow is stalled, or more than five minutes behind"
-              runbook: docs/alerts.md#millracemirrorbehind
+              runbook: docs/operate/alerts.md#millracemirrorbehind
           - exp_labels: {severity: ticket, mirror: stopped}
             exp_annotations:
               summary: "mirror stopped is stalled, or more than five minutes behind"
-              runbook: docs/alerts.md#millracemirrorbehind
+              runbook: docs/operate/alerts.md#millracemirrorbehind
   - name: MillraceTransactionOpen
     interval: 1m
     input_series:
@@ -1139,7 +1139,7 @@ tests:
           - exp_labels: {severity: ticket}
             exp_annotations:
               summary: "a transaction has been unfinished for 20m 0s"
-              runbook: docs/alerts.md#millracetransactionopen
+              runbook: docs/operate/alerts.md#millracetransactionopen
   - name: MillraceLimitNearlyReached
     interval: 1m
     input_series:
@@ -1157,7 +1157,7 @@ tests:
           - exp_labels: {severity: ticket, limit: kafka-groups}
             exp_annotations:
               summary: "85% of the limit kafka-groups is in use"
-              runbook: docs/alerts.md#millracelimitnearlyreached
+              runbook: docs/operate/alerts.md#millracelimitnearlyreached
       - eval_time: 19m
         alertname: MillraceLimitNearlyReached
         exp_alerts: []
@@ -1178,7 +1178,7 @@ tests:
           - exp_labels: {severity: ticket, instance: a, file: /tls.crt}
             exp_annotations:
               summary: "a cannot use what /tls.crt now contains"
-              runbook: docs/alerts.md#millracecertificatefailed
+              runbook: docs/operate/alerts.md#millracecertificatefailed
       - eval_time: 18m
         alertname: MillraceCertificateFailed
         exp_alerts: []

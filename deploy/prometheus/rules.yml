@@ -1,4 +1,4 @@
-# Recording and alert rules for Prometheus; each alert has its page in docs/alerts.md. Jobs are named "millrace".
+# Recording and alert rules for Prometheus; each alert has its page in docs/operate/alerts.md. Jobs are named "millrace".
 groups:
   - name: millrace-recording
     rules:
@@ -27,7 +27,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} does not respond"
-          runbook: docs/alerts.md#millraceserverdown
+          runbook: docs/operate/alerts.md#millraceserverdown
       - alert: MillraceNodeSilent
         # Not those that said that they stop; an earlier version does not count them.
         expr: max(millrace_nodes) - max(millrace_nodes_alive) - (max(millrace_nodes_stopped) or vector(0)) > 0
@@ -35,49 +35,49 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $value }} nodes send no heartbeats to the controllers"
-          runbook: docs/alerts.md#millracenodesilent
+          runbook: docs/operate/alerts.md#millracenodesilent
       - alert: MillraceNoControllerLeader
         expr: (sum(millrace_controller_leader) or vector(0)) == 0
         for: 1m
         labels: {severity: page}
         annotations:
           summary: "the controllers have no leader, so streams cannot be changed"
-          runbook: docs/alerts.md#millracenocontrollerleader
+          runbook: docs/operate/alerts.md#millracenocontrollerleader
       - alert: MillraceGroupWithoutLeader
         expr: sum by (group) (millrace_raft_leader{group!="metadata"}) == 0
         for: 30s
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.group }} has no leader, so its shards accept no records"
-          runbook: docs/alerts.md#millracegroupwithoutleader
+          runbook: docs/operate/alerts.md#millracegroupwithoutleader
       - alert: MillraceReplicaBehind
         expr: millrace:replica_behind:entries > 5000
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} is {{ $value }} log entries behind in {{ $labels.group }}"
-          runbook: docs/alerts.md#millracereplicabehind
+          runbook: docs/operate/alerts.md#millracereplicabehind
       - alert: MillraceReplicaNotRunning
         expr: millrace_raft_running == 0
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} does not run its replica of {{ $labels.group }}"
-          runbook: docs/alerts.md#millracereplicanotrunning
+          runbook: docs/operate/alerts.md#millracereplicanotrunning
       - alert: MillraceDiskFilling
         expr: millrace:disk_used:ratio > 0.75
         for: 10m
         labels: {severity: ticket}
         annotations:
           summary: "the disk of {{ $labels.instance }} is {{ $value | humanizePercentage }} full"
-          runbook: docs/alerts.md#millracediskfilling
+          runbook: docs/operate/alerts.md#millracediskfilling
       - alert: MillraceDiskAlmostFull
         expr: millrace:disk_used:ratio > 0.85
         for: 1m
         labels: {severity: page}
         annotations:
           summary: "the disk of {{ $labels.instance }} is {{ $value | humanizePercentage }} full"
-          runbook: docs/alerts.md#millracediskalmostfull
+          runbook: docs/operate/alerts.md#millracediskalmostfull
       # A server whose disk fails ends itself, so no metric of it could tell for long.
       - alert: MillraceCompactedTopicGrows
         expr: >-
@@ -87,90 +87,90 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "the compacted topic {{ $labels.stream }} keeps {{ $value | humanize }} records until you run: millrace stream start-cleaning {{ $labels.stream }}"
-          runbook: docs/alerts.md#millracecompactedtopicgrows
+          runbook: docs/operate/alerts.md#millracecompactedtopicgrows
       - alert: MillraceTierUnavailable
         expr: millrace_tier_available == 0
         for: 5m
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} cannot use the tier"
-          runbook: docs/alerts.md#millracetierunavailable
+          runbook: docs/operate/alerts.md#millracetierunavailable
       - alert: MillraceTierUploadsBehind
         expr: millrace_tier_upload_delay_seconds > 3600
         for: 15m
         labels: {severity: ticket}
         annotations:
           summary: "uploads of {{ $labels.instance }} to the tier are more than an hour behind"
-          runbook: docs/alerts.md#millracetieruploadsbehind
+          runbook: docs/operate/alerts.md#millracetieruploadsbehind
       - alert: MillraceTierObjectsCorrupt
         expr: millrace_tier_corrupt_objects > 0
         for: 1m
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} has found missing or corrupt objects in the tier"
-          runbook: docs/alerts.md#millracetierobjectscorrupt
+          runbook: docs/operate/alerts.md#millracetierobjectscorrupt
       - alert: MillraceTierNotConfigured
         expr: millrace_tier_unreachable_shards > 0
         for: 15m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} leads shards with tiered records, but has no tier.place"
-          runbook: docs/alerts.md#millracetiernotconfigured
+          runbook: docs/operate/alerts.md#millracetiernotconfigured
       - alert: MillraceCompactionStalled
         expr: sum by (stream) (millrace_cleaner_stalled_partitions) > 0
         for: 15m
         labels: {severity: ticket}
         annotations:
           summary: "the cleaner keeps failing on {{ $value }} partitions of {{ $labels.stream }}"
-          runbook: docs/alerts.md#millracecompactionstalled
+          runbook: docs/operate/alerts.md#millracecompactionstalled
       - alert: MillraceRetentionStalled
         expr: sum by (instance) (millrace_job_stalls{kind=~"retention|holds"}) > 0
         for: 15m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} keeps failing to delete expired records"
-          runbook: docs/alerts.md#millraceretentionstalled
+          runbook: docs/operate/alerts.md#millraceretentionstalled
       - alert: MillraceServerRestarts
         expr: changes(process_start_time_seconds{job="millrace"}[30m]) > 2
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} was started {{ $value }} times within half an hour"
-          runbook: docs/alerts.md#millraceserverrestarts
+          runbook: docs/operate/alerts.md#millraceserverrestarts
       - alert: MillraceSlowDisk
         expr: millrace_raft_log_flush_seconds{quantile="0.99"} > 0.25
         for: 10m
         labels: {severity: ticket}
         annotations:
           summary: "flushing the log of {{ $labels.group }} takes {{ $value }} s on {{ $labels.instance }}"
-          runbook: docs/alerts.md#millraceslowdisk
+          runbook: docs/operate/alerts.md#millraceslowdisk
       - alert: MillraceSlowPuts
         expr: millrace:put_seconds:p99_5m > 0.5
         for: 10m
         labels: {severity: ticket}
         annotations:
           summary: "1% of the puts take more than {{ $value }} s"
-          runbook: docs/alerts.md#millraceslowputs
+          runbook: docs/operate/alerts.md#millraceslowputs
       - alert: MillraceGatewayErrors
         expr: millrace:gateway_errors:ratio5m > 0.01
         for: 5m
         labels: {severity: page}
         annotations:
           summary: "{{ $value | humanizePercentage }} of the Kinesis calls fail with a server error"
-          runbook: docs/alerts.md#millracegatewayerrors
+          runbook: docs/operate/alerts.md#millracegatewayerrors
       - alert: MillraceThrottled
         expr: sum by (stream, direction) (rate(millrace_shard_throttled_total[5m])) > 1
         for: 15m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.stream }} rejects {{ $value }} {{ $labels.direction }} calls per second"
-          runbook: docs/alerts.md#millracethrottled
+          runbook: docs/operate/alerts.md#millracethrottled
       - alert: MillraceConsumerBehind
         expr: max by (stream, consumer) (millrace_subscription_lag_seconds) > 300
         for: 10m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.consumer }} is {{ $value }} s behind in {{ $labels.stream }}"
-          runbook: docs/alerts.md#millraceconsumerbehind
+          runbook: docs/operate/alerts.md#millraceconsumerbehind
       # A group without workers may be one that runs at night; what it must not do is lose records.
       # Workers that keep crashing are present only now and then, so they count for ten minutes.
       - alert: MillraceGroupBehind
@@ -181,7 +181,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "consumer group {{ $labels.group }} is {{ $value | humanizeDuration }} behind"
-          runbook: docs/alerts.md#millracegroupbehind
+          runbook: docs/operate/alerts.md#millracegroupbehind
       # Kafka's console consumer invents a group and never commits.
       - alert: MillraceGroupNeverCommitted
         expr: max by (group) (millrace_consumer_group_uncommitted_topics{group!~"console-consumer-[0-9]+"}) > 0
@@ -189,14 +189,14 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "Kafka group {{ $labels.group }} has committed no offset in {{ $value }} of its topics"
-          runbook: docs/alerts.md#millracegroupnevercommitted
+          runbook: docs/operate/alerts.md#millracegroupnevercommitted
       - alert: MillraceGroupLosesRecords
         expr: max by (group) (millrace_consumer_group_retention_used_ratio) > 0.75
         for: 5m
         labels: {severity: page}
         annotations:
           summary: "records expire before consumer group {{ $labels.group }} has read them: {{ $value | humanizePercentage }} of the retention period has passed"
-          runbook: docs/alerts.md#millracegrouplosesrecords
+          runbook: docs/operate/alerts.md#millracegrouplosesrecords
       # Checkpoints of a delivery's group move when objects are written, so this tells what its bucket does not have.
       - alert: MillraceDeliveryStalled
         expr: max by (delivery, cause) (millrace_delivery_stalled_seconds) > 600
@@ -204,151 +204,151 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "delivery {{ $labels.delivery }} has made no progress for {{ $value | humanizeDuration }} ({{ $labels.cause }})"
-          runbook: docs/alerts.md#millracedeliverystalled
+          runbook: docs/operate/alerts.md#millracedeliverystalled
       - alert: MillraceQueueBehind
         expr: max by (queue) (millrace_queue_oldest_message_age_seconds / millrace_queue_retention_seconds) > 0.5
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: "the oldest message of queue {{ $labels.queue }} has used {{ $value | humanizePercentage }} of its retention period"
-          runbook: docs/alerts.md#millracequeuebehind
+          runbook: docs/operate/alerts.md#millracequeuebehind
       - alert: MillraceQueueStalled
         expr: max by (queue) (millrace_queue_stalled) > 0
         for: 10m
         labels: {severity: ticket}
         annotations:
           summary: "queue {{ $labels.queue }} cannot read or move its messages"
-          runbook: docs/alerts.md#millracequeuestalled
+          runbook: docs/operate/alerts.md#millracequeuestalled
       - alert: MillraceFunctionStalled
         expr: max by (function) (millrace_function_stalled_seconds) > 600
         for: 1m
         labels: {severity: ticket}
         annotations:
           summary: "function {{ $labels.function }} has been stalled for {{ $value | humanizeDuration }}"
-          runbook: docs/alerts.md#millracefunctionstalled
+          runbook: docs/operate/alerts.md#millracefunctionstalled
       - alert: MillraceWorkerStalled
         expr: max by (group) (millrace_consumer_group_stalled_seconds) > 600
         for: 1m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.group }} has made no progress for {{ $value | humanizeDuration }}, and no server reports why"
-          runbook: docs/alerts.md#millraceworkerstalled
+          runbook: docs/operate/alerts.md#millraceworkerstalled
       - alert: MillraceDeliveryBehind
         expr: max by (group) (millrace_consumer_group_retention_used_ratio{group=~"delivery[.].+"}) > 0.5
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.group }} has not delivered records that have used {{ $value | humanizePercentage }} of their retention"
-          runbook: docs/alerts.md#millracedeliverybehind
+          runbook: docs/operate/alerts.md#millracedeliverybehind
       - alert: MillraceQueryDown
         expr: up{job="millrace-sql"} == 0
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: "SQL query {{ $labels.instance }} does not respond"
-          runbook: docs/alerts.md#millracequerydown
+          runbook: docs/operate/alerts.md#millracequerydown
       - alert: MillraceQueryStalled
         expr: max by (instance) (millrace_sql_stalled_seconds) > 300
         for: 1m
         labels: {severity: ticket}
         annotations:
           summary: "SQL query {{ $labels.instance }} has made no progress for {{ $value | humanizeDuration }}"
-          runbook: docs/alerts.md#millracequerystalled
+          runbook: docs/operate/alerts.md#millracequerystalled
       - alert: MillraceQueryBehind
         expr: max by (instance, stream) (millrace_sql_lag_seconds) > 300
         for: 10m
         labels: {severity: ticket}
         annotations:
           summary: "SQL query {{ $labels.instance }} is {{ $value | humanizeDuration }} behind in {{ $labels.stream }}"
-          runbook: docs/alerts.md#millracequerybehind
+          runbook: docs/operate/alerts.md#millracequerybehind
       - alert: MillraceDataKeyUnavailable
         expr: millrace_streams_without_data_key > 0
         for: 2m
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} lacks the data keys of {{ $value }} encrypted streams"
-          runbook: docs/alerts.md#millracedatakeyunavailable
+          runbook: docs/operate/alerts.md#millracedatakeyunavailable
       - alert: MillraceProcessStuck
         expr: min_over_time(millrace_processes_running[30m]) > 0 and on (instance) millrace_controller_leader == 1
         for: 10m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $value }} changes have been under way for more than half an hour"
-          runbook: docs/alerts.md#millraceprocessstuck
+          runbook: docs/operate/alerts.md#millraceprocessstuck
       - alert: MillraceReplicasDiverged
         expr: sum by (group) (increase(millrace_audit_divergent_blocks_total[1h])) > 0
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.group }}: replicas held different blocks"
-          runbook: docs/alerts.md#millracereplicasdiverged
+          runbook: docs/operate/alerts.md#millracereplicasdiverged
       - alert: MillraceAuditUndecided
         expr: max by (group) (millrace_audit_undecided_ranges) > 0
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.group }}: replicas differ in {{ $value }} ranges, and no majority agrees"
-          runbook: docs/alerts.md#millraceauditundecided
+          runbook: docs/operate/alerts.md#millraceauditundecided
       - alert: MillraceBlocksDamaged
         expr: sum by (group) (increase(millrace_audit_damaged_blocks_total[1d])) > 0
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.group }}: an audit found blocks that fail their checksums"
-          runbook: docs/alerts.md#millraceblocksdamaged
+          runbook: docs/operate/alerts.md#millraceblocksdamaged
       - alert: MillraceRecordsLost
         expr: max by (group) (millrace_lost_blocks) > 0
         labels: {severity: page}
         annotations:
           summary: "group {{ $labels.group }}: no replica has an intact copy of {{ $value }} blocks"
-          runbook: docs/alerts.md#millracerecordslost
+          runbook: docs/operate/alerts.md#millracerecordslost
       - alert: MillraceAuditNotCompleting
         expr: max by (group) (millrace_audit_pass_age_seconds) > 3 * scalar(max(millrace_audit_period_seconds) > 0)
         for: 30m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.group }}: its replicas were compared {{ $value | humanizeDuration }} ago"
-          runbook: docs/alerts.md#millraceauditnotcompleting
+          runbook: docs/operate/alerts.md#millraceauditnotcompleting
       - alert: MillraceLimitNearlyReached
         expr: max by (limit) (millrace_limit_used / millrace_limit_max) >= 0.8
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $value | humanizePercentage }} of the limit {{ $labels.limit }} is in use"
-          runbook: docs/alerts.md#millracelimitnearlyreached
+          runbook: docs/operate/alerts.md#millracelimitnearlyreached
       - alert: MillraceTransactionOpen
         expr: max(millrace_transaction_oldest_age_seconds) > 900
         labels: {severity: ticket}
         annotations:
           summary: "a transaction has been unfinished for {{ $value | humanizeDuration }}"
-          runbook: docs/alerts.md#millracetransactionopen
+          runbook: docs/operate/alerts.md#millracetransactionopen
       - alert: MillraceMirrorBehind
         expr: max by (mirror) (millrace_mirror_lag_seconds) > 300 or max by (mirror) (millrace_mirror_stalled) > 0
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: "mirror {{ $labels.mirror }} is stalled, or more than five minutes behind"
-          runbook: docs/alerts.md#millracemirrorbehind
+          runbook: docs/operate/alerts.md#millracemirrorbehind
       - alert: MillraceClockWrong
         expr: abs(millrace_clock_offset_seconds) > 10
         labels: {severity: ticket}
         annotations:
           summary: "the clock of {{ $labels.instance }} is {{ $value | humanizeDuration }} off"
-          runbook: docs/alerts.md#millraceclockwrong
+          runbook: docs/operate/alerts.md#millraceclockwrong
       - alert: MillraceClockFollowed
         expr: max(abs(millrace_clock_followed_seconds)) > 0
         labels: {severity: page}
         annotations:
           summary: "the cluster's time followed its servers' clocks by {{ $value | humanizeDuration }}; check the clocks within a day"
-          runbook: docs/alerts.md#millraceclockfollowed
+          runbook: docs/operate/alerts.md#millraceclockfollowed
       - alert: MillraceCertificateExpires
         # Lower it for certificates that live for less than a month.
         expr: millrace_certificate_expires_seconds < 14 * 86400
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.file }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
-          runbook: docs/alerts.md#millracecertificateexpires
+          runbook: docs/operate/alerts.md#millracecertificateexpires
       - alert: MillraceCertificateFailed
         expr: millrace_certificate_failed == 1
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} cannot use what {{ $labels.file }} now contains"
-          runbook: docs/alerts.md#millracecertificatefailed
+          runbook: docs/operate/alerts.md#millracecertificatefailed

@@ -43,10 +43,10 @@
       <source>../../deploy/agent/README.md</source>
     </file>
     <file>
-      <source>../../docs/agent.md</source>
+      <source>../../docs/build/agent.md</source>
     </file>
     <file>
-      <source>../../docs/mqtt.md</source>
+      <source>../../docs/build/mqtt.md</source>
     </file>
     <file>
       <source>../../LICENSE</source>

@@ -1,5 +1,5 @@
 # Runs the agent on each machine and sends the logs of all containers to the stream "containers" of the production overlay.
-# docs/kubernetes.md explains how to create the stream and the secret millrace-agent. For the dev overlay, use overlays/dev/agent.
+# docs/operate/kubernetes.md explains how to create the stream and the secret millrace-agent. For the dev overlay, use overlays/dev/agent.
 #
 # The agent reads the machine's files as root, which the servers' namespace forbids, so it has a namespace of its own.
 apiVersion: v1

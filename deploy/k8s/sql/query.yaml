@@ -1,4 +1,4 @@
-# Runs one continuous query against the servers of the production overlay. docs/sql-operations.md explains the streams and the secret.
+# Runs one continuous query against the servers of the production overlay. docs/operate/sql-operations.md explains the streams and the secret.
 apiVersion: v1
 kind: ConfigMap
 metadata:

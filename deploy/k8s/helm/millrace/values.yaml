@@ -107,7 +107,7 @@ loadBalancer:
   # The networks that may use the load balancer. Empty allows all.
   sourceRanges: []
 
-# Moves old records to a bucket or to a shared volume (docs/tiers.md). Set either place or existingClaim.
+# Moves old records to a bucket or to a shared volume (docs/operate/tiers.md). Set either place or existingClaim.
 tier:
   # For example records=amazon:eu-west-1. Credentials come from envSecrets, or from the role of the service account.
   place: ""
@@ -116,14 +116,14 @@ tier:
   # How long records stay on the servers' volumes. Empty means 24h.
   localRetention: ""
 
-# A job sets these quotas (docs/quotas.md) after each installation and upgrade. It removes none; use "millrace quota remove".
+# A job sets these quotas (docs/operate/quotas.md) after each installation and upgrade. It removes none; use "millrace quota remove".
 quotas:
   # The limits are write, read, connections, streams and groups, for example {write: 50MiB/s, connections: 200}.
   default: {}
   # The same by user, for example {reports: {read: 20MiB/s}}.
   users: {}
 
-# Each entry runs "millrace mirror run NAME", which copies the streams of another cluster to this one (docs/disaster-recovery.md).
+# Each entry runs "millrace mirror run NAME", which copies the streams of another cluster to this one (docs/operate/disaster-recovery.md).
 #   dr:
 #     from: [east-1.example.com:7400]   # The pod must reach the advertised hosts of all servers there.
 #     envSecret: east-key               # Has MILLRACE_FROM_ACCESS_KEY_ID and MILLRACE_FROM_SECRET_ACCESS_KEY.
@@ -135,7 +135,7 @@ mirrors: {}
 
 logFormat: json
 
-# More server settings by their dotted keys (docs/configuration.md), for example {limits.profile: unlimited}.
+# More server settings by their dotted keys (docs/reference/configuration.md), for example {limits.profile: unlimited}.
 settings: {}
 # Names of secrets whose keys become environment variables of the servers, such as MILLRACE_SECURITY_SEALING_KEYS.
 envSecrets: []

@@ -76,7 +76,7 @@
 {{- $known := .Files.Lines "settings.txt" }}
 {{- range $key, $_ := .Values.settings }}
 {{- if not (has (regexReplaceAll "^security\\.issuers\\.[a-z][a-z0-9]*\\." $key "security.issuers.NAME.") $known) }}
-{{- fail (printf "settings: '%s' is not a server setting; docs/configuration.md lists them" $key) }}
+{{- fail (printf "settings: '%s' is not a server setting; docs/reference/configuration.md lists them" $key) }}
 {{- end }}
 {{- if or (hasKey $own $key) (has $key $fixed) (hasPrefix "listen." $key) }}
 {{- fail (printf "settings: the chart controls '%s'; remove it, and use the chart's values instead" $key) }}

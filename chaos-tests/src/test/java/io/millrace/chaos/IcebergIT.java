@@ -189,7 +189,7 @@ class IcebergIT {
             cluster.signal(1, "-CONT");
         }
         steps.done("a frozen server's shards have moved");
-        String view = Files.readString(Path.of("..", "docs", "iceberg.md"))
+        String view = Files.readString(Path.of("..", "docs", "build", "iceberg.md"))
                 .replaceAll("(?s).*```sql(.*?)```.*", "$1")
                 .replace("shop.sales", "shop.orders");
         String spark;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows docs/recovery.md after disks were replaced or went back in time. */
+/** Follows docs/operate/recovery.md after disks were replaced or went back in time. */
 class LostServersIT {
     @TempDir
     Path directory;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows "Recover from surviving servers" in docs/backup.md. */
+/** Follows "Recover from surviving servers" in docs/operate/backup.md. */
 class SurvivorIT {
     private static final String STREAM = "orders";
 

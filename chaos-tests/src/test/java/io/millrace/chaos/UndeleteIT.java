@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Follows docs/undelete.md on three servers, with the default period. */
+/** Follows docs/operate/undelete.md on three servers, with the default period. */
 @Tag("long")
 class UndeleteIT {
     private static final String STREAM = "orders";

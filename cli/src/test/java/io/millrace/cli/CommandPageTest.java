@@ -19,10 +19,10 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Generates docs/commands.md from the help of the commands. Run with -Dupdate to rewrite the page. */
+/** Generates docs/reference/commands.md from the help of the commands. Run with -Dupdate to rewrite the page. */
 class CommandPageTest {
 
-    private static final Path PAGE = Path.of("../docs/commands.md");
+    private static final Path PAGE = Path.of("../docs/reference/commands.md");
     private static final String ARGUMENTS = "| Argument | Meaning |";
 
     private final CommandSpec root = MillraceCommand.commandLine().getCommandSpec();
@@ -50,7 +50,7 @@ class CommandPageTest {
             Files.writeString(PAGE, expected);
         }
         assertThat(PAGE)
-                .as("docs/commands.md; rewrite it with -Dtest=CommandPageTest -Dupdate")
+                .as("docs/reference/commands.md; rewrite it with -Dtest=CommandPageTest -Dupdate")
                 .usingCharset(StandardCharsets.UTF_8)
                 .hasContent(expected);
     }
@@ -59,7 +59,7 @@ class CommandPageTest {
         paragraphs.add("""
                 # Commands
 
-                This page is generated from the help of the commands. `--help` also shows examples. [SQL](sql.md) is a separate
+                This page is generated from the help of the commands. `--help` also shows examples. [SQL](../build/sql.md) is a separate
                 program, so only `millrace sql --help` lists its options.""");
         table(
                 "| Command | Purpose |",

@@ -107,7 +107,7 @@ public final class FakeCluster implements Cluster, AdminClient {
         return schemas;
     }
 
-    /** Fails like servers without a registry. ManualIT runs the commands of docs/schemas.md against a server. */
+    /** Fails like servers without a registry. ManualIT runs the commands of docs/build/schemas.md against a server. */
     @Override
     public RegistryClient registry() {
         throw new MillraceException(ErrorCode.UNSUPPORTED, "Method not found");

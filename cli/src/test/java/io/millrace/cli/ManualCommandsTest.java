@@ -35,7 +35,8 @@ class ManualCommandsTest {
     private static final Pattern QUOTED = Pattern.compile("'([^']*)'|\"([^\"]*)\"");
 
     static Stream<Path> pages() throws IOException {
-        try (Stream<Path> docs = Files.list(ROOT.resolve("docs"))) {
+        try (Stream<Path> docs =
+                Files.walk(ROOT.resolve("docs")).filter(path -> !path.startsWith(ROOT.resolve("docs/adr")))) {
             return Stream.concat(
                     docs.filter(page -> page.toString().endsWith(".md")),
                     Stream.of(ROOT.resolve("README.md"), ROOT.resolve("CONTRIBUTING.md")))

@@ -12,17 +12,17 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Writes docs/metrics.md from what a server shows and from the client's table. */
+/** Writes docs/reference/metrics.md from what a server shows and from the client's table. */
 final class MetricsPage {
 
-    private static final Path PAGE = Path.of("..", "docs", "metrics.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "metrics.md");
     private static final Pattern FAMILY = Pattern.compile("# HELP (millrace_\\w+) (.+)\n# TYPE \\w+ (\\w+)");
 
     private static final String SERVERS = """
             # Metrics
 
             Servers expose Prometheus metrics at `http://SERVER:7402/metrics`. The repository includes
-            [alerts and dashboards](alerts.md) that use them. This page is generated.
+            [alerts and dashboards](../operate/alerts.md) that use them. This page is generated.
 
             ## Large clusters
 
@@ -45,7 +45,7 @@ final class MetricsPage {
             ## The Java SDK
 
             `MillraceClient.builder().metrics(…)` exports these metrics to Micrometer or Prometheus (see
-            [Java client](client-sdk.md#metrics)). Prometheus appends `_total` to the names of counters.
+            [Java client](../build/client-sdk.md#metrics)). Prometheus appends `_total` to the names of counters.
 
             | Metric | Type | Labels | Description |
             |---|---|---|---|
@@ -60,7 +60,7 @@ final class MetricsPage {
             Files.writeString(PAGE, page);
         }
         assertThat(Files.readString(PAGE))
-                .as("docs/metrics.md; rewrite it with -Dit.test=ReleasedDataIT -Dupdate")
+                .as("docs/reference/metrics.md; rewrite it with -Dit.test=ReleasedDataIT -Dupdate")
                 .isEqualTo(page);
     }
 

@@ -26,7 +26,8 @@ class RemovalTableTest {
                             .map(removal -> RemovalRules.STANDARD.stops(hold, removal) ? "**no**" : "yes")));
         }
 
-        assertThat(Files.readString(Path.of("../docs/architecture.md"))).contains(table);
+        assertThat(Files.readString(Path.of("../docs/internals/architecture.md")))
+                .contains(table);
     }
 
     private static String row(String first, Stream<String> cells) {

@@ -25,7 +25,7 @@ import org.w3c.dom.Document;
 class GettingStartedTest {
 
     private static final Path ROOT = Path.of("..");
-    private static final Path GUIDE = ROOT.resolve("docs/getting-started.md");
+    private static final Path GUIDE = ROOT.resolve("docs/start/getting-started.md");
 
     @TempDir
     private Path directory;

@@ -48,7 +48,7 @@ class GuideSnippetsTest {
 
     @Test
     void javaOfTheGuideCompiles() throws IOException {
-        String guide = "docs/client-sdk.md";
+        String guide = "docs/build/client-sdk.md";
         List<String> snippets = snippets(Files.readString(ROOT.resolve(guide)));
         assertThat(snippets).as("Java blocks of %s", guide).isNotEmpty();
         for (String snippet : snippets) {
@@ -58,7 +58,7 @@ class GuideSnippetsTest {
 
     /** These have none today; a new one needs a name above. */
     @ParameterizedTest
-    @ValueSource(strings = {"docs/client-equivalents.md", "docs/concepts.md"})
+    @ValueSource(strings = {"docs/reference/client-equivalents.md", "docs/start/concepts.md"})
     void guidesWithoutJavaHaveNone(String guide) throws IOException {
         assertThat(snippets(Files.readString(ROOT.resolve(guide)))).isEmpty();
     }

@@ -72,11 +72,11 @@ class AlertRulesTest {
 
     @Test
     void everyAlertHasItsPage() throws IOException {
-        String guide = Files.readString(Path.of("..", "docs", "alerts.md"));
+        String guide = Files.readString(Path.of("..", "docs", "operate", "alerts.md"));
         for (String alert : alerts()) {
             assertThat(guide).as("runbook of %s", alert).contains("\n### " + alert + "\n");
             assertThat(MonitoringFiles.rules().findValuesAsText("runbook"))
-                    .contains("docs/alerts.md#" + alert.toLowerCase(Locale.ROOT));
+                    .contains("docs/operate/alerts.md#" + alert.toLowerCase(Locale.ROOT));
         }
         assertThat(guide.lines().filter(line -> line.startsWith("### Millrace")).map(line -> line.substring(4)))
                 .containsExactlyInAnyOrderElementsOf(alerts());

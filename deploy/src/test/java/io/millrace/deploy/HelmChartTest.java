@@ -312,12 +312,12 @@ class HelmChartTest {
     @Test
     void theChartKnowsEverySetting() throws IOException {
         List<String> documented = Pattern.compile("^\\| `((?:[a-z0-9.-]|NAME)+)` \\|", Pattern.MULTILINE)
-                .matcher(Files.readString(Path.of("../docs/configuration.md")))
+                .matcher(Files.readString(Path.of("../docs/reference/configuration.md")))
                 .results()
                 .map(row -> row.group(1))
                 .toList();
         assertThat(Files.readAllLines(Path.of(Helm.CHART, "settings.txt")))
-                .as("deploy/%s/settings.txt lists the keys of docs/configuration.md", Helm.CHART)
+                .as("deploy/%s/settings.txt lists the keys of docs/reference/configuration.md", Helm.CHART)
                 .containsExactlyInAnyOrderElementsOf(documented);
     }
 }

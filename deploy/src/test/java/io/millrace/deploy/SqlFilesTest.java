@@ -21,7 +21,7 @@ class SqlFilesTest {
                 new PodTemplate(Manifest.find(Kubectl.overlay("production"), "StatefulSet", "millrace"), "millrace-0");
         assertThat(Files.readString(Path.of("k8s", "sql", "query.yaml")))
                 .contains(server.host() + ":7400", "namespace: " + server.namespace());
-        assertThat(Files.readString(Path.of("..", "docs", "sql.md")))
+        assertThat(Files.readString(Path.of("..", "docs", "build", "sql.md")))
                 .contains(String.valueOf(
                         Manifest.find(manifests, "ConfigMap", "rate-alarm").at("data", "query.sql")));
     }

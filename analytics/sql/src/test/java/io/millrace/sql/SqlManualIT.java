@@ -35,7 +35,7 @@ class SqlManualIT {
                         System.getProperty("java.home"), System.getProperty("java.class.path")));
         assertThat(launcher.toFile().setExecutable(true)).isTrue();
         String printed = "";
-        for (Matcher block = BLOCK.matcher(Files.readString(ROOT.resolve("docs/sql.md"))); block.find(); ) {
+        for (Matcher block = BLOCK.matcher(Files.readString(ROOT.resolve("docs/build/sql.md"))); block.find(); ) {
             if (block.group(1) != null) {
                 Files.writeString(work.resolve(block.group(1)), block.group(3));
             } else if (block.group(2).equals("text")) {

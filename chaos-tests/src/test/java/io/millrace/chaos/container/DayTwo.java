@@ -3,7 +3,7 @@ package io.millrace.chaos.container;
 import java.util.List;
 import java.util.Locale;
 
-/** What operators do to a cluster that works, as docs/operate.md says it. None of it may be felt but as a short wait. */
+/** What operators do to a cluster that works, as docs/operate/operate.md says it. None of it may be felt but as a short wait. */
 enum DayTwo implements Scenario {
     /** Three nodes are added; when they hold replicas and lead they are drained again, stopped and removed. */
     GROW_AND_SHRINK {

@@ -108,7 +108,7 @@ final class AuditReport {
                     + " offsets " + range.getFromOffset() + " to " + (range.getToOffset() - 1) + ": " + range.getWhy());
         }
         if (led.audit().getState().getUndecidedCount() > 0) {
-            remarks.add("for the next steps, see MillraceAuditUndecided in docs/alerts.md");
+            remarks.add("for the next steps, see MillraceAuditUndecided in docs/operate/alerts.md");
         }
         return remarks;
     }

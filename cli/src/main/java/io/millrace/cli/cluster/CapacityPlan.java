@@ -3,7 +3,7 @@ package io.millrace.cli.cluster;
 import java.time.Duration;
 
 /**
- * What a load needs, from the figures of docs/sizing.md. Pure. MB is 10^6 bytes.
+ * What a load needs, from the figures of docs/operate/sizing.md. Pure. MB is 10^6 bytes.
  *
  * @param cores cores of all servers together when nothing is down, at {@link #BUSY} of their time
  * @param diskPerServer bytes on each server's disk, filled up to {@link #FULL} when all retention is used
@@ -22,7 +22,7 @@ record CapacityPlan(
         int groupsPerThreeServers,
         int shardsNeeded) {
 
-    /** CPU seconds of all three replicas per GB written, with the margin that docs/sizing.md explains. */
+    /** CPU seconds of all three replicas per GB written, with the margin that docs/operate/sizing.md explains. */
     static final double CPU_PER_GB_WRITTEN = 34;
 
     /** CPU seconds per GB pushed to a reader (bench subscribe: 0.9). */

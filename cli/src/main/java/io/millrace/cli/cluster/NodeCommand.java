@@ -94,7 +94,7 @@ public final class NodeCommand {
         try {
             return cluster.admin().clusterStatus().controllers().contains(node)
                     ? empty
-                            + ", but it is a controller and holds a copy of the metadata; to remove it, follow docs/operate.md#replace-a-controller"
+                            + ", but it is a controller and holds a copy of the metadata; to remove it, follow docs/operate/operate.md#replace-a-controller"
                     : empty + "; stop it, then run: millrace node remove " + node;
         } catch (MillraceException statusIsUnknown) {
             return empty;

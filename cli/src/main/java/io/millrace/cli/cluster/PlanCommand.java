@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "plan",
         description = "Estimate the number and size of the servers that a workload needs, based on the "
-                + "measurements in docs/sizing.md.",
+                + "measurements in docs/operate/sizing.md.",
         footer = {
             "",
             "The command does not contact a cluster. The estimate leaves headroom for the loss of a "

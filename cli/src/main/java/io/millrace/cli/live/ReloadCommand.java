@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
                 + "require a restart.",
         footer = {
             "",
-            "docs/configuration.md lists the settings that can be reloaded: limits, disk watermarks, "
+            "docs/reference/configuration.md lists the settings that can be reloaded: limits, disk watermarks, "
                     + "audits, write.linger and the log level. An invalid file changes nothing. Servers also "
                     + "check their certificates for changes every minute.",
             "",

@@ -29,7 +29,7 @@ class PlanCommandTest {
                 .contains("disk per server")
                 .contains("50 TB")
                 .contains("200 can accept 200 MB/s");
-        String guide = Files.readString(Path.of("..", "docs", "sizing.md"));
+        String guide = Files.readString(Path.of("..", "docs", "operate", "sizing.md"));
         cli.out.lines().forEach(line -> assertThat(guide).contains(line.stripTrailing()));
     }
 

@@ -104,7 +104,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                     "the data directory of node " + request.getNodeId() + " belongs to cluster "
                             + request.getClusterId() + ", but these controllers belong to " + clusterId
                             + ". The directory may hold the last copy of its cluster's records, so keep it. Correct"
-                            + " cluster.controllers, or follow docs/recovery.md#a-server-belongs-to-another-cluster");
+                            + " cluster.controllers, or follow docs/operate/recovery.md#a-server-belongs-to-another-cluster");
         } else if (request.getClusterId().isEmpty() && isRestoredWithoutData(request.getNodeId())) {
             fail(
                     caller,

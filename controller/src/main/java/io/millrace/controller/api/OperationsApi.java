@@ -330,7 +330,7 @@ public final class OperationsApi extends OperationsServiceGrpc.OperationsService
             throw new MillraceException(
                     ErrorCode.RESOURCE_IN_USE,
                     "Node " + node + " is one of the controllers (cluster.controllers). Replace it there first, as"
-                            + " docs/operate.md#replace-a-controller describes.");
+                            + " docs/operate/operate.md#replace-a-controller describes.");
         }
         Liveness heard = backend.liveness();
         long now = time.monotonicNanos();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Keeps the manual's table of requests in step with what the port offers. */
 class ServedRequestsTest {
 
-    private static final Path PAGE = Path.of("../../docs/kafka-requests.md");
+    private static final Path PAGE = Path.of("../../docs/reference/kafka-requests.md");
     private static final Pattern ROW = Pattern.compile("\\| \\w+ \\| \\d+(–\\d+)? \\|");
 
     @Test
@@ -31,7 +31,8 @@ class ServedRequestsTest {
                 .toList();
 
         assertThat(documented)
-                .as("The table in docs/kafka-requests.md needs one row for each request: | Name | versions | notes |")
+                .as(
+                        "The table in docs/reference/kafka-requests.md needs one row for each request: | Name | versions | notes |")
                 .containsExactlyInAnyOrderElementsOf(
                         offered().map(ServedRequestsTest::row).toList());
     }

@@ -46,7 +46,7 @@ class QueryTest {
         assertThatThrownBy(() -> Query.parse(". as " + "[".repeat(1000))).hasMessageContaining("nested too deeply");
     }
 
-    /** Those that docs/jq.md lists. */
+    /** Those that docs/reference/jq.md lists. */
     @ParameterizedTest
     @CsvSource(delimiter = '#', quoteCharacter = '`', textBlock = """
             9007199254740993 + 2                     # 9007199254740995

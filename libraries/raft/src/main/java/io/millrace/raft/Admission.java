@@ -75,7 +75,7 @@ final class Admission {
         if (2 * running.size() <= others.size() + 1) {
             return new Decision(
                     Step.WAIT,
-                    "it has no log, and the members that have one are not a majority. Their data directories hold the last copy, so keep them, and follow docs/recovery.md#two-servers-are-lost");
+                    "it has no log, and the members that have one are not a majority. Their data directories hold the last copy, so keep them, and follow docs/operate/recovery.md#two-servers-are-lost");
         }
         return rejoin.isSafe(running)
                 ? new Decision(Step.REJOIN, "")

@@ -194,6 +194,6 @@ final class ForkGuard {
         return group
                 + " has diverged: this server holds acknowledged data that the other members have lost, probably because"
                 + " one of them was started from an old copy of its disk. This data directory has the last copy, so keep it,"
-                + " and follow docs/recovery.md#replicas-have-diverged";
+                + " and follow docs/operate/recovery.md#replicas-have-diverged";
     }
 }

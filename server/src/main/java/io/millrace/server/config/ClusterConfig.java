@@ -24,7 +24,7 @@ public record ClusterConfig(
         @Setting(
                 doc = "Further secrets that this server accepts from others, and with which it opens what they"
                         + " have sealed. Set them only while you [rotate the cluster"
-                        + " secret](operate.md#rotate-the-cluster-secret).")
+                        + " secret](../operate/operate.md#rotate-the-cluster-secret).")
         List<Secret> acceptedSecrets,
 
         @Setting(
@@ -35,7 +35,7 @@ public record ClusterConfig(
         @Setting(
                 doc =
                         "The number of replicas of each group, either 1 or 3. Each replica is placed in a"
-                                + " different zone. If you raise it, existing groups [gain replicas](operate.md#grow-from-one-server-to-three).",
+                                + " different zone. If you raise it, existing groups [gain replicas](../operate/operate.md#grow-from-one-server-to-three).",
                 fallback = "3")
         int replicationFactor,
 
@@ -43,12 +43,12 @@ public record ClusterConfig(
                 doc = "The number of replica groups for every three nodes. If it is not set, each node with at least"
                         + " four cores adds one group, so that it can lead one, and three smaller nodes share one"
                         + " group. Fewer groups make a light load cheaper. If you lower the value, the balancer"
-                        + " empties and deletes groups. See [Placement](placement.md).")
+                        + " empties and deletes groups. See [Placement](../operate/placement.md).")
         Optional<Integer> groupsPerThreeNodes,
 
         @Setting(
                 doc = "How long a node must be silent before its replicas are [rebuilt on other"
-                        + " nodes](placement.md#dead-nodes). With `0s`, they never are.",
+                        + " nodes](../operate/placement.md#dead-nodes). With `0s`, they never are.",
                 fallback = "30m")
         Duration replaceAfter,
 

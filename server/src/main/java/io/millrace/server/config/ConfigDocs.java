@@ -2,7 +2,7 @@ package io.millrace.server.config;
 
 import java.lang.reflect.RecordComponent;
 
-/** Writes docs/configuration.md from the settings' types; a test keeps the file in step. */
+/** Writes docs/reference/configuration.md from the settings' types; a test keeps the file in step. */
 public final class ConfigDocs {
 
     private static final String HEAD = """

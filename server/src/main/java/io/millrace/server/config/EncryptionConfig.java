@@ -10,7 +10,7 @@ public record EncryptionConfig(
         @Setting(
                 doc =
                         "The service whose master keys wrap new data keys: `keyring`, `vault` or `aws-kms`. Existing data keys"
-                                + " need the service that wrapped them until you [rotate](encryption.md#rotate-the-master-key) them.",
+                                + " need the service that wrapped them until you [rotate](../operate/encryption.md#rotate-the-master-key) them.",
                 fallback = "keyring")
         Service keyService,
 

@@ -8,7 +8,7 @@ import io.millrace.delivery.destination.postgres.DatabaseUrl;
 public record IcebergConfig(
         @Setting(
                 doc =
-                        "The catalog for [Iceberg tables](iceberg.md) whose delivery names none, which includes all that are"
+                        "The catalog for [Iceberg tables](../build/iceberg.md) whose delivery names none, which includes all that are"
                                 + " created through the Firehose and Kinesis APIs. It is the URL of a REST catalog, or"
                                 + " `postgresql://HOST[:PORT]/DATABASE`. `delivery.allowed-hosts` must allow its host. Anyone who"
                                 + " may create a delivery can write to its tables.")

@@ -6,8 +6,9 @@ import java.util.Optional;
 /** A further issuer of tokens, beside the provider of {@link OidcConfig}. */
 public record IssuerConfig(
         @Setting(
-                doc = "The URL of a [further issuer](security.md#several-issuers) of tokens. NAME consists of"
-                        + " lowercase letters and digits, and the issuer's groups are known as `group/NAME:GROUP`.")
+                doc =
+                        "The URL of a [further issuer](../operate/security.md#several-issuers) of tokens. NAME consists of"
+                                + " lowercase letters and digits, and the issuer's groups are known as `group/NAME:GROUP`.")
         String issuer,
 
         @Setting(doc = "As `security.oidc.audience`.") String audience,

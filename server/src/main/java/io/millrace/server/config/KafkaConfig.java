@@ -52,7 +52,7 @@ public record KafkaConfig(
         int autoCreatePartitions,
 
         @Setting(
-                doc = "The defaults of [topic configs](kafka-topics.md#defaults) for new topics, such as"
+                doc = "The defaults of [topic configs](../build/kafka-topics.md#defaults) for new topics, such as"
                         + " `retention.ms=86400000`. Existing topics keep their defaults. Set it on every server.")
         List<String> topicDefaults,
 

@@ -54,7 +54,7 @@ public record OidcConfig(
         boolean mapToUsers,
 
         @Setting(
-                doc = "The client ID of the [console](console.md#sign-in-at-an-identity-provider) at the"
+                doc = "The client ID of the [console](../operate/console.md#sign-in-at-an-identity-provider) at the"
                         + " provider. If it is set, users sign in to the console through the provider. Otherwise,"
                         + " they need an access key.")
         String clientId,

@@ -10,6 +10,6 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @interface Section {
 
-    /** What the settings are about, for docs/configuration.md. */
+    /** What the settings are about, for docs/reference/configuration.md. */
     String doc();
 }

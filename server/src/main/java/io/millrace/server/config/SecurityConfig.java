@@ -41,7 +41,9 @@ public record SecurityConfig(
                 fallback = "false")
         boolean partitionKeysInMetrics,
 
-        @Setting(doc = "The longest life of [temporary credentials](roles.md), from 10s to 12h.", fallback = "1h")
+        @Setting(
+                doc = "The longest life of [temporary credentials](../operate/roles.md), from 10s to 12h.",
+                fallback = "1h")
         Duration maxRoleSession,
 
         OidcConfig oidc,

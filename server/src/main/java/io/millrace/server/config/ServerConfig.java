@@ -38,22 +38,22 @@ public record ServerConfig(
         @Section(doc = "These settings configure the port for Kafka clients.")
         KafkaConfig kafka,
 
-        @Section(doc = "These settings configure the port of the [schema registry](schemas.md).")
+        @Section(doc = "These settings configure the port of the [schema registry](../build/schemas.md).")
         RegistryConfig registry,
 
-        @Section(doc = "These settings configure the [web console](console.md).")
+        @Section(doc = "These settings configure the [web console](../operate/console.md).")
         ConsoleConfig console,
 
         @Section(
-                doc = "These settings configure the [delivery](delivery.md) of streams to directories, S3"
-                        + " stores and other destinations, and the calls of [functions](functions.md).")
+                doc = "These settings configure the [delivery](../build/delivery.md) of streams to directories, S3"
+                        + " stores and other destinations, and the calls of [functions](../build/functions.md).")
         DeliveryConfig delivery,
 
         @Section(
                 doc = "These settings control authentication, authorization and the encryption of stored" + " secrets.")
         SecurityConfig security,
 
-        @Section(doc = "These settings provide the master keys for [encryption at rest](encryption.md).")
+        @Section(doc = "These settings provide the master keys for [encryption at rest](../operate/encryption.md).")
         EncryptionConfig encryption,
 
         @Section(doc = "The access log records who made which requests, and which requests were rejected.")
@@ -62,7 +62,7 @@ public record ServerConfig(
         @Section(
                 doc = "These settings enable TLS on the gRPC and Raft ports. All three files must be in PEM or"
                         + " DER format. They are reread every minute, so you can [renew"
-                        + " certificates](operate.md#renew-certificates) without a restart.")
+                        + " certificates](../operate/operate.md#renew-certificates) without a restart.")
         TlsConfig tls,
 
         @Section(doc = "These settings control where and how data is stored.")
@@ -80,7 +80,7 @@ public record ServerConfig(
 
         @Section(
                 doc = "These settings tune replication. The defaults are suitable for servers with reliable"
-                        + " clocks and disks. See [Architecture](architecture.md) for background.")
+                        + " clocks and disks. See [Architecture](../internals/architecture.md) for background.")
         RaftConfig raft,
 
         @Section(doc = "These settings control how each replica group batches records into log entries.")
@@ -94,7 +94,7 @@ public record ServerConfig(
 
         @Section(
                 doc =
-                        "These settings move old records to [a bucket or a shared directory](tiers.md). All nodes need the same place.")
+                        "These settings move old records to [a bucket or a shared directory](../operate/tiers.md). All nodes need the same place.")
         TierConfig tier,
 
         @Section(doc = "An audit compares the replicas of each group with each other in the background.")

@@ -10,7 +10,7 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @interface Setting {
 
-    /** What it means, for docs/configuration.md. */
+    /** What it means, for docs/reference/configuration.md. */
     String doc();
 
     /** Value when nothing is set, as one would write it in the file; empty for "not set" or an empty list. */

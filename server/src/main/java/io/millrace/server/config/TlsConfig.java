@@ -20,14 +20,16 @@ public record TlsConfig(
         Optional<Path> trustedCertificates,
 
         @Setting(
-                doc = "Further CA certificates that verify only [clients](security.md#client-certificates), on"
-                        + " the gRPC and Kafka ports. They never identify a server.")
+                doc =
+                        "Further CA certificates that verify only [clients](../operate/security.md#client-certificates), on"
+                                + " the gRPC and Kafka ports. They never identify a server.")
         Optional<Path> clientAuthorities,
 
         @Setting(
-                doc = "Rules that [name client certificates as Kafka does](kafka-acls.md#certificates), in the"
-                        + " syntax of its `ssl.principal.mapping.rules`. Without rules, a certificate is known by"
-                        + " its URI or common name.")
+                doc =
+                        "Rules that [name client certificates as Kafka does](../operate/kafka-acls.md#certificates), in the"
+                                + " syntax of its `ssl.principal.mapping.rules`. Without rules, a certificate is known by"
+                                + " its URI or common name.")
         String principalMappingRules,
 
         @Setting(

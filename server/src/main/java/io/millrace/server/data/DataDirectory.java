@@ -85,7 +85,7 @@ public final class DataDirectory implements AutoCloseable {
             throw new DataDirectoryException("data.dir " + path + " belongs to cluster " + label.clusterId()
                     + ", but the controllers belong to cluster " + clusterId
                     + ". It may hold the last copy of its cluster's records, so keep it. Correct cluster.controllers, or"
-                    + " follow docs/recovery.md#a-server-belongs-to-another-cluster");
+                    + " follow docs/operate/recovery.md#a-server-belongs-to-another-cluster");
         }
         DirectoryLabel next = new DirectoryLabel(FORMAT, node.value(), clusterId);
         try {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Run with -Dupdate to rewrite the page. */
 class ConfigDocsTest {
 
-    private static final Path PAGE = Path.of("..", "docs", "configuration.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "configuration.md");
 
     @Test
     void thePageSaysWhatTheTypesSay() throws IOException {
@@ -20,7 +20,7 @@ class ConfigDocsTest {
             Files.writeString(PAGE, ConfigDocs.markdown(), StandardCharsets.UTF_8);
         }
         assertThat(PAGE)
-                .as("docs/configuration.md; rewrite it with -Dtest=ConfigDocsTest -Dupdate")
+                .as("docs/reference/configuration.md; rewrite it with -Dtest=ConfigDocsTest -Dupdate")
                 .usingCharset(StandardCharsets.UTF_8)
                 .hasContent(ConfigDocs.markdown());
     }

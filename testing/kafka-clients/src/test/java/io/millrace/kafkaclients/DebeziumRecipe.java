@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  */
 final class DebeziumRecipe implements AutoCloseable {
 
-    private static final Path PAGE = Path.of("..", "..", "docs", "debezium.md");
+    private static final Path PAGE = Path.of("..", "..", "docs", "build", "debezium.md");
     private static final Pattern BLOCK = Pattern.compile("(?:`([^` ]+)`:\n\n)?```(\\w+)\n(.*?)```", Pattern.DOTALL);
     private static final String CONNECT = "org.apache.kafka.connect.cli.ConnectDistributed";
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compares Millrace's responses to {@link RequestScript} with those of Apache Kafka. Kafka's are recorded, and the
- * differences are the ones that docs/kafka.md and docs/kafka-requests.md list. Run with -Dupdate to rewrite both files.
+ * differences are the ones that docs/build/kafka.md and docs/reference/kafka-requests.md list. Run with -Dupdate to rewrite both files.
  */
 class DifferentialIT {
 
@@ -52,7 +52,7 @@ class DifferentialIT {
         }
     }
 
-    /** The differences are the ones that docs/kafka-requests.md lists. */
+    /** The differences are the ones that docs/reference/kafka-requests.md lists. */
     @Test
     void transactionsWorkLikeKafkasExceptForTheKnownDifferences() throws IOException {
         try (TestCluster cluster = TestCluster.builder(directory).start()) {
@@ -73,7 +73,7 @@ class DifferentialIT {
         }
     }
 
-    /** The differences are the ones that docs/kafka-acls.md and docs/quotas.md list. */
+    /** The differences are the ones that docs/operate/kafka-acls.md and docs/operate/quotas.md list. */
     @Test
     void aclsWorkLikeKafkasExceptForTheKnownDifferences() throws IOException {
         try (TestCluster cluster = TestCluster.builder(directory)

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/migrate-from-kafka.md against a real Kafka broker with TLS and SASL, and kills the copy ten times. */
+/** Runs the commands of docs/start/migrate-from-kafka.md against a real Kafka broker with TLS and SASL, and kills the copy ten times. */
 @Tag("long")
 class MigrationIT {
     private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -125,7 +125,7 @@ class MigrationIT {
     }
 
     private List<List<String>> commandsOfThePage(RealKafka kafka, TestCluster registry) throws IOException {
-        return Files.readAllLines(Path.of("../../docs/migrate-from-kafka.md")).stream()
+        return Files.readAllLines(Path.of("../../docs/start/migrate-from-kafka.md")).stream()
                 .map(String::strip)
                 .filter(line -> line.startsWith("millrace migrate --from kafka://"))
                 .map(line -> line.replace("millrace ", "")

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Moves a KCL application on a resharded stream from kinesalite to a cluster, with the command of docs/migrate-from-kinesis.md, and from
+ * Moves a KCL application on a resharded stream from kinesalite to a cluster, with the command of docs/start/migrate-from-kinesis.md, and from
  * there to a mirror.
  */
 @Needs(Tool.NODE)
@@ -73,7 +73,7 @@ class KclMoveIT {
                             BigInteger.TWO.pow(127).toString()));
             put(url);
 
-            String migrate = Files.readAllLines(Path.of("../../docs/migrate-from-kinesis.md")).stream()
+            String migrate = Files.readAllLines(Path.of("../../docs/start/migrate-from-kinesis.md")).stream()
                     .filter(line -> line.startsWith("millrace migrate --from kinesis://"))
                     .findFirst()
                     .orElseThrow();

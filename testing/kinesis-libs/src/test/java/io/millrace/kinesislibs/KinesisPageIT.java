@@ -14,7 +14,7 @@ import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Java of docs/kinesis.md is compiled as it stands, with the KCL and the KPL that it is for. */
+/** The Java of docs/build/kinesis.md is compiled as it stands, with the KCL and the KPL that it is for. */
 class KinesisPageIT {
 
     private static final Pattern BLOCK = Pattern.compile("^```java\n(.*?)^```", Pattern.MULTILINE | Pattern.DOTALL);
@@ -37,7 +37,7 @@ class KinesisPageIT {
 
     @Test
     void javaOfThePageCompiles(@TempDir Path directory) throws IOException {
-        List<String> snippets = BLOCK.matcher(Files.readString(Path.of("../..", "docs", "kinesis.md")))
+        List<String> snippets = BLOCK.matcher(Files.readString(Path.of("../..", "docs", "build", "kinesis.md")))
                 .results()
                 .map((MatchResult block) -> block.group(1))
                 .toList();

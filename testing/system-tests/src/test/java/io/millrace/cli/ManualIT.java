@@ -39,26 +39,26 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ManualIT {
 
     /** Their Java is compiled by GuideSnippetsTest and, with Amazon's libraries, by KinesisPageIT. */
-    private static final List<String> COMPILED = List.of("docs/client-sdk.md", "docs/kinesis.md");
+    private static final List<String> COMPILED = List.of("docs/build/client-sdk.md", "docs/build/kinesis.md");
 
-    private static final String POSTGRESQL_PAGE = "docs/postgresql.md";
-    private static final String ICEBERG_PAGE = "docs/iceberg.md";
+    private static final String POSTGRESQL_PAGE = "docs/build/postgresql.md";
+    private static final String ICEBERG_PAGE = "docs/build/iceberg.md";
     /** Needs Flink, so SqlManualIT runs it in the module of SQL. */
-    private static final String SQL_PAGE = "docs/sql.md";
+    private static final String SQL_PAGE = "docs/build/sql.md";
 
     /** ConnectIT runs it, with Kafka Connect. */
-    private static final String DEBEZIUM_PAGE = "docs/debezium.md";
+    private static final String DEBEZIUM_PAGE = "docs/build/debezium.md";
 
     /** MigrationIT and KclMoveIT run them, with Kafka and kinesalite. */
     private static final List<String> MIGRATION_PAGES =
-            List.of("docs/migrate-from-kafka.md", "docs/migrate-from-kinesis.md");
+            List.of("docs/start/migrate-from-kafka.md", "docs/start/migrate-from-kinesis.md");
 
     /** Needs Docker, so MillraceContainerIT tests what it describes. */
-    private static final String CONTAINER_PAGE = "docs/test-container.md";
+    private static final String CONTAINER_PAGE = "docs/start/test-container.md";
 
-    private static final String TRANSACTIONS_PAGE = "docs/transactions.md";
+    private static final String TRANSACTIONS_PAGE = "docs/build/transactions.md";
 
-    private static final String MIRROR_PAGE = "docs/disaster-recovery.md";
+    private static final String MIRROR_PAGE = "docs/operate/disaster-recovery.md";
 
     private static final Pattern OTHER_CLIENTS =
             Pattern.compile("^(?:\\w+\\(\\) \\{ )?(?:aws|python3|node|kcat) ", Pattern.MULTILINE);

@@ -47,7 +47,8 @@ record ManualPage(String name, List<ManualPage.Block> blocks) {
     /** README, CONTRIBUTING and what is in docs. */
     static List<ManualPage> all() throws IOException {
         List<ManualPage> pages = new ArrayList<>();
-        try (Stream<Path> docs = Files.list(ROOT.resolve("docs"))) {
+        try (Stream<Path> docs =
+                Files.walk(ROOT.resolve("docs")).filter(path -> !path.startsWith(ROOT.resolve("docs/adr")))) {
             for (Path page : Stream.concat(
                             Stream.of(ROOT.resolve("README.md"), ROOT.resolve("CONTRIBUTING.md")),
                             docs.filter(file -> file.toString().endsWith(".md")).sorted())
@@ -58,7 +59,7 @@ record ManualPage(String name, List<ManualPage.Block> blocks) {
         return pages;
     }
 
-    /** @param name as in {@code docs/operate.md} */
+    /** @param name as in {@code docs/operate/operate.md} */
     static ManualPage read(String name) throws IOException {
         return of(name, Files.readAllLines(ROOT.resolve(name)));
     }

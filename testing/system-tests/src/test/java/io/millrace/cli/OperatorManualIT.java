@@ -18,8 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OperatorManualIT {
 
-    static final List<String> PAGES =
-            List.of("docs/deploy.md", "docs/kubernetes.md", "docs/operate.md", "docs/backup.md", "docs/security.md");
+    static final List<String> PAGES = List.of(
+            "docs/operate/deploy.md",
+            "docs/operate/kubernetes.md",
+            "docs/operate/operate.md",
+            "docs/operate/backup.md",
+            "docs/operate/security.md");
 
     private final SystemEnvironment environment = new SystemEnvironment();
     private Path directory;
@@ -47,8 +51,8 @@ class OperatorManualIT {
 
     @Test
     void operate() throws Exception {
-        shell.type(ManualPage.read("docs/operate.md"), cluster.login("n1"), places());
-        shell.type(ManualPage.read("docs/backup.md"), cluster.login("n1"), places());
+        shell.type(ManualPage.read("docs/operate/operate.md"), cluster.login("n1"), places());
+        shell.type(ManualPage.read("docs/operate/backup.md"), cluster.login("n1"), places());
     }
 
     @Test
@@ -57,10 +61,10 @@ class OperatorManualIT {
         try (ManualPod pod = new ManualPod(directory, shell.work(), environment)) {
             Map<String, String> places = new LinkedHashMap<>(pod.places());
             places.putAll(places());
-            shell.type(ManualPage.read("docs/deploy.md"), cluster.login("n1"), places);
-            shell.type(ManualPage.read("docs/kubernetes.md"), cluster.login("n1"), places);
+            shell.type(ManualPage.read("docs/operate/deploy.md"), cluster.login("n1"), places);
+            shell.type(ManualPage.read("docs/operate/kubernetes.md"), cluster.login("n1"), places);
             places.put(ManualCluster.SETTINGS, pod.settings().toString());
-            shell.type(ManualPage.read("docs/security.md"), pod.login(), places);
+            shell.type(ManualPage.read("docs/operate/security.md"), pod.login(), places);
         }
     }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rotates the cluster secret as docs/operate.md says, while it also seals an access key and a password, and protects an encrypted stream. */
+/** Rotates the cluster secret as docs/operate/operate.md says, while it also seals an access key and a password, and protects an encrypted stream. */
 class SecretRotationIT {
     private static final String OLD = TestCluster.SECRET;
     private static final String NEW = "the next secret of this cluster";

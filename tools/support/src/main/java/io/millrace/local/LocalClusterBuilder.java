@@ -86,7 +86,7 @@ public final class LocalClusterBuilder {
         return this;
     }
 
-    /** Any setting of docs/configuration.md, by its dotted key; the same for all servers. */
+    /** Any setting of docs/reference/configuration.md, by its dotted key; the same for all servers. */
     public LocalClusterBuilder setting(String key, String value) {
         settings.put(key, value);
         return this;

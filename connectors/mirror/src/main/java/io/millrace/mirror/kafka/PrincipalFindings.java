@@ -21,7 +21,7 @@ final class PrincipalFindings {
         LONGER_SUBJECT("also match certificates with a longer subject, unless the servers have"
                 + " tls.principal-mapping-rules, such as DEFAULT"),
         SPELLING("are not written as Kafka prints subjects, so they may match a certificate only in Millrace"),
-        RESERVED("have a meaning of their own in Millrace, so check whom they name in docs/kafka-acls.md"),
+        RESERVED("have a meaning of their own in Millrace, so check whom they name in docs/operate/kafka-acls.md"),
         USER("match the users of these names, so import their passwords, or map their certificates or"
                 + " tokens to users");
 

@@ -20,10 +20,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Generates the table of actions in docs/permissions.md from the declarations. Run with -Dupdate to rewrite it. */
+/** Generates the table of actions in docs/reference/permissions.md from the declarations. Run with -Dupdate to rewrite it. */
 class PermissionPageTest {
 
-    private static final Path PAGE = Path.of("../../docs/permissions.md");
+    private static final Path PAGE = Path.of("../../docs/reference/permissions.md");
 
     /** STS has no gRPC service, and therefore no declaration. */
     private static final List<Permission> STS = List.of(
@@ -75,7 +75,7 @@ class PermissionPageTest {
             Files.writeString(PAGE, expected);
         }
         assertThat(PAGE)
-                .as("docs/permissions.md; rewrite it with -Dtest=PermissionPageTest -Dupdate")
+                .as("docs/reference/permissions.md; rewrite it with -Dtest=PermissionPageTest -Dupdate")
                 .hasContent(expected);
     }
 

@@ -13,7 +13,7 @@ public final class MirrorStreams {
 
     /** Ends every message about a copy that cannot continue. Its source may have lost what it holds. */
     public static final String KEEP_THE_COPY = "Keep the copy, because it may have records that exist nowhere else."
-            + " See 'Replace a copy' in docs/disaster-recovery.md.";
+            + " See 'Replace a copy' in docs/operate/disaster-recovery.md.";
 
     private MirrorStreams() {}
 

@@ -26,8 +26,12 @@ class ManualTest {
     private static final Set<String> PASSED_OVER = Set.of("target", "node_modules");
     /** Pages that are read in another place than where they lie: in packages. */
     private static final Map<String, String> READ_IN =
-            Map.of("deploy/dist/README.md", "", "deploy/agent/README.md", "docs");
+            Map.of("deploy/dist/README.md", "", "deploy/agent/README.md", "docs/build");
 
+    /** What the alerts, messages and deployment files of released versions point to. */
+    private static final Path RELEASED_LINKS = Path.of("src/test/resources/released-links.txt");
+
+    private static final Pattern PAGE = Pattern.compile("\\bdocs/[\\w/-]+\\.md(?:#[\\w-]+)?");
     private static final Pattern ELSEWHERE = Pattern.compile("[a-z]+:.*");
     /** A day since the project began. Older ones are names: of versions of AWS' APIs, for example. */
     private static final Pattern DAY = Pattern.compile("\\b20(?:2[6-9]|[3-9]\\d)-\\d\\d-\\d\\d\\b"
@@ -42,6 +46,32 @@ class ManualTest {
     @Test
     void everyLinkHasItsTarget() throws IOException {
         assertThat(brokenLinks(ROOT, READ_IN)).as("broken links").isEmpty();
+    }
+
+    @Test
+    void theLinksOfReleasesStillLeadSomewhere() throws IOException {
+        MarkdownPage readme = MarkdownPage.read(ROOT.resolve("README.md"));
+        assertThat(Files.readAllLines(RELEASED_LINKS))
+                .isNotEmpty()
+                .filteredOn(link -> !isThere(ROOT, ROOT, readme, link))
+                .isEmpty();
+    }
+
+    @Test
+    void pagesThatCodeAndAlertsNameAreThere() throws IOException {
+        MarkdownPage readme = MarkdownPage.read(ROOT.resolve("README.md"));
+        List<String> missing = new ArrayList<>();
+        for (String kind : List.of(".java", ".proto", ".xml", ".yml", ".yaml", ".tpl")) {
+            for (Path file : files(ROOT, kind)) {
+                Matcher named = PAGE.matcher(Files.readString(file));
+                while (named.find()) {
+                    if (!isThere(ROOT, ROOT, readme, named.group())) {
+                        missing.add(ROOT.relativize(file) + ": " + named.group());
+                    }
+                }
+            }
+        }
+        assertThat(missing).as("pages and headings that are not there").isEmpty();
     }
 
     /** Pages say what holds today. When something was measured or changed is in the history. */
@@ -95,9 +125,10 @@ class ManualTest {
     void theIndexHasEveryPage() throws IOException {
         Path docs = ROOT.resolve("docs");
         String index = Files.readString(docs.resolve("README.md"));
+        List<String> redirects = Files.readAllLines(RELEASED_LINKS);
         assertThat(files(docs, ".md").stream()
                         .map(page -> docs.relativize(page).toString().replace('\\', '/'))
-                        .filter(page -> !page.equals("README.md"))
+                        .filter(page -> !page.equals("README.md") && !redirects.contains("docs/" + page))
                         .filter(page -> !page.startsWith("adr/") && !index.contains("(" + page + ")")))
                 .as("pages that docs/README.md does not list")
                 .isEmpty();
@@ -110,7 +141,7 @@ class ManualTest {
             classes.add(file.getFileName().toString().replace(".java", ""));
         }
         List<String> missing = new ArrayList<>();
-        for (String page : List.of("CONTRIBUTING.md", "docs/architecture.md", "docs/testing.md")) {
+        for (String page : List.of("CONTRIBUTING.md", "docs/internals/architecture.md", "docs/internals/testing.md")) {
             Matcher named = CLASS.matcher(Files.readString(ROOT.resolve(page)));
             while (named.find()) {
                 if (!classes.contains(named.group(1))) {

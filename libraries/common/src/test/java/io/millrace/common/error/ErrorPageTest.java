@@ -11,10 +11,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Generates docs/errors.md from ErrorCode and its comments. Run with -Dupdate to rewrite the page. */
+/** Generates docs/reference/errors.md from ErrorCode and its comments. Run with -Dupdate to rewrite the page. */
 class ErrorPageTest {
 
-    private static final Path PAGE = Path.of("../..", "docs", "errors.md");
+    private static final Path PAGE = Path.of("../..", "docs", "reference", "errors.md");
     private static final Path SOURCE = Path.of("src/main/java/io/millrace/common/error/ErrorCode.java");
     private static final Pattern CODE = Pattern.compile("/\\*\\* (.+) \\*/\\s+([A-Z_]+)\\(");
 
@@ -45,7 +45,7 @@ class ErrorPageTest {
             Files.writeString(PAGE, page);
         }
         assertThat(Files.readString(PAGE))
-                .as("docs/errors.md; rewrite it with -Dtest=ErrorPageTest -Dupdate")
+                .as("docs/reference/errors.md; rewrite it with -Dtest=ErrorPageTest -Dupdate")
                 .isEqualTo(page);
     }
 

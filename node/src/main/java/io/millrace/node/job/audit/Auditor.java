@@ -247,7 +247,7 @@ public final class Auditor implements AutoCloseable {
         GroupId group = work.replica().group();
         outcome.undecided()
                 .forEach(range -> LOG.error(
-                        "{}: replicas differ and nothing was replaced: {}. For the next steps, see docs/alerts.md,"
+                        "{}: replicas differ and nothing was replaced: {}. For the next steps, see docs/operate/alerts.md,"
                                 + " MillraceAuditUndecided",
                         group,
                         range));

@@ -194,7 +194,7 @@ public final class Scrubber implements AutoCloseable {
             corrupt.postpone(block, round + RETRY_ROUNDS);
         } else if (corrupt.lost(block, extent, round + LOST_RETRY_ROUNDS)) {
             LOG.error(
-                    "{}: no replica has an intact copy of offsets {} to {} of shard {}; see MillraceRecordsLost in docs/alerts.md",
+                    "{}: no replica has an intact copy of offsets {} to {} of shard {}; see MillraceRecordsLost in docs/operate/alerts.md",
                     replica.group(),
                     extent.from(),
                     extent.to() - 1,

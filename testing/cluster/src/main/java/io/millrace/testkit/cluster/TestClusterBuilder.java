@@ -70,7 +70,7 @@ public final class TestClusterBuilder {
         return this;
     }
 
-    /** Sets a setting of docs/configuration.md on all servers. */
+    /** Sets a setting of docs/reference/configuration.md on all servers. */
     public TestClusterBuilder setting(String key, String value) {
         settings.put(key, value);
         return this;

@@ -1,4 +1,4 @@
-// The server of docs/functions.md, on a free port.
+// The server of docs/build/functions.md, on a free port.
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { handler } from './powertools-handler.mjs';
