@@ -68,6 +68,10 @@ final class Admission {
         if (isOutsider(running)) {
             return new Decision(Step.JOIN, "");
         }
+        if (running.stream().anyMatch(other -> majorityRuns(other.getMembersList(), answers))
+                && running.stream().noneMatch(other -> other.getMembersList().contains(self.value()))) {
+            return new Decision(Step.WAIT, "it is new, and joins when the other members have a leader");
+        }
         if (!silent.isEmpty()) {
             return new Decision(Step.WAIT, "it has no log, and rejoins only when " + silent + " run too");
         }
@@ -82,6 +86,14 @@ final class Admission {
                 : new Decision(
                         Step.WAIT,
                         "it has no log, and rejoins when the other members have a leader and have caught up");
+    }
+
+    private static boolean majorityRuns(List<String> voters, Map<NodeId, DescribeReplicaResponse> answers) {
+        long running = answers.entrySet().stream()
+                .filter(answer -> answer.getValue().getRunning()
+                        && voters.contains(answer.getKey().value()))
+                .count();
+        return 2 * running > voters.size();
     }
 
     private static boolean showsHistory(DescribeReplicaResponse answer) {

@@ -67,6 +67,25 @@ class AdmissionTest {
                 .isEqualTo(Step.JOIN);
     }
 
+    @Test
+    void anAddedServerDoesNotTakeAnElectionForALostMajority() {
+        assertThat(reasonBeside("n0")).contains("leader").doesNotContain("two-servers-are-lost");
+        assertThat(reasonBeside("n0", "n1", "self")).contains("two-servers-are-lost");
+        assertThat(reasonBeside("n0", "n1", "gone")).contains("two-servers-are-lost");
+    }
+
+    /** Only n0 has a log, which names these voters. */
+    private static String reasonBeside(String... voters) {
+        Map<NodeId, DescribeReplicaResponse> answers = Map.of(
+                new NodeId("n0"),
+                FOLLOWER.toBuilder().addAllMembers(List.of(voters)).build(),
+                new NodeId("n1"),
+                UNUSED);
+        return admission(Founding.IF_ALL_ARE_EMPTY)
+                .next(List.copyOf(answers.keySet()), answers)
+                .reason();
+    }
+
     private static Admission admission(Founding founding) {
         return new Admission(new NodeId("self"), LogPosition.NONE, founding);
     }
