@@ -91,7 +91,7 @@ final class SupportBundle {
                                 reply -> AdminServiceGrpc.newStub(channels.to(endpoint))
                                         .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                                         .clusterStatus(ClusterStatusRequest.getDefaultInstance(), reply))
-                        .thenApply(status -> first.complete(describe(status))))
+                        .thenApply(status -> first.complete(describe(config, status))))
                 .toArray(CompletableFuture<?>[]::new);
         var unused = CompletableFuture.allOf(calls).exceptionally(failure -> {
             first.completeExceptionally(failure);
@@ -100,13 +100,20 @@ final class SupportBundle {
         add("status.txt", first);
     }
 
-    private String describe(ClusterStatusResponse status) {
+    /** Problems and imbalances may both quote the failure of another system. */
+    static String describe(ServerConfig config, ClusterStatusResponse status) {
         return TextFormat.printer()
                 .printToString(status.toBuilder()
                         .clearProblems()
-                        .addAllProblems(status.getProblemsList().stream()
-                                .map(problem -> SafeSettings.redact(config, problem))
-                                .toList()));
+                        .addAllProblems(redact(config, status.getProblemsList()))
+                        .clearImbalances()
+                        .addAllImbalances(redact(config, status.getImbalancesList())));
+    }
+
+    private static List<String> redact(ServerConfig config, List<String> sentences) {
+        return sentences.stream()
+                .map(sentence -> SafeSettings.redact(config, sentence))
+                .toList();
     }
 
     /** Adds the list of missing files, and returns it. */

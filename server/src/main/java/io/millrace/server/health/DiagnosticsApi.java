@@ -53,7 +53,7 @@ public final class DiagnosticsApi extends DiagnosticsServiceGrpc.DiagnosticsServ
             case SERVER -> server();
             case SETTINGS ->
                 SafeSettings.describe(settings.loaded()) + "# Waiting for a restart: " + settings.needRestart() + "\n";
-            case LOG -> RecentLog.ofProcess();
+            case LOG -> SafeSettings.redact(settings.loaded(), RecentLog.ofProcess());
             case THREADS -> threads();
             case METRICS -> metrics();
             case UNRECOGNIZED ->
