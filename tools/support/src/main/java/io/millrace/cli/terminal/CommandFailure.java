@@ -1,5 +1,6 @@
 package io.millrace.cli.terminal;
 
+import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.net.Endpoint;
 import java.io.IOException;
@@ -41,6 +42,15 @@ public final class CommandFailure extends RuntimeException {
 
     public static CommandFailure unreachable(
             List<Endpoint> endpoints, String reason, @Nullable MillraceException cause) {
+        if (cause != null && cause.code() == ErrorCode.NO_LEADER) {
+            return new CommandFailure(
+                    ExitCode.UNREACHABLE,
+                    reason
+                            + "\nA leader needs a majority of the servers. Start those that have stopped, and check that they"
+                            + " can reach each other. If they are lost, keep the remaining data directories, and follow"
+                            + " docs/operate/recovery.md#two-servers-are-lost.",
+                    cause);
+        }
         String where = endpoints.stream().map(Endpoint::toString).collect(Collectors.joining(" or "));
         return new CommandFailure(
                 ExitCode.UNREACHABLE,
