@@ -49,7 +49,7 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  millrace cluster backup --config /etc/millrace/millrace.yaml --to /backups/orders",
-            "  millrace cluster backup --config millrace.yaml --from-data-dir /var/lib/millrace --to /backups/rescue",
+            "  millrace cluster backup --config millrace.yaml --from-data-dir /var/lib/millrace/data --to /backups/rescue",
             "  millrace cluster backup --config millrace.yaml --from-tier --base /backups/orders --to /backups/rescue",
             "  millrace cluster backup --config millrace.yaml --to s3://backups/orders --s3-endpoint https://store:9000"
         })

@@ -26,6 +26,7 @@ import io.millrace.proto.api.v1.WorkerMessage;
 import io.millrace.proto.internal.v1.AuditServiceGrpc;
 import io.millrace.proto.internal.v1.CheckpointServiceGrpc;
 import io.millrace.proto.internal.v1.ControllerServiceGrpc;
+import io.millrace.proto.internal.v1.DiagnosticsServiceGrpc;
 import io.millrace.proto.internal.v1.MembershipServiceGrpc;
 import io.millrace.proto.internal.v1.MoveServiceGrpc;
 import io.millrace.proto.internal.v1.NodeServiceGrpc;
@@ -65,6 +66,7 @@ class PermissionTableTest {
             MoveServiceGrpc.getServiceDescriptor(),
             TierServiceGrpc.getServiceDescriptor(),
             QueueTransferServiceGrpc.getServiceDescriptor(),
+            DiagnosticsServiceGrpc.getServiceDescriptor(),
             SettingsServiceGrpc.getServiceDescriptor());
 
     private static final String REACHED = "reached";

@@ -23,6 +23,7 @@ import io.millrace.proto.api.v1.GetCallerRequest;
 import io.millrace.proto.internal.v1.AuditServiceGrpc;
 import io.millrace.proto.internal.v1.CheckpointServiceGrpc;
 import io.millrace.proto.internal.v1.ControllerServiceGrpc;
+import io.millrace.proto.internal.v1.DiagnosticsServiceGrpc;
 import io.millrace.proto.internal.v1.MembershipServiceGrpc;
 import io.millrace.proto.internal.v1.MoveServiceGrpc;
 import io.millrace.proto.internal.v1.NodeServiceGrpc;
@@ -222,6 +223,7 @@ class PortCredentialsIT {
                         NodeServiceGrpc.getServiceDescriptor(),
                         PurgeServiceGrpc.getServiceDescriptor(),
                         QueueTransferServiceGrpc.getServiceDescriptor(),
+                        DiagnosticsServiceGrpc.getServiceDescriptor(),
                         SettingsServiceGrpc.getServiceDescriptor(),
                         TierServiceGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
