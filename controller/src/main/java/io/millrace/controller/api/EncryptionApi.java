@@ -27,6 +27,7 @@ import io.millrace.proto.storage.v1.DataKeyState;
 import io.millrace.proto.storage.v1.DefinitionState;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /** EncryptionService on a controller. The leader responds, and the others forward the call to it. Handlers do not block. */
 public final class EncryptionApi extends EncryptionServiceGrpc.EncryptionServiceImplBase {
@@ -123,8 +124,9 @@ public final class EncryptionApi extends EncryptionServiceGrpc.EncryptionService
                         + ".");
     }
 
+    /** Also finds a deleted stream by its reserved name, because it must outlive the master key that a rotation retires. */
     private StreamInfo find(String name) {
-        return backend.image().stream(name)
+        return Optional.ofNullable(backend.image().streams().get(name))
                 .orElseThrow(
                         () -> new MillraceException(ErrorCode.RESOURCE_NOT_FOUND, "There is no stream " + name + "."));
     }

@@ -250,6 +250,21 @@ class DeletedStreamsIT {
     }
 
     @Test
+    void aRotationReachesTheKeysOfADeletedStream() {
+        fill("rotated", "old");
+        client.admin().deleteStream("rotated");
+        Await.until(
+                "the other streams are purged",
+                () -> client.encryption().status().streams().size() == 1);
+
+        assertThat(millrace("encryption", "rotate")).startsWith("0: ");
+
+        assertThat(client.encryption().status().streams().get(0).dataKeys()).isEqualTo(2);
+        client.operations().undeleteStream("rotated", 0, "rotated");
+        assertThat(cluster.streams().texts("rotated")).containsExactly("old");
+    }
+
+    @Test
     void aDeletedStreamGivesWayToNewShards() {
         cluster.streams().create("wide", 200);
         client.admin().deleteStream("wide");
