@@ -88,6 +88,14 @@ public final class OfflineReplica {
                 .toList());
     }
 
+    /** Returns the last entry that the store has applied. */
+    public LogPosition position() {
+        try (GroupStore store = new GroupStore(directory, storage.rocks())) {
+            store.open();
+            return store.appliedRow().map(RowCodec::applied).orElse(LogPosition.NONE);
+        }
+    }
+
     /** All shards. */
     public List<ShardView> shards() {
         return opened(replica -> List.copyOf(replica.shards()));

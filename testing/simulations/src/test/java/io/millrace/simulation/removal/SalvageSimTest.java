@@ -1,11 +1,13 @@
 package io.millrace.simulation.removal;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.backup.salvage.Salvage;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.log.LogPosition;
 import io.millrace.common.removal.RemovalRules;
 import io.millrace.node.tier.Catalog;
 import io.millrace.objectstore.DirectoryObjectStore;
@@ -75,6 +77,33 @@ class SalvageSimTest {
         assertThatThrownBy(() -> run(this::fromTier)).hasMessageContaining("was not committed");
     }
 
+    @Test
+    void aBackupIsPreferredToTheLongerLogOfADeposedLeader() throws IOException {
+        try (RemovalWorld world = new RemovalWorld(1, RemovalRules.STANDARD, directory.resolve("world"))) {
+            world.backups.meanwhile = () -> {};
+            Path remains = survivor(world);
+            for (GroupId group : SimulatedCluster.GROUPS) {
+                try (var replica =
+                        world.cluster.storage.replica(group, remains.resolve("groups/group-" + group.value()), null)) {
+                    replica.advance(new LogPosition(replica.open().term(), 10_000));
+                    var unused = replica.flush();
+                }
+                world.cluster.group(group).elect(SimulatedCluster.NODES.get(1));
+            }
+            world.ledger.partitions.forEach(partition -> world.ledger.write(partition, false, "key"));
+            SimulatedBackups.Taken base = world.backups.take(false);
+
+            world.backups.recover(
+                    new Salvage.Remains(
+                            List.of(remains), Optional.of(base.backup()), Optional.empty(), Optional.empty()),
+                    true,
+                    restored -> world.ledger.check(restored, base.cut(), "the recovery"));
+
+            assertThat(world.backups.results)
+                    .anyMatch(line -> line.startsWith("Stream compacted has records from the backup"));
+        }
+    }
+
     /** A backup may bring back what was removed from the disks after it, but the tier alone may not. */
     private void fromTier(RemovalWorld world, Random random) throws IOException {
         world.cluster.diskFill = 0;
@@ -129,12 +158,7 @@ class SalvageSimTest {
 
     /** One part of the remains is copied again later, or all but one are. If the groups differ in age, any record may be missing. */
     private void fromSurvivors(RemovalWorld world, Random random) throws IOException {
-        Path remains = directory.resolve("survivor");
-        NodeId node = SimulatedCluster.NODES.get(0);
-        try (DataDirectory data = DataDirectory.open(remains, node)) {
-            data.joined("first", node);
-        }
-        copy(world, remains, List.of(0, 1, 2));
+        Path remains = survivor(world);
         Ledger.Moment early = world.ledger.now();
         work(world, random);
         List<Integer> later = List.of(List.of(0), List.of(1, 2), List.of(0, 1, 2), List.of(1), List.of(0, 2))
@@ -153,6 +177,16 @@ class SalvageSimTest {
                         newest,
                         partition -> even ? Long.MAX_VALUE : 0,
                         "a recovery with later " + later));
+    }
+
+    private Path survivor(RemovalWorld world) throws IOException {
+        Path remains = directory.resolve("survivor");
+        NodeId node = SimulatedCluster.NODES.get(0);
+        try (DataDirectory data = DataDirectory.open(remains, node)) {
+            data.joined("first", node);
+        }
+        copy(world, remains, List.of(0, 1, 2));
+        return remains;
     }
 
     private static void copy(RemovalWorld world, Path remains, List<Integer> groups) throws IOException {

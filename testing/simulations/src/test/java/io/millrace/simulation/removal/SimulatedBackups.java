@@ -52,6 +52,8 @@ final class SimulatedBackups implements BackupSource, Narrator, Environment {
     /** Runs between the copies. */
     Runnable meanwhile = () -> {};
 
+    final List<String> results = new ArrayList<>();
+
     private final SimulatedCluster cluster;
     private final Ledger ledger;
     private final Path directory;
@@ -211,7 +213,9 @@ final class SimulatedBackups implements BackupSource, Narrator, Environment {
     public void say(String line) {}
 
     @Override
-    public void result(String line) {}
+    public void result(String line) {
+        results.add(line);
+    }
 
     @Override
     public ProgressDisplay bytes(String label) {

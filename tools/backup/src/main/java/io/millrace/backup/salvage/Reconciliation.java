@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -59,8 +60,12 @@ final class Reconciliation {
                         .reversed()));
     }
 
-    /** Returns the metadata with the shards that only the groups have, and without moves. */
-    MetadataImage complete(MetadataImage found) {
+    /**
+     * Returns the metadata with the shards that only the groups have, and without moves.
+     *
+     * @param known whether the metadata has ever had the stream with a UID, so that its absence means a deletion
+     */
+    MetadataImage complete(MetadataImage found, LongPredicate known) {
         MetadataImage image = withoutPendingSteps(found);
         Map<Long, Map<Long, ShardView>> byStream = new TreeMap<>();
         copies.forEach(
@@ -71,11 +76,11 @@ final class Reconciliation {
                 .reduce(image.cluster().nextUid(), Math::max));
         List<MetadataRecord> changes = new ArrayList<>();
         byStream.forEach((uid, views) -> {
-            if (uid >= image.cluster().nextUid()
+            if (!known.test(uid)
                     && image.stream(uid).isEmpty()
                     && views.values().stream().anyMatch(view -> view.offsets().retained() > 0)) {
                 findings.loss(
-                        "The stream with the UID " + uid
+                        "The stream or queue with the UID " + uid
                                 + " is left out, because it is newer than the metadata, so its name, keys and permissions are unknown.");
             }
             image.stream(uid)
@@ -192,6 +197,12 @@ final class Reconciliation {
             }
         }
         stream.allShards().forEach(shard -> owner(shard).conform(stream, shard));
+    }
+
+    /** Returns the groups that have had a copy of a shard, and its own. */
+    Stream<GroupId> sources(ShardInfo shard) {
+        return Stream.concat(
+                Stream.of(shard.group()), copiesOf(shard.uid()).stream().map(Copy::id));
     }
 
     SalvagedGroup owner(ShardInfo shard) {

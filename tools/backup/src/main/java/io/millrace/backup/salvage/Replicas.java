@@ -50,6 +50,7 @@ final class Replicas {
     private final Map<GroupId, Chosen> chosen = new TreeMap<>();
     private final Map<GroupId, Set<NodeId>> intact = new HashMap<>();
     private final Map<GroupId, List<String>> faults = new HashMap<>();
+    private final Set<GroupId> fromBackup = new HashSet<>();
     private Optional<MetadataSnapshot> metadata = Optional.empty();
 
     private record Chosen(Path directory, LogPosition position) {}
@@ -94,20 +95,27 @@ final class Replicas {
         }
     }
 
-    /** Takes from a backup what no server has in a later state. It must come after the servers, because it has no terms. */
+    /** Takes from a backup what no server has in a later state. A deposed leader may have a higher index, and yet lack its records. */
     void add(Backup backup) throws IOException {
+        MetadataSnapshot saved = backup.metadata().latest();
         if (metadata.isEmpty()
-                || metadata.get().position().index()
-                        < backup.manifest().metadata().later()) {
-            metadata = Optional.of(backup.metadata().latest());
+                || ADVANCE.compare(saved.position(), metadata.get().position()) > 0) {
+            metadata = Optional.of(saved);
+            fromBackup.add(GroupId.METADATA);
         }
         for (BackupManifest.Group group : backup.manifest().groups()) {
             GroupId id = new GroupId(group.group());
             Chosen other = chosen.get(id);
-            if (other == null || other.position().index() < group.index()) {
-                Path directory = newDirectory();
-                backup.copy(group, new OfflineReplica(id, directory, storage).files(), narrator);
-                choose(id, new Chosen(directory, new LogPosition(0, group.index())));
+            // Only the store has the term.
+            Path directory = newDirectory();
+            OfflineReplica replica = new OfflineReplica(id, directory, storage);
+            backup.copy(group, replica.files(), narrator);
+            LogPosition position = replica.position();
+            if (other == null || ADVANCE.compare(position, other.position()) > 0) {
+                choose(id, new Chosen(directory, position));
+                fromBackup.add(id);
+            } else {
+                FileTree.delete(directory);
             }
         }
     }
@@ -179,6 +187,11 @@ final class Replicas {
     /** Returns the groups of which a copy was found. */
     Set<GroupId> groups() {
         return chosen.keySet();
+    }
+
+    /** Returns whether the chosen copy of a group, or of the metadata, is that of the backup. */
+    boolean isFromBackup(GroupId group) {
+        return fromBackup.contains(group);
     }
 
     /** Opens the chosen copy of a group, or an empty one. The caller closes it. */

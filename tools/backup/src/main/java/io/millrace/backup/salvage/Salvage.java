@@ -16,6 +16,7 @@ import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.controller.coordination.transactionstate.Transactions;
 import io.millrace.node.replica.NodeStorage;
 import io.millrace.node.replica.SalvagedGroup;
+import io.millrace.node.shard.ShardOffsets;
 import io.millrace.node.store.StoreConfig;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.Place;
@@ -107,7 +108,20 @@ public final class Salvage implements AutoCloseable {
         Transactions transactions =
                 TransactionOutcomes.settle(found.coordination().transactions(), groups.values(), findings);
         Reconciliation reconciliation = new Reconciliation(groups, findings);
-        MetadataImage image = reconciliation.complete(found.image());
+        long knownBelow =
+                replicas.metadata().map(it -> it.image().cluster().nextUid()).orElse(0L);
+        Set<Long> documented = catalog.map(TierMetadata::documented).orElse(Set.of());
+        MetadataImage image =
+                reconciliation.complete(found.image(), uid -> uid < knownBelow || documented.contains(uid));
+        if (replicas.isFromBackup(GroupId.METADATA)) {
+            findings.doubt(
+                    "Users, policies, ACLs, consumer offsets, schemas, queues, deliveries and functions are as in the backup. Repeat their later changes.");
+        }
+        if (servers.isEmpty()) {
+            catalog.flatMap(TierMetadata::lastSeen)
+                    .ifPresent(time -> findings.doubt("The cluster last reached the tier at about " + time
+                            + ". Repeat any deletions that were made around that time or later."));
+        }
         if (!servers.isEmpty()) {
             replicas.assess(image, config.cluster().controllers().size(), findings);
         }
@@ -135,6 +149,7 @@ public final class Salvage implements AutoCloseable {
                 }
             }
             objects.ifPresent(it -> it.extend(stream, reconciliation::owner));
+            remains.base().ifPresent(base -> reportAge(stream, base, replicas, reconciliation));
             reconciliation.seal(stream);
         }
         return new SalvagedSource(
@@ -142,6 +157,28 @@ public final class Salvage implements AutoCloseable {
                         image, found.coordination().with(transactions), found.registry(), found.position()),
                 groups,
                 Collections.min(times));
+    }
+
+    /** No erasure reaches a backup or stores its keys, so only the operator can remove them from the blocks that no object replaces. */
+    private void reportAge(StreamInfo stream, Backup base, Replicas replicas, Reconciliation reconciliation) {
+        List<ShardOffsets> old = stream.allShards().stream()
+                .filter(shard -> reconciliation.sources(shard).anyMatch(replicas::isFromBackup))
+                .map(shard -> reconciliation
+                        .owner(shard)
+                        .shard(shard.uid())
+                        .orElseThrow()
+                        .offsets())
+                .toList();
+        String backup = "the backup of " + base.manifest().created();
+        if (!old.isEmpty() && !servers.isEmpty()) {
+            findings.doubt("Stream " + stream.name() + " has shards of which no directory has anything later than "
+                    + backup + ".");
+        }
+        if (old.stream().anyMatch(offsets -> offsets.local() < offsets.end())) {
+            findings.doubt(
+                    "Stream " + stream.name() + " has records from " + backup
+                            + ", including any that were erased or deleted since. Repeat those erasures and deletions before clients connect.");
+        }
     }
 
     /** Returns the streams that a restore brings back. */

@@ -131,14 +131,22 @@ final class TierMetadata {
         image = MetadataDelta.next(
                 image,
                 version,
-                List.of(MetadataRecords.cluster(
-                        image.cluster().withTier(root.cluster().tier()).withNextUid(nextUid))));
+                List.of(MetadataRecords.cluster(image.cluster()
+                        .withTier(root.cluster().tier())
+                        .withNextUid(nextUid)
+                        .withFeatureLevel(Math.max(
+                                image.cluster().featureLevel(), root.cluster().featureLevel())))));
         reportUnknownStreams(image);
         return new MetadataSnapshot(image, base.coordination(), base.registry(), base.position());
     }
 
+    /** Returns the UIDs of the streams that the catalog knows, including deleted ones. Those of standalone queues are not among them. */
+    Set<Long> documented() {
+        return catalog.streams().keySet();
+    }
+
     private void reportUnknownStreams(MetadataImage image) {
-        Set<Long> documented = catalog.streams().keySet();
+        Set<Long> documented = documented();
         catalog.streamsWithObjects().stream()
                 .filter(uid -> !documented.contains(uid) && image.stream(uid).isEmpty())
                 .forEach(uid -> findings.loss(
