@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 import shaded.orc.hadoop.conf.Configuration;
 import shaded.orc.hadoop.fs.FSDataOutputStream;
 import shaded.orc.hadoop.fs.Path;
+import shaded.orc.hadoop.hive.ql.exec.vector.ColumnVector;
+import shaded.orc.hadoop.hive.ql.exec.vector.ListColumnVector;
+import shaded.orc.hadoop.hive.ql.exec.vector.MapColumnVector;
+import shaded.orc.hadoop.hive.ql.exec.vector.StructColumnVector;
 import shaded.orc.hadoop.hive.ql.exec.vector.VectorizedRowBatch;
 
 /** Makes an ORC file of the same rows as {@link ParquetFile}. The same rows give the same file, in any time zone. */
@@ -45,6 +49,11 @@ public final class OrcFile {
     private static final int MIN_BUFFER = 4 << 10;
     private static final int MAX_BUFFER = 256 << 10;
 
+    /** The writer keeps a stripe's indexes and Bloom filters in memory, but does not count them in its size. */
+    private static final int INDEX_BUDGET = 32 << 20;
+
+    private static final double INDEX_ENTRY_BYTES = 300;
+
     static {
         // The library has no other way to choose its Java codecs, which give the same bytes on every platform.
         System.setProperty("orc.compress.snappy.impl", "aircompressor");
@@ -53,7 +62,7 @@ public final class OrcFile {
 
     private final ObjectCell columns;
     private final Writer writer;
-    private final VectorizedRowBatch batch;
+    private VectorizedRowBatch batch;
 
     /** At worst, each byte of a row takes a place in every vector. */
     private final int maxBatchBytes;
@@ -65,9 +74,14 @@ public final class OrcFile {
         this.writer = writer;
         TypeDescription type = writer.getSchema();
         maxBatchBytes = MAX_ROW_VALUES / type.getMaximumId();
-        batch = type.createRowBatch(
+        batch = emptyBatch(type);
+    }
+
+    private static VectorizedRowBatch emptyBatch(TypeDescription type) {
+        VectorizedRowBatch batch = type.createRowBatch(
                 Ints.constrainToRange(MAX_BATCH_VALUES / type.getMaximumId(), 1, VectorizedRowBatch.DEFAULT_SIZE));
         batch.reset();
+        return batch;
     }
 
     /**
@@ -96,6 +110,7 @@ public final class OrcFile {
     private static WriterOptions options(TypeDescription type, Compression compression, OrcLayout layout) {
         Configuration settings = new Configuration(false);
         OrcConf.DICTIONARY_KEY_SIZE_THRESHOLD.setDouble(settings, layout.dictionaryThreshold());
+        OrcConf.STRIPE_ROW_COUNT.setInt(settings, maxStripeRows(type, layout));
         return org.apache.orc.OrcFile.writerOptions(settings)
                 .setSchema(type)
                 .compress(codec(compression))
@@ -110,6 +125,13 @@ public final class OrcFile {
                 .setProlepticGregorian(true)
                 // A shared manager would end stripes according to the other files that are being written.
                 .memory(new MemoryManagerImpl(layout.stripeBytes()));
+    }
+
+    private static int maxStripeRows(TypeDescription type, OrcLayout layout) {
+        double bloomBitsPerValue = -StrictMath.log(layout.falsePositives()) / StrictMath.pow(StrictMath.log(2), 2);
+        double bytesPerRow = layout.bloomColumns().size() * bloomBitsPerValue / Byte.SIZE
+                + type.getMaximumId() * INDEX_ENTRY_BYTES / layout.indexStride();
+        return Math.max(layout.indexStride(), (int) (INDEX_BUDGET / bytesPerRow));
     }
 
     private static CompressionKind codec(Compression compression) {
@@ -134,9 +156,29 @@ public final class OrcFile {
     private void flush() throws IOException {
         if (batch.size > 0) {
             writer.addRowBatch(batch);
-            batch.reset();
+            // Vectors never shrink, so the longest lists of all columns would add up.
+            if (capacity(batch.cols) > 2 * MAX_ROW_VALUES) {
+                batch = emptyBatch(writer.getSchema());
+            } else {
+                batch.reset();
+            }
             batchBytes = 0;
         }
+    }
+
+    private static long capacity(ColumnVector... vectors) {
+        long slots = 0;
+        for (ColumnVector vector : vectors) {
+            slots += vector.isNull.length;
+            if (vector instanceof StructColumnVector objects) {
+                slots += capacity(objects.fields);
+            } else if (vector instanceof ListColumnVector lists) {
+                slots += capacity(lists.child);
+            } else if (vector instanceof MapColumnVector maps) {
+                slots += capacity(maps.keys, maps.values);
+            }
+        }
+        return slots;
     }
 
     /** Rejects a converted row that a file cannot hold, or whose vectors would take too much memory. */

@@ -10,6 +10,7 @@ import io.millrace.delivery.format.UnprocessableException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.TimeZone;
 import java.util.stream.Collectors;
@@ -90,6 +91,29 @@ class OrcFileTest {
         ColumnarSample sample = one("v [{" + textColumns(1000) + "}]", "{'v':[" + "null,".repeat(100_000) + "null]}");
         assertThatThrownBy(() -> sample.orc(Compression.NONE, ColumnarSample.DEFAULTS))
                 .hasMessageContaining("send smaller records");
+    }
+
+    /** Each record is within the limit, but together their vectors would take more than 2 GB. */
+    @Test
+    void longListsInDifferentColumnsDoNotAddUp() throws Exception {
+        String element = textColumns(10).replace("text", "decimal(9,2)");
+        ColumnarSample sample = new ColumnarSample(
+                Schema.parseOfAnySize(textColumns(90).replace("text", "[{" + element + "}]")),
+                IntStream.range(0, 90)
+                        .mapToObj(i -> TestRecords.plain(i, "{\"c" + i + "\":[" + "null,".repeat(44_000) + "null]}"))
+                        .toList());
+        assertThat(footer(sample.orc(Compression.NONE, ColumnarSample.DEFAULTS)).getNumberOfRows())
+                .isEqualTo(90);
+    }
+
+    @Test
+    void aStripeEndsBeforeItsBloomFiltersFillTheHeap() throws Exception {
+        ColumnarSample sample = new ColumnarSample(
+                Schema.parse("n int, o {" + textColumns(100) + "}"),
+                Collections.nCopies(160_000, TestRecords.plain(0, "{\"n\":1}")));
+        List<String> members = IntStream.range(0, 100).mapToObj(i -> "o.c" + i).toList();
+        byte[] file = sample.orc(Compression.NONE, new OrcLayout(1 << 30, 10_000, members, 0.0001, 0.8, false));
+        assertThat(footer(file).getStripesCount()).isEqualTo(2);
     }
 
     private static String textColumns(int count) {
