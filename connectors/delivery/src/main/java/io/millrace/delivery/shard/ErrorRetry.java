@@ -215,13 +215,19 @@ public final class ErrorRetry {
 
     /** Writes what can be delivered, and gives back the lines of the rest. */
     private ObjectBytes deliver(String stream, String object, List<FailedRecord> records) {
+        String origin = identity(object, records);
+        Optional<RetriedLoad> load = RetriedLoad.of(parts, origin);
+        Optional<ObjectBytes> resumed = load.flatMap(RetriedLoad::resume);
+        if (resumed.isPresent()) {
+            return resumed.get();
+        }
         ConsumerRecord first = records.get(0).record();
         boolean isFinished = records.get(0).stage() == Stage.FINISHED;
         RangePlan whole = parts.target()
                 .planAgain(
                         stream,
                         first.arrivalMillis(),
-                        identity(object, records),
+                        origin,
                         isFinished ? parts.target().requestOf(stream, object) : Optional.empty());
         RangePlan plan = isFinished ? whole.withoutSteps() : whole;
         Range range = new Range(plan, first);
@@ -242,13 +248,11 @@ public final class ErrorRetry {
             writer.give(range);
             ObjectBytes left = range.leave();
             Optional<RangeLoader> loader = RangeLoader.of(parts);
-            loader.ifPresent(it -> it.identify(range, identity(object, records)));
+            loader.ifPresent(it -> it.identify(range, origin));
             range.compress();
             writer.store(range, false);
-            loader.ifPresent(it -> {
-                it.stage(range);
-                it.load(range);
-            });
+            loader.ifPresent(it -> it.stage(range));
+            load.ifPresent(it -> it.begin(range, left));
             return left;
         } catch (TryAgainException e) {
             throw new IllegalStateException("a redelivery makes no second attempt", e);

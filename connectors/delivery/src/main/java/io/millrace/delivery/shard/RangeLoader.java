@@ -87,7 +87,7 @@ final class RangeLoader {
     }
 
     /** @throws EndpointException if the range is not known to be loaded */
-    void load(Range range) {
+    private void load(Range range) {
         if (range.awaitsLoad()) {
             output.warehouse()
                     .load(

@@ -374,8 +374,9 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
                     .isPresent());
             return;
         }
+        boolean isSortedForWarehouse = loader.isPresent() && range.isUnsorted();
         writer.give(range);
-        if (isForEndpoint && range.records().length() > 0) {
+        if (isSortedForWarehouse || (isForEndpoint && range.records().length() > 0)) {
             prepare(range); // The last attempt may have taken minutes, and a new holder may have succeeded meanwhile.
         }
     }

@@ -8,6 +8,7 @@ import io.millrace.delivery.destination.Warehouse;
 import io.millrace.delivery.destination.postgres.Database;
 import io.millrace.delivery.destination.redshift.RedshiftDestination;
 import io.millrace.delivery.format.Compression;
+import io.millrace.delivery.format.RecordStep;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.HttpDestination;
@@ -68,6 +69,7 @@ class RedshiftDeliveryIT {
     private SimulatedEnvironment environment;
     private volatile TestShard shard;
     private Delivery.Builder delivery;
+    private List<RecordStep> processors;
     private int deliveries;
 
     @BeforeAll
@@ -92,6 +94,7 @@ class RedshiftDeliveryIT {
         environment = new SimulatedEnvironment(1);
         shard = new TestShard(3);
         shard.calls = LOOPBACK;
+        processors = List.of();
         delivery = Delivery.newBuilder().setName("d").setId("id" + deliveries++);
         delivery.getSpecBuilder().setFormat(io.millrace.proto.api.v1.RecordFormat.FORMAT_JSON);
         http().setUrl(redshift.url())
@@ -118,7 +121,7 @@ class RedshiftDeliveryIT {
                 "d",
                 delivery.getId(),
                 "arn",
-                List.of(),
+                processors,
                 new RedshiftDestination().route(delivery.build(), "arn", LocalPostgres.PASSWORD));
     }
 
@@ -267,6 +270,48 @@ class RedshiftDeliveryIT {
         assertThat(retry().left()).isEqualTo(1);
         assertThat(retry().delivered()).isEqualTo(1);
         assertThat(postgres.sql("SELECT * FROM t")).isEqualTo("5|five");
+    }
+
+    @Test
+    void aFunctionThatAnswersDifferentlyAfterALostResponseRepeatsNoRow() {
+        processors = List.of(RecordStep.function("clean", 0, 1));
+        shard.function.failures = 4;
+        deliver(Steps.NONE);
+        faults(Fault.LOST_RESPONSE);
+        assertThat(retry().left()).isEqualTo(3);
+        assertThat(rows()).isEqualTo("1,2");
+
+        ErrorRetry.Outcome resumed = retry();
+        assertThat(rows()).isEqualTo("1,2");
+        assertThat(resumed.left()).isEqualTo(1);
+        assertThat(retry().delivered()).isEqualTo(1);
+        assertThat(rows()).isEqualTo("0,1,2");
+    }
+
+    @Test
+    void recordsAreProcessedAgainIfTheirRowsWereRejected() {
+        processors = List.of(RecordStep.function("clean", 0, 1));
+        shard.records.set(0, TestShard.record(0, 0, "{\"n\": 5000000000}"));
+        shard.function.failures = 3;
+        deliver(Steps.NONE);
+        assertThat(retry().reason()).contains("stl_load_errors");
+
+        shard.function.failures = 1;
+        assertThat(retry().left()).isEqualTo(1);
+        assertThat(rows()).isEqualTo("1,2");
+    }
+
+    @Test
+    void aHolderThatLosesItsLeaseDuringAFunctionCallWritesNothing() {
+        processors = List.of(RecordStep.function("clean", 0, 1 << 20));
+        shard.functions = (endpoint, request) -> {
+            shard.functions = shard.function;
+            deliver(Steps.NONE);
+            return new EndpointAnswer(504, "", "", "too late");
+        };
+        deliver(Steps.NONE);
+        assertThat(shard.retry(environment, target(), Steps.NONE).next("s", "")).isEmpty();
+        assertThat(rows()).isEqualTo("0,1,2");
     }
 
     @Test
