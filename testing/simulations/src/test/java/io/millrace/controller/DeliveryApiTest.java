@@ -856,6 +856,9 @@ class DeliveryApiTest {
         var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
         assertThat(create("redshift", redshift).getSpec().getHttp().getRetrySeconds())
                 .isEqualTo(3600);
+        DeliverySpec.Builder withPassword = redshift.clone();
+        withPassword.getHttpBuilder().setUrl("redshift://db.example/shop;UID=u;PWD=secret");
+        refused(ErrorCode.VALIDATION, "'redshift://db.example/***'", () -> create("password", withPassword));
         redshift.getHttpBuilder().getFailedBuilder().setCompression(ObjectCompression.COMPRESSION_SNAPPY);
         refused(ErrorCode.VALIDATION, "GZIP for Redshift", () -> create("snappy", redshift));
         orc.getOrcBuilder().setBloomFilterFalsePositiveProbability(Double.NaN);

@@ -77,8 +77,10 @@ public final class RedshiftDestination implements Destination {
                 .build();
     }
 
+    /** Amazon's driver takes options after semicolons, such as a password, which must not become a part of the database's name. */
     private static Optional<DatabaseUrl> url(HttpDestination http) {
-        return DatabaseUrl.parse(http.getUrl(), "redshift|postgresql", DEFAULT_PORT);
+        return DatabaseUrl.parse(http.getUrl(), "redshift|postgresql", DEFAULT_PORT)
+                .filter(url -> !url.database().contains(";"));
     }
 
     @Override
