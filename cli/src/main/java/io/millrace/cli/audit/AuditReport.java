@@ -118,9 +118,12 @@ final class AuditReport {
         if (pass.getStartedMillis() == 0) {
             return "none yet";
         }
-        return pass.getEndedMillis() == 0
-                ? "in progress, " + Human.count(led.audit().getRecordsLeft(), "record") + " to go"
+        boolean incremental = pass.getPeriodMillis() > 0;
+        String progress = pass.getEndedMillis() == 0
+                ? "in progress, " + (incremental ? "at most " : "")
+                        + Human.count(led.audit().getRecordsLeft(), "record") + " to go"
                 : pass.getNotComparedCount() == 0 ? "done" : "partly done";
+        return incremental ? "incremental, " + progress : progress;
     }
 
     private static String time(long millis) {
@@ -152,6 +155,12 @@ final class AuditReport {
         json.put("group", led.audit().getGroup());
         json.put("leader", led.node());
         json.put("running", pass.getStartedMillis() > 0 && pass.getEndedMillis() == 0);
+        json.put("incremental", pass.getPeriodMillis() > 0);
+        json.put(
+                "lastCompletedMillis",
+                Math.max(
+                        led.audit().getState().getCompletedMillis(),
+                        led.audit().getState().getWholeMillis()));
         json.put("startedMillis", pass.getStartedMillis());
         json.put("endedMillis", pass.getEndedMillis());
         json.put("lastWholeMillis", led.audit().getState().getWholeMillis());

@@ -3,6 +3,7 @@ package io.millrace.node.comparison;
 import io.millrace.common.id.NodeId;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param gap from the first to behind the last place where a replica could not be compared
  * @param notCompared those replicas and why
  * @param totals what it has done
+ * @param scope the records that it compares
  */
 public record AuditPass(
         long id,
@@ -34,7 +36,8 @@ public record AuditPass(
         AuditPosition last,
         @Nullable Gap gap,
         Map<NodeId, String> notCompared,
-        AuditTotals totals) {
+        AuditTotals totals,
+        AuditScope scope) {
 
     /** All streams. */
     public static final long ALL_STREAMS = 0;
@@ -53,23 +56,28 @@ public record AuditPass(
 
     /** A pass over everything, or over one stream. */
     public static AuditPass whole(long id, long streamUid, long nowMillis) {
+        return of(id, streamUid, AuditScope.everything(nowMillis));
+    }
+
+    static AuditPass of(long id, long streamUid, AuditScope scope) {
         return new AuditPass(
                 id,
                 streamUid,
-                nowMillis,
+                scope.untilMillis(),
                 0,
                 AuditPosition.START,
                 0,
                 AuditPosition.END,
                 null,
                 Map.of(),
-                AuditTotals.NONE);
+                AuditTotals.NONE,
+                scope);
     }
 
     /** A pass over what this one could not compare. */
     AuditPass remainder(long nextId, Gap rest, long nowMillis) {
         return new AuditPass(
-                nextId, streamUid, nowMillis, 0, rest.first(), 0, rest.last(), null, Map.of(), AuditTotals.NONE);
+                nextId, streamUid, nowMillis, 0, rest.first(), 0, rest.last(), null, Map.of(), AuditTotals.NONE, scope);
     }
 
     public boolean isRunning() {
@@ -81,13 +89,14 @@ public record AuditPass(
         return !isRunning() && gap == null;
     }
 
-    /** What the walk comes to next; empty at the end. */
-    public Optional<AuditRange> nextRange(Collection<ShardExtent> shards) {
+    /** Returns what is left of each shard, in the order of the walk. The scope may select only parts of it. */
+    public List<AuditRange> remaining(Collection<ShardExtent> shards) {
         return shards.stream()
                 .filter(this::concerns)
                 .map(this::rest)
                 .flatMap(Optional::stream)
-                .min(Comparator.comparing(AuditRange::shardUid, Long::compareUnsigned));
+                .sorted(Comparator.comparing(AuditRange::shardUid, Long::compareUnsigned))
+                .toList();
     }
 
     /** Records that lie before the walk, about. */
@@ -132,10 +141,12 @@ public record AuditPass(
                 last,
                 outcome.isWhole() ? gap : Gap.with(gap, from, to),
                 missing,
-                totals.plus(range, outcome));
+                totals.plus(range, outcome),
+                scope);
     }
 
     AuditPass ended(long nowMillis) {
-        return new AuditPass(id, streamUid, startedMillis, nowMillis, next, shardEnd, last, gap, notCompared, totals);
+        return new AuditPass(
+                id, streamUid, startedMillis, nowMillis, next, shardEnd, last, gap, notCompared, totals, scope);
     }
 }

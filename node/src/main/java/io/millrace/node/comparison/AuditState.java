@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,9 +15,16 @@ import org.jspecify.annotations.Nullable;
  * @param wholeMillis when all had been compared the last time; 0 = not since then
  * @param pass the pass under way, or else the last one
  * @param undecided what was found and not mended, at most {@link #UNDECIDED_KEPT}
+ * @param coveredMillis when the last completed pass over all streams began, whether whole or incremental; 0 = unknown
+ * @param completedMillis when that pass ended; 0 = unknown
  */
 public record AuditState(
-        long sinceMillis, long wholeMillis, @Nullable AuditPass pass, List<UndecidedRange> undecided) {
+        long sinceMillis,
+        long wholeMillis,
+        @Nullable AuditPass pass,
+        List<UndecidedRange> undecided,
+        long coveredMillis,
+        long completedMillis) {
 
     /** More are not told one by one. */
     public static final int UNDECIDED_KEPT = 32;
@@ -27,13 +35,16 @@ public record AuditState(
     /** What could not be compared is tried again after this part of the period. */
     private static final int REMAINDER_PART = 10;
 
+    /** When all servers have forgotten the state, this many periods are repeated: an interrupted pass, its interval, and the outage. */
+    private static final int PERIODS_REPEATED = 3;
+
     public AuditState {
         undecided = List.copyOf(undecided);
     }
 
     /** Nothing known before now. */
     public static AuditState unknown(long nowMillis) {
-        return new AuditState(nowMillis, 0, null, List.of());
+        return new AuditState(nowMillis, 0, null, List.of(), 0, 0);
     }
 
     /** The pass under way. */
@@ -41,18 +52,19 @@ public record AuditState(
         return Optional.ofNullable(pass).filter(AuditPass::isRunning);
     }
 
-    /** Milliseconds since all had been compared, or since that is accounted for. */
+    /** Milliseconds since a pass over all streams was completed, or since that is accounted for. */
     public long ageMillis(long nowMillis) {
-        return Math.max(0, nowMillis - (wholeMillis > 0 ? wholeMillis : sinceMillis));
+        return Math.max(0, nowMillis - (completedMillis > 0 ? completedMillis : sinceMillis));
     }
 
     /**
      * Begins the next pass if it is time.
      *
-     * @param period between whole passes; zero: never
+     * @param period between passes; zero: never
      * @param id number of the pass if one begins
+     * @param large whether the group is too large to compare all of it in each period
      */
-    public AuditState begun(Duration period, long id, long nowMillis) {
+    public AuditState begun(Duration period, long id, long nowMillis, BooleanSupplier large) {
         if (running().isPresent() || period.isZero() || nowMillis < dueMillis(period)) {
             return this;
         }
@@ -61,13 +73,26 @@ public record AuditState(
         return with(
                 former != null && rest != null
                         ? former.remainder(id, rest, nowMillis)
-                        : AuditPass.whole(id, AuditPass.ALL_STREAMS, nowMillis));
+                        : AuditPass.of(
+                                id,
+                                AuditPass.ALL_STREAMS,
+                                large.getAsBoolean()
+                                        ? increment(period, nowMillis)
+                                        : AuditScope.everything(nowMillis)));
+    }
+
+    private AuditScope increment(Duration period, long nowMillis) {
+        long since = coveredMillis > 0 ? coveredMillis : sinceMillis - PERIODS_REPEATED * period.toMillis();
+        return new AuditScope(since, nowMillis, period.toMillis());
     }
 
     private long dueMillis(Duration period) {
         AuditPass former = pass;
         if (former != null && restOf(former) != null) {
             return former.endedMillis() + period.toMillis() / REMAINDER_PART;
+        }
+        if (completedMillis > wholeMillis) {
+            return coveredMillis + period.toMillis();
         }
         return wholeMillis > 0
                 ? wholeMillis + period.toMillis()
@@ -96,7 +121,8 @@ public record AuditState(
                 left.add(found);
             }
         });
-        return new AuditState(sinceMillis, wholeMillis, now.compared(range, outcome), left);
+        return new AuditState(
+                sinceMillis, wholeMillis, now.compared(range, outcome), left, coveredMillis, completedMillis);
     }
 
     /** After the running pass came to its end. */
@@ -109,10 +135,16 @@ public record AuditState(
                         .filter(range -> range.passId() == done.id())
                         .toList()
                 : undecided;
-        return new AuditState(sinceMillis, all ? nowMillis : wholeMillis, done, left);
+        return new AuditState(
+                sinceMillis,
+                all && !done.scope().isIncremental() ? nowMillis : wholeMillis,
+                done,
+                left,
+                all ? done.scope().untilMillis() : coveredMillis,
+                all ? nowMillis : completedMillis);
     }
 
     private AuditState with(AuditPass next) {
-        return new AuditState(sinceMillis, wholeMillis, next, undecided);
+        return new AuditState(sinceMillis, wholeMillis, next, undecided, coveredMillis, completedMillis);
     }
 }

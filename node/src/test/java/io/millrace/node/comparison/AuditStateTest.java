@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.common.id.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,14 +27,17 @@ class AuditStateTest {
     @Test
     void theFirstPassWaitsUntilTheClusterHasStarted() {
         AuditState state = AuditState.unknown(0);
-        assertThat(state.begun(DAY, 1, HOUR - 1).running()).isEmpty();
-        assertThat(state.begun(DAY, 1, HOUR).running()).isPresent();
-        assertThat(state.begun(Duration.ofMinutes(2), 1, HOUR / 2).running()).isPresent();
+        assertThat(state.begun(DAY, 1, HOUR - 1, () -> false).running()).isEmpty();
+        assertThat(state.begun(DAY, 1, HOUR, () -> false).running()).isPresent();
+        assertThat(state.begun(Duration.ofMinutes(2), 1, HOUR / 2, () -> false).running())
+                .isPresent();
     }
 
     @Test
     void withoutAPeriodNothingBeginsByItself() {
-        assertThat(AuditState.unknown(0).begun(Duration.ZERO, 1, 1000 * HOUR).running())
+        assertThat(AuditState.unknown(0)
+                        .begun(Duration.ZERO, 1, 1000 * HOUR, () -> false)
+                        .running())
                 .isEmpty();
     }
 
@@ -42,8 +46,8 @@ class AuditStateTest {
         AuditState whole = walked(AuditState.unknown(0).requested(1, 0, 0), 7 * HOUR);
         assertThat(whole.wholeMillis()).isEqualTo(7 * HOUR);
         assertThat(whole.ageMillis(8 * HOUR)).isEqualTo(HOUR);
-        assertThat(whole.begun(DAY, 2, 30 * HOUR).running()).isEmpty();
-        assertThat(whole.begun(DAY, 2, 31 * HOUR).running())
+        assertThat(whole.begun(DAY, 2, 30 * HOUR, () -> false).running()).isEmpty();
+        assertThat(whole.begun(DAY, 2, 31 * HOUR, () -> false).running())
                 .hasValueSatisfying(pass -> assertThat(pass.id()).isEqualTo(2));
     }
 
@@ -79,18 +83,24 @@ class AuditStateTest {
     void aShardThatGrowsIsLookedAtUpToWhereItWas() {
         AuditState state = AuditState.unknown(0).requested(1, 0, 0).compared(new AuditRange(5, 40, 100), clean(70));
         List<ShardExtent> grown = List.of(new ShardExtent(5, 1, 40, 5000), new ShardExtent(9, 2, 0, 50));
-        assertThat(state.running().orElseThrow().nextRange(grown)).contains(new AuditRange(5, 70, 100));
+        assertThat(state.running().orElseThrow().remaining(grown).stream().findFirst())
+                .contains(new AuditRange(5, 70, 100));
         state = state.compared(new AuditRange(5, 70, 100), clean(100));
-        assertThat(state.running().orElseThrow().nextRange(grown)).contains(new AuditRange(9, 0, 50));
+        assertThat(state.running().orElseThrow().remaining(grown).stream().findFirst())
+                .contains(new AuditRange(9, 0, 50));
     }
 
     @Test
     void whatIsTrimmedMeanwhileIsPassedOver() {
         AuditState state = AuditState.unknown(0).requested(1, 0, 0).compared(new AuditRange(5, 40, 100), clean(70));
         AuditPass pass = state.running().orElseThrow();
-        assertThat(pass.nextRange(List.of(new ShardExtent(5, 1, 90, 100)))).contains(new AuditRange(5, 90, 100));
-        assertThat(pass.nextRange(List.of(new ShardExtent(5, 1, 100, 100)))).isEmpty();
-        assertThat(pass.nextRange(List.of())).isEmpty();
+        assertThat(pass.remaining(List.of(new ShardExtent(5, 1, 90, 100))).stream()
+                        .findFirst())
+                .contains(new AuditRange(5, 90, 100));
+        assertThat(pass.remaining(List.of(new ShardExtent(5, 1, 100, 100))).stream()
+                        .findFirst())
+                .isEmpty();
+        assertThat(pass.remaining(List.of()).stream().findFirst()).isEmpty();
     }
 
     @Test
@@ -106,9 +116,10 @@ class AuditStateTest {
         assertThat(state.wholeMillis()).isZero();
         assertThat(state.pass().notCompared()).containsEntry(PEER, "away");
 
-        assertThat(state.begun(DAY, 2, HOUR + DAY.toMillis() / 10 - 1).running())
+        assertThat(state.begun(DAY, 2, HOUR + DAY.toMillis() / 10 - 1, () -> false)
+                        .running())
                 .isEmpty();
-        AuditState again = state.begun(DAY, 2, HOUR + DAY.toMillis() / 10);
+        AuditState again = state.begun(DAY, 2, HOUR + DAY.toMillis() / 10, () -> false);
         assertThat(range(again)).contains(new AuditRange(5, 70, 100));
         again = again.compared(new AuditRange(5, 70, 100), clean(100));
         assertThat(range(again)).contains(new AuditRange(9, 0, 20));
@@ -136,9 +147,47 @@ class AuditStateTest {
     @Test
     void whatWasLeftGoesWithItsShard() {
         UndecidedRange left = new UndecidedRange(77, 10, 13, "why", 1);
-        AuditState before = new AuditState(0, 0, null, List.of(left));
+        AuditState before = new AuditState(0, 0, null, List.of(left), 0, 0);
         assertThat(walked(before.requested(2, 0, 0), HOUR).undecided()).isEmpty();
         assertThat(walked(before.requested(2, 2, 0), HOUR).undecided()).hasSize(1);
+    }
+
+    @Test
+    void incrementalPassesCoverEverythingInThirtyPeriodsAndClaimNoWholePass() {
+        int stripes = 300;
+        for (int restartEvery : new int[] {1, 7, 1000}) {
+            BitSet covered = new BitSet();
+            AuditState state = AuditState.unknown(0);
+            for (int day = 0; day < 30; day++) {
+                long now = (1000 + day) * DAY.toMillis() + 5 * HOUR;
+                boolean restarted = day % restartEvery == 0;
+                state = (restarted ? AuditState.unknown(now - HOUR) : state).begun(DAY, day, now, () -> true);
+                AuditScope scope = state.running().orElseThrow().scope();
+                BitSet today = new BitSet();
+                for (int stripe = 0; stripe < stripes; stripe++) {
+                    scope.firstPart(
+                                    new AuditRange(
+                                            5, stripe * AuditScope.STRIPE_OFFSETS, stripes * AuditScope.STRIPE_OFFSETS),
+                                    Long.MAX_VALUE,
+                                    List.of())
+                            .ifPresent(part -> today.set((int) (part.from() / AuditScope.STRIPE_OFFSETS)));
+                }
+                assertThat(today.cardinality()).isEqualTo(restarted ? 30 : 10);
+                covered.or(today);
+                state = state.ended(now + 9 * HOUR);
+                assertThat(state.wholeMillis()).isZero();
+                assertThat(state.ageMillis(now + 10 * HOUR)).isEqualTo(HOUR);
+            }
+            assertThat(covered.cardinality()).isEqualTo(stripes);
+            assertThat(state.requested(1, 0, 0).pass().scope().isIncremental()).isFalse();
+        }
+    }
+
+    @Test
+    void anIncrementalPassComparesKnownDifferencesAgain() {
+        assertThat(new AuditScope(1, 2, HOUR)
+                        .firstPart(new AuditRange(9, 0, 50), 40, List.of(new UndecidedRange(9, 10, 13, "why", 1))))
+                .contains(new AuditRange(9, 10, 13));
     }
 
     private static AuditState walked(AuditState state, long nowMillis) {
@@ -151,7 +200,7 @@ class AuditStateTest {
     }
 
     private static Optional<AuditRange> range(AuditState state) {
-        return state.running().orElseThrow().nextRange(SHARDS);
+        return state.running().orElseThrow().remaining(SHARDS).stream().findFirst();
     }
 
     private static RangeOutcome clean(long doneTo) {

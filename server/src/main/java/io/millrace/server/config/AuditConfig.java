@@ -12,8 +12,9 @@ public record AuditConfig(
         DataSize readRate,
 
         @Setting(
-                doc = "The interval between full audits. With `0s`, audits run only when requested with"
-                        + " `millrace cluster audit`.",
+                doc =
+                        "The interval between audits, which are incremental for groups above 1 GiB. With `0s`, audits run only when requested with"
+                                + " `millrace cluster audit`.",
                 fallback = "1d",
                 live = true)
         Duration period) {

@@ -22,7 +22,7 @@ final class AuditGauges extends Collector {
     public List<MetricFamilySamples> collect() {
         GaugeMetricFamily age = family(
                 "millrace_audit_pass_age_seconds",
-                "Time since all replicas of the group were last compared, or since audits began to be tracked.");
+                "Time since a whole or incremental audit last compared all replicas of the group, or since audits began to be tracked.");
         GaugeMetricFamily undecided = family(
                 "millrace_audit_undecided_ranges",
                 "Ranges in which replicas differ and that could not be repaired, at most 32.");
@@ -36,7 +36,7 @@ final class AuditGauges extends Collector {
                 undecided,
                 new GaugeMetricFamily(
                         "millrace_audit_period_seconds",
-                        "Setting audit.period: the interval between full audits; 0 if they run only on request.",
+                        "Setting audit.period: the interval between audits; 0 if they run only on request.",
                         settings.get().period().toMillis() / MILLIS));
     }
 

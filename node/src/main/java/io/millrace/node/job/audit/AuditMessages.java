@@ -5,6 +5,7 @@ import io.millrace.common.id.NodeId;
 import io.millrace.node.comparison.AuditPass;
 import io.millrace.node.comparison.AuditPosition;
 import io.millrace.node.comparison.AuditRange;
+import io.millrace.node.comparison.AuditScope;
 import io.millrace.node.comparison.AuditState;
 import io.millrace.node.comparison.AuditTotals;
 import io.millrace.node.comparison.BlockEntry;
@@ -29,14 +30,28 @@ final class AuditMessages {
     private AuditMessages() {}
 
     static ReadRangeRequest request(GroupId group, AuditRange range, Detail detail, AuditState state) {
-        return ReadRangeRequest.newBuilder()
+        ReadRangeRequest.Builder request = ReadRangeRequest.newBuilder()
                 .setGroup(group.value())
                 .setShardUid(range.shardUid())
                 .setFromOffset(range.from())
                 .setToOffset(range.to())
                 .setListBlocks(detail == Detail.BLOCKS)
-                .setState(message(state))
-                .build();
+                .setState(message(state));
+        if (request.getState().getPass().getPeriodMillis() > 0) {
+            request.setIncrementalPass(request.getState().getPass())
+                    .getStateBuilder()
+                    .clearPass();
+        }
+        return request.build();
+    }
+
+    static AuditState state(ReadRangeRequest request) {
+        return state(
+                request.hasIncrementalPass()
+                        ? request.getState().toBuilder()
+                                .setPass(request.getIncrementalPass())
+                                .build()
+                        : request.getState());
     }
 
     static ReadRangeResponse message(ReplicaAnswer answer) {
@@ -131,7 +146,9 @@ final class AuditMessages {
     static io.millrace.proto.internal.v1.AuditState message(AuditState state) {
         io.millrace.proto.internal.v1.AuditState.Builder message = io.millrace.proto.internal.v1.AuditState.newBuilder()
                 .setSinceMillis(state.sinceMillis())
-                .setWholeMillis(state.wholeMillis());
+                .setWholeMillis(state.wholeMillis())
+                .setCoveredMillis(state.coveredMillis())
+                .setCompletedMillis(state.completedMillis());
         AuditPass pass = state.pass();
         if (pass != null) {
             message.setPass(message(pass));
@@ -158,7 +175,9 @@ final class AuditMessages {
                                 range.getToOffset(),
                                 range.getWhy(),
                                 range.getPassId()))
-                        .toList());
+                        .toList(),
+                message.getCoveredMillis(),
+                Math.max(message.getCompletedMillis(), message.getWholeMillis()));
     }
 
     private static io.millrace.proto.internal.v1.AuditPass message(AuditPass pass) {
@@ -169,6 +188,9 @@ final class AuditMessages {
                 .setEndedMillis(pass.endedMillis())
                 .setNext(message(pass.next()))
                 .setShardEnd(pass.shardEnd())
+                .setSinceMillis(pass.scope().sinceMillis())
+                .setUntilMillis(pass.scope().untilMillis())
+                .setPeriodMillis(pass.scope().periodMillis())
                 .setLast(message(pass.last()))
                 .setTotals(message(pass.totals()));
         AuditPass.Gap gap = pass.gap();
@@ -196,7 +218,11 @@ final class AuditMessages {
                         ? new AuditPass.Gap(position(message.getGapFirst()), position(message.getGapLast()))
                         : null,
                 notCompared,
-                totals(message.getTotals()));
+                totals(message.getTotals()),
+                new AuditScope(
+                        message.getSinceMillis(),
+                        message.getUntilMillis() > 0 ? message.getUntilMillis() : message.getStartedMillis(),
+                        message.getPeriodMillis()));
     }
 
     private static io.millrace.proto.internal.v1.AuditPosition message(AuditPosition position) {

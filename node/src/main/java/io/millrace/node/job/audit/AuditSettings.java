@@ -7,7 +7,7 @@ import java.time.Duration;
  *
  * @param bytesPerSecond bytes that it reads of its own replicas for the groups that it leads, at least 1; the other replicas of
  *     these groups read as much
- * @param period time between two whole passes; zero: only when somebody asks for one
+ * @param period time between two passes; zero: only when somebody asks for one
  */
 public record AuditSettings(long bytesPerSecond, Duration period) {
 

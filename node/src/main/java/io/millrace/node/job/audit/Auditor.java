@@ -21,7 +21,9 @@ import io.prometheus.client.CollectorRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +48,11 @@ public final class Auditor implements AutoCloseable {
 
     private static final int TRIES = 3;
 
+    private static final int LOOKS_PER_WATCH = 60;
+
+    /** A group of up to this size is compared whole in every period. */
+    private static final long SMALL_GROUP_BYTES = 1L << 30;
+
     private final Environment env;
     private final ClusterView view;
     private final Executor thread;
@@ -60,6 +67,8 @@ public final class Auditor implements AutoCloseable {
     /** The shard of the range that is being compared, or 0. */
     private volatile long comparing;
 
+    private final Map<GroupId, ShardChanges> changes = new HashMap<>();
+    private long looks;
     private boolean busy;
     private GroupId last = GroupId.METADATA;
 
@@ -91,8 +100,8 @@ public final class Auditor implements AutoCloseable {
         looking = env.timers().every(LOOK, new Coalesced(thread, this::look)::request);
     }
 
-    /** A range to compare. */
-    private record Work(GroupReplica replica, Set<NodeId> members, long passId, AuditRange range) {}
+    /** A range to compare, and the offset at which the pass leaves its shard. */
+    private record Work(GroupReplica replica, Set<NodeId> members, long passId, AuditRange range, long shardEnd) {}
 
     @Override
     public void close() {
@@ -158,13 +167,32 @@ public final class Auditor implements AutoCloseable {
 
     // The following methods run on the audit thread.
 
+    private ShardChanges changes(GroupId group) {
+        return changes.computeIfAbsent(group, key -> new ShardChanges());
+    }
+
+    private static boolean isLarge(GroupReplica replica) {
+        return replica.maintenance().diskBytes() > SMALL_GROUP_BYTES;
+    }
+
     private void look() {
+        if (looks++ % LOOKS_PER_WATCH == 0) {
+            for (GroupId group : view.image().groups().keySet()) {
+                view.replica(group)
+                        .ifPresentOrElse(
+                                replica -> changes(group)
+                                        .watch(replica.shards(), env.time().wallMillis()),
+                                () -> changes.remove(group));
+            }
+        }
         if (!busy) {
             next();
         }
     }
 
     private void next() {
+        // If the search fails, the next look repeats it.
+        busy = false;
         Optional<Work> work = work();
         busy = work.isPresent();
         work.ifPresent(range -> compare(range, 1));
@@ -191,22 +219,25 @@ public final class Auditor implements AutoCloseable {
         long now = env.time().wallMillis();
         GroupId group = replica.group();
         AuditState before = states.of(group, now);
-        AuditState state = before.begun(settings.get().period(), numbers.nextLong(), now);
+        AuditState state = before.begun(settings.get().period(), numbers.nextLong(), now, () -> isLarge(replica));
         if (!state.equals(before)) {
+            changes(group).watch(replica.shards(), now);
             states.put(group, state);
         }
         Optional<AuditPass> pass = state.running();
         if (pass.isEmpty()) {
             return Optional.empty();
         }
-        Optional<AuditRange> range = pass.get().nextRange(extents(replica));
-        if (range.isEmpty()) {
-            AuditState ended = state.ended(now);
-            states.put(group, ended);
-            tell(group, ended);
-            return Optional.empty();
+        for (AuditRange rest : pass.get().remaining(extents(replica))) {
+            Optional<AuditRange> part = changes(group).firstPart(replica, state, rest);
+            if (part.isPresent()) {
+                return Optional.of(new Work(replica, members(group), pass.get().id(), part.get(), rest.to()));
+            }
         }
-        return Optional.of(new Work(replica, members(group), pass.get().id(), range.get()));
+        AuditState ended = state.ended(now);
+        states.put(group, ended);
+        tell(group, ended);
+        return Optional.empty();
     }
 
     private void compare(Work work, int attempt) {
@@ -263,14 +294,20 @@ public final class Auditor implements AutoCloseable {
         boolean current =
                 state.running().filter(pass -> pass.id() == work.passId()).isPresent();
         if (current) {
-            states.put(group, state.compared(work.range(), outcome));
+            AuditRange rest =
+                    new AuditRange(work.range().shardUid(), work.range().from(), work.shardEnd());
+            states.put(group, state.compared(rest, outcome));
         }
     }
 
     private static void tell(GroupId group, AuditState state) {
         AuditPass pass = state.pass();
         if (pass != null) {
-            LOG.info("{}: audit ended, {}", group, pass.totals());
+            LOG.info(
+                    "{}: {} ended, {}",
+                    group,
+                    pass.scope().isIncremental() ? "incremental audit" : "audit",
+                    pass.totals());
             pass.notCompared()
                     .forEach((node, why) -> LOG.warn("{}: the audit is incomplete for node {}: {}", group, node, why));
         }

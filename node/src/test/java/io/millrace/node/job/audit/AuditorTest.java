@@ -2,15 +2,25 @@ package io.millrace.node.job.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.node.comparison.AuditPass;
+import io.millrace.node.comparison.AuditPosition;
+import io.millrace.node.comparison.AuditRange;
+import io.millrace.node.comparison.AuditScope;
+import io.millrace.node.comparison.AuditTotals;
+import io.millrace.node.comparison.Detail;
 import io.millrace.node.replica.Commands;
+import io.millrace.node.replica.GroupReplica;
+import io.millrace.node.replica.ShardView;
 import io.millrace.proto.internal.v1.AuditState;
 import io.millrace.proto.internal.v1.DescribeAuditsRequest;
+import io.millrace.proto.internal.v1.ReadRangeRequest;
 import io.millrace.proto.internal.v1.StartAuditRequest;
 import io.millrace.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -146,6 +156,59 @@ class AuditorTest {
             return trio.status(0).getState().getWholeMillis() > 0;
         });
         assertThat(trio.metric(0, "millrace_audit_pass_age_seconds")).isLessThan(3600);
+    }
+
+    @Test
+    void aNewLeaderFinishesAnIncrementalPassThatReadsOnlyNewBlocks() {
+        trio.audited(0);
+        long later = trio.env.time().wallMillis() + Duration.ofDays(2).toMillis();
+        byte[] block = Commands.random(7, AuditTrio.RECORDS, 2000);
+        trio.rigs.forEach(rig -> rig.append(later, Commands.block(2, block)));
+        trio.forge(2, 2, 20 * AuditTrio.RECORDS);
+        AuditPass pass = new AuditPass(
+                99,
+                0,
+                later,
+                0,
+                AuditPosition.START,
+                0,
+                AuditPosition.END,
+                null,
+                Map.of(),
+                AuditTotals.NONE,
+                new AuditScope(later, later, 1000));
+        ReadRangeRequest request = AuditMessages.request(
+                AuditTrio.GROUP,
+                new AuditRange(1, 0, 1),
+                Detail.DIGEST,
+                new io.millrace.node.comparison.AuditState(1, 0, pass, List.of(), 0, 0));
+        assertThat(request.getState().hasPass()).as("what an older server sees").isFalse();
+        trio.nodes.get(1).audits().readRange(request);
+
+        trio.leader(1);
+        AuditState state = trio.awaitEnd(1, 99);
+
+        assertThat(state.getPass().getTotals().getRecords()).isEqualTo(AuditTrio.RECORDS);
+        assertThat(equalReplicas(2)).isTrue();
+        assertThat(state.getWholeMillis()).isZero();
+        assertThat(state.getCompletedMillis()).isPositive();
+    }
+
+    @Test
+    void aShardWhoseBlocksWereReplacedIsComparedWholeOnce() {
+        GroupReplica replica = trio.rigs.get(0).replica;
+        ShardView old = replica.shard(1).orElseThrow();
+        long day = Duration.ofDays(1).toMillis();
+        ShardChanges changes = new ShardChanges();
+        changes.watch(List.of(old), day);
+        changes.watch(
+                List.of(new ShardView(1, old.streamUid(), 0, 0, old.range(), old.offsets(), 1, 1000, false)), day + 1);
+        AuditRange all = new AuditRange(1, 0, 60);
+        for (long since : new long[] {day, day + 1}) {
+            var state = new io.millrace.node.comparison.AuditState(0, 0, null, List.of(), since, 0)
+                    .begun(Duration.ofDays(1), 1, day + 2, () -> true);
+            assertThat(changes.firstPart(replica, state, all).isPresent()).isEqualTo(since == day);
+        }
     }
 
     private boolean equalReplicas(long uid) {
