@@ -93,10 +93,11 @@ public final class ShardPositions {
                 .orElseGet(() -> CompletableFuture.completedFuture(offset));
     }
 
-    /** Returns the object that covers an offset, unless the replica has the block too. */
+    /** Returns the object that covers an offset, unless the replica has the block too, or is still receiving the rows of objects. */
     private static Optional<ObjectRow> evicted(GroupReplica replica, long shardUid, long offset) {
         return replica.shard(shardUid)
-                .filter(shard -> offset < shard.offsets().local())
+                .filter(shard ->
+                        offset < shard.offsets().local() && !shard.move().needsSource())
                 .flatMap(shard -> replica.tier().objectAt(shardUid, offset));
     }
 

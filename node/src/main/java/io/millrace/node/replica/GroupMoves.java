@@ -121,11 +121,12 @@ final class GroupMoves {
                     || (shard.move().isMoving() && !shard.move().is(id, Role.LEAVING))) {
                 return outOfDate(id, uid);
             }
-            if (tier.objects(uid) > MoveState.MAX_OBJECTS) {
+            // Only a move of feature level 8 keeps tiering, and only then can the objects be handed over in parts.
+            if (!command.getKeepTiering() && tier.objects(uid) > MoveState.OBJECTS_PER_PART) {
                 return new GroupResult.Refused(
                         ErrorCode.RESOURCE_IN_USE,
                         "Shard " + shard.spec().number() + " has " + tier.objects(uid) + " tiered objects, but at most "
-                                + MoveState.MAX_OBJECTS + " can move. Move another partition instead.");
+                                + MoveState.OBJECTS_PER_PART + " can move until the upgrade is finalized.");
             }
             frozen.add(shard);
         }
@@ -212,11 +213,11 @@ final class GroupMoves {
                             row.getKey().toByteArray(), row.getValue().toByteArray()));
         });
         shard.backfilled(from);
+        tier.adopt(uid, part.getObjectsList());
         if (!part.getLast()) {
             set(shard, shard.move().arriving(part.getStableOffset(), part.getHiddenTo()), changes);
             return DONE;
         }
-        tier.adopt(part.getObjectsList());
         set(shard, MoveState.NONE, changes);
         return end(id, List.of(uid), changes);
     }

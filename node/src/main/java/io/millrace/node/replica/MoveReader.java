@@ -5,11 +5,13 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.node.queuestate.Rows;
+import io.millrace.node.shard.MoveState;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.ShardOffsets;
 import io.millrace.node.store.MoveRows;
 import io.millrace.node.tierstate.TierRows;
 import io.millrace.proto.internal.v1.ReadFrozenRequest;
+import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.proto.storage.v1.ShardBackfill;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -69,11 +71,14 @@ public final class MoveReader {
         long copied = Math.max(wanted.getFirstOffset(), wanted.getHiddenCopiedTo());
         List<Rows.Row> hidden =
                 copied < below ? rows.ofTieredBlocks(uid, new OffsetRange(copied, below), MAX_ITEMS) : List.of();
-        return hidden.isEmpty()
-                ? part.setLast(true)
-                        .addAllObjects(tier.storedAfter(uid, 0, Integer.MAX_VALUE))
-                        .build()
-                : withRows(part.setHiddenTo(MoveRows.endOf(hidden.get(hidden.size() - 1))), hidden);
+        if (!hidden.isEmpty()) {
+            return withRows(part.setHiddenTo(MoveRows.endOf(hidden.get(hidden.size() - 1))), hidden);
+        }
+        List<ObjectRow> objects = tier.storedAfter(uid, wanted.getObjectsCopiedTo(), MoveState.OBJECTS_PER_PART + 1);
+        boolean last = objects.size() <= MoveState.OBJECTS_PER_PART;
+        return part.setLast(last)
+                .addAllObjects(last ? objects : objects.subList(0, MoveState.OBJECTS_PER_PART))
+                .build();
     }
 
     private static ShardBackfill withRows(ShardBackfill.Builder part, List<Rows.Row> rows) {

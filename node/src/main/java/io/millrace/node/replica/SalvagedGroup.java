@@ -178,7 +178,7 @@ public final class SalvagedGroup implements AutoCloseable {
         long local =
                 Math.max(ends.first(), Math.min(ends.local(), tail.offsets().local()));
         long joint = Math.max(local, Math.min(ends.local(), tail.offsets().end()));
-        List<ObjectRow> objects = older.objects(uid);
+        List<ObjectRow> objects = tail.move().needsSource() ? List.of() : older.objects(uid);
         if (!equals(newest) && !equals(older)) {
             forget(uid);
         }
@@ -349,7 +349,8 @@ public final class SalvagedGroup implements AutoCloseable {
     private void replaceObjects(long uid, List<ObjectRow> objects) {
         TierState tier = new TierState(store.queueRows());
         tier.disown(List.of(uid), 0);
-        tier.adopt(objects);
+        write(changes -> changes.edit(batch -> tier.drainTo(batch.queueRows())));
+        tier.adopt(uid, objects);
         write(changes -> changes.edit(batch -> tier.drainTo(batch.queueRows())));
     }
 

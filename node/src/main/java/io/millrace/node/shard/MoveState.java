@@ -17,8 +17,8 @@ public record MoveState(long id, Role role, int sourceGroup, long sourceEnd, lon
     /** The state of a shard that does not move. */
     public static final MoveState NONE = new MoveState(0, Role.NONE, 0, 0, 0, 0);
 
-    /** The most tiered objects that a moving shard may have, because their rows are handed over in one log entry. */
-    public static final int MAX_OBJECTS = 20_000;
+    /** The most tiered objects whose rows are handed over in one log entry. Below feature level 8, there is only one such entry. */
+    public static final int OBJECTS_PER_PART = 20_000;
 
     /** The response of a frozen shard to a new block. */
     public static final AppendOutcome.Refused REJECTION =

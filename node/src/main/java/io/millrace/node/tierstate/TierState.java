@@ -3,7 +3,6 @@ package io.millrace.node.tierstate;
 import io.millrace.common.removal.Hold;
 import io.millrace.common.removal.Removal;
 import io.millrace.node.queuestate.Rows;
-import io.millrace.node.shard.MoveState;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.Shard;
 import io.millrace.node.shard.ShardOffsets;
@@ -84,8 +83,12 @@ public final class TierState {
         return rows.shard(shardUid).getObjects();
     }
 
-    /** Takes over all stored objects of a shard from its former group, in order. */
-    public void adopt(List<ObjectRow> objects) {
+    /** Takes over the next stored objects of a shard from its former group, in order. Those that it has already are skipped. */
+    public void adopt(long shardUid, List<ObjectRow> next) {
+        TieredShardRow before = rows.shard(shardUid);
+        List<ObjectRow> objects = next.stream()
+                .filter(object -> object.getToOffset() > before.getTieredBelow())
+                .toList();
         if (objects.isEmpty()) {
             return;
         }
@@ -96,8 +99,9 @@ public final class TierState {
                 .setShardUid(last.getShardUid())
                 .setStreamUid(last.getStreamUid())
                 .setTieredBelow(last.getToOffset())
-                .setObjects(objects.size())
-                .setBytes(objects.stream().mapToLong(ObjectRow::getBytes).sum()));
+                .setObjects(before.getObjects() + objects.size())
+                .setBytes(before.getBytes()
+                        + objects.stream().mapToLong(ObjectRow::getBytes).sum()));
     }
 
     /** Forgets the stored objects of shards that another group owns, without deleting them. Planned objects are retired. */
@@ -195,9 +199,6 @@ public final class TierState {
             }
             if (!shard.move().allowsTiering()) {
                 return Optional.of("the shard is moving to another replica group");
-            }
-            if (shard.move().isMoving() && objects(object.getShardUid()) >= MoveState.MAX_OBJECTS) {
-                return Optional.of("the shard is moving, and cannot take more objects along");
             }
 
             if (plan.getGeneration() != shard.layout().generation()) {

@@ -3,6 +3,10 @@ package io.millrace.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.id.ProducerId;
+import io.millrace.node.reader.RemoteBlocks;
+import io.millrace.node.reader.ShardPositions;
+import io.millrace.node.shard.MoveState;
+import io.millrace.node.tierstate.TierRows;
 import io.millrace.proto.internal.v1.ReadFrozenRequest;
 import io.millrace.proto.storage.v1.BlockAppend;
 import io.millrace.proto.storage.v1.GroupCommand;
@@ -17,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class MovedShardTest {
     private static final long UID = 7;
+    private static final long MOVE = 2;
 
     @TempDir
     Path directory;
@@ -67,6 +72,73 @@ class MovedShardTest {
         }
     }
 
+    @Test
+    void manyObjectsAreHandedOverInParts() {
+        int objects = 2 * MoveState.OBJECTS_PER_PART + 1;
+        try (ReplicaRig source = new ReplicaRig(directory.resolve("source"));
+                ReplicaRig target = new ReplicaRig(directory.resolve("target"))) {
+            tierEachRecord(source, objects);
+            assertThat(apply(source, step(Step.FREEZE))).as("below level 8").isInstanceOf(GroupResult.Refused.class);
+            GroupResult.Frozen frozen =
+                    (GroupResult.Frozen) apply(source, step(Step.FREEZE).setKeepTiering(true));
+            apply(source, step(Step.SETTLE));
+            apply(target, step(Step.ADOPT).addAllHandovers(frozen.shards()));
+            apply(target, step(Step.ACTIVATE));
+            TierRows copied = target.replica.tier();
+
+            for (int parts = 0; parts < 3; parts++) {
+                assertThat(new ShardPositions(RemoteBlocks.NONE).expiredBelow(target.replica, UID, 2))
+                        .as("expiry asks the source, which is unreachable, and does not trust a part of the rows")
+                        .isCompletedExceptionally();
+                ShardBackfill part = source.replica
+                        .moves()
+                        .orElseThrow()
+                        .nextPart(
+                                UID,
+                                ReadFrozenRequest.Backfill.newBuilder()
+                                        .setBelowOffset(objects)
+                                        .setObjectsCopiedTo(copied.shard(UID).getTieredBelow())
+                                        .setMaxBytes(1)
+                                        .build());
+                apply(target, step(Step.BACKFILL).setBackfill(part));
+                // A former leader may repeat it.
+                apply(target, step(Step.BACKFILL).setBackfill(part));
+            }
+
+            assertThat(target.replica.moves().orElseThrow().hasEnded(UID, MOVE)).isTrue();
+            assertThat(copied.shard(UID)).isEqualTo(source.replica.tier().shard(UID));
+            assertThat(copied.storedAfter(UID, 0, objects))
+                    .hasSize(objects)
+                    .isEqualTo(source.replica.tier().storedAfter(UID, 0, objects));
+        }
+    }
+
+    /** Makes a shard whose records are all evicted. It arrives in a move, which takes far fewer entries than uploads do. */
+    private void tierEachRecord(ReplicaRig rig, int records) {
+        try (ReplicaRig origin = new ReplicaRig(directory.resolve("origin"))) {
+            origin.apply(Commands.open(UID));
+            for (int left = records; left > 0; left -= 500) {
+                origin.append(1, Commands.block(UID, Commands.random(1, Math.min(left, 500), 1)));
+            }
+            GroupResult.Frozen frozen =
+                    (GroupResult.Frozen) apply(origin, step(Step.FREEZE).setMoveId(MOVE - 1));
+            apply(rig, step(Step.ADOPT).setMoveId(MOVE - 1).addAllHandovers(frozen.shards()));
+        }
+        ShardBackfill.Builder all = ShardBackfill.newBuilder()
+                .setShardUid(UID)
+                .setBelowOffset(records)
+                .setLast(true);
+        for (long offset = 0; offset < records; offset++) {
+            all.addObjectsBuilder()
+                    .setShardUid(UID)
+                    .setFromOffset(offset)
+                    .setToOffset(offset + 1)
+                    .setBytes(10);
+        }
+        apply(rig, step(Step.ACTIVATE).setMoveId(MOVE - 1));
+        apply(rig, step(Step.BACKFILL).setMoveId(MOVE - 1).setBackfill(all));
+    }
+
     private static BlockAppend firstBlock(int producer) {
         return Commands.block(UID, new ProducerId(1, producer), 0, Commands.records("x"));
     }
@@ -79,7 +151,7 @@ class MovedShardTest {
 
     private static MoveShards.Builder step(Step step) {
         return MoveShards.newBuilder()
-                .setMoveId(1)
+                .setMoveId(MOVE)
                 .setSourceGroup(1)
                 .setStep(step)
                 .addShardUids(UID);

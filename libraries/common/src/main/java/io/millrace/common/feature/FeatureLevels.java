@@ -185,7 +185,7 @@ public final class FeatureLevels {
     /** A Kafka group can have members of both protocols. */
     public static final int MIXED_GROUPS = 8;
 
-    /** The former group of a moving shard goes on tiering it. */
+    /** The former group of a moving shard goes on tiering it, and hands over its objects in parts. */
     public static final int TIERING_DURING_MOVES = 8;
 
     /** The URL and attributes of a delivery are stored sealed, and sealing them again does not restart it. */

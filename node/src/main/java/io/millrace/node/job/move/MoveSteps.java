@@ -79,6 +79,7 @@ public final class MoveSteps {
                 .setFirstOffset(shard.offsets().first())
                 .setBelowOffset(shard.offsets().local())
                 .setHiddenCopiedTo(shard.move().hiddenCopiedTo())
+                .setObjectsCopiedTo(replica.tier().shard(shard.uid()).getTieredBelow())
                 .setMaxBytes(full ? Math.min(1, maxBytes) : maxBytes);
         return sources.read(request.build())
                 .thenCompose(response -> {
@@ -117,10 +118,7 @@ public final class MoveSteps {
     private CompletableFuture<MoveStepResponse> commit(GroupReplica replica, MoveShards command) {
         GroupCommand entry = GroupCommand.newBuilder()
                 .setMoveShards(command.toBuilder().setNowMillis(time.wallMillis()))
-                .setFeatureLevel(
-                        command.getKeepTiering() || command.getStep() == MoveShards.Step.SETTLE
-                                ? FeatureLevels.TIERING_DURING_MOVES
-                                : FeatureLevels.PARTITION_MOVES)
+                .setFeatureLevel(levelOf(command))
                 .build();
         return replica.log()
                 .propose(ByteBuffer.wrap(entry.toByteArray()))
@@ -137,6 +135,14 @@ public final class MoveSteps {
                             return response.build();
                         },
                         executor);
+    }
+
+    private static int levelOf(MoveShards command) {
+        boolean objectsInParts = command.getBackfill().getObjectsCount() > 0
+                && !command.getBackfill().getLast();
+        return command.getKeepTiering() || command.getStep() == MoveShards.Step.SETTLE || objectsInParts
+                ? FeatureLevels.TIERING_DURING_MOVES
+                : FeatureLevels.PARTITION_MOVES;
     }
 
     /** Completion is read from the rows that record it, because a deposed leader may not know the shards at all. */
