@@ -5,6 +5,7 @@ import io.millrace.bench.BenchCommand;
 import io.millrace.cli.audit.AuditCommand;
 import io.millrace.cli.audit.SkipLostRecordsCommand;
 import io.millrace.cli.backup.BackupCommand;
+import io.millrace.cli.backup.PruneBackupsCommand;
 import io.millrace.cli.backup.RestoreCommand;
 import io.millrace.cli.backup.TierCheckCommand;
 import io.millrace.cli.backup.VerifyBackupCommand;
@@ -75,6 +76,7 @@ public final class MillraceCommand {
                 .addSubcommand(new BackupCommand(context))
                 .addSubcommand(new RestoreCommand(context))
                 .addSubcommand(new VerifyBackupCommand(context))
+                .addSubcommand(new PruneBackupsCommand(context))
                 .addSubcommand(new LogLevelCommand(context))
                 .addSubcommand(new BundleCommand(context))
                 .addSubcommand(new ReloadCommand(context));

@@ -78,8 +78,8 @@ public final class BackupCommand implements Callable<Integer> {
             names = "--scratch",
             paramLabel = "DIR",
             description =
-                    "Directory in which files are staged for upload to s3://. It must have room for the "
-                            + "largest replica group (default: data.dir on a server, otherwise the system's temporary "
+                    "Directory in which files are staged for upload to s3://. It must have room for two packs and "
+                            + "the index of a replica group (default: data.dir on a server, otherwise the system's temporary "
                             + "directory). For a lost cluster, it needs room for all groups (default: --to, if that is a directory).")
     private @Nullable Path scratch;
 
@@ -88,6 +88,15 @@ public final class BackupCommand implements Callable<Integer> {
             description = "Also copy the objects of tiered storage. Otherwise, the backup only names them, and is "
                     + "complete for as long as tier.delete-after.")
     private boolean withTier;
+
+    @Option(names = "--full", description = "Fetch and verify every file again, and reuse nothing of earlier backups.")
+    private boolean full;
+
+    @Option(
+            names = "--incremental",
+            description =
+                    "For s3://, share unchanged records with earlier backups instead of copying them. Delete such backups with prune-backups, never with a lifecycle rule.")
+    private boolean incremental;
 
     /** The command, with what it needs from the outside. */
     public BackupCommand(CommandContext context) {
@@ -145,7 +154,7 @@ public final class BackupCommand implements Callable<Integer> {
                         place,
                         config.tier().place().filter(tier -> withTier),
                         narrator)
-                .run();
+                .run(new BackupJob.Options(full, incremental));
         narrator.result("backed up " + Human.bytes(made.manifest().bytes()) + " in "
                 + Human.count(made.manifest().groups().size(), "group") + " to " + made.location());
     }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
@@ -101,7 +102,7 @@ abstract class BackupPlaceContractTest {
             StoredFile file = gather(draft, "a", content);
             draft.keep(PART, List.of(file), bytes -> {});
             draft.finish(LAST, new byte[] {8});
-            return new KeptFiles(folder, List.of(file));
+            return new KeptFiles(folder, List.of(file), Map.of());
         }
     }
 

@@ -14,6 +14,7 @@ import io.millrace.node.shard.TransactionId;
 import io.millrace.node.store.GroupStore;
 import io.millrace.node.store.StorageFailedException;
 import io.millrace.node.store.StoreBatch;
+import io.millrace.node.tierstate.TierRows;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.raft.StoppedLog;
 import io.millrace.raft.checkpoint.DirectoryCheckpoint;
@@ -35,6 +36,8 @@ import java.util.stream.Collectors;
  */
 public final class OfflineReplica {
 
+    static final String DATABASE = "db";
+
     private final GroupId group;
     private final Path directory;
     private final NodeStorage storage;
@@ -52,7 +55,7 @@ public final class OfflineReplica {
 
     /** Where the files of a checkpoint belong; made when missing. */
     public Path files() throws IOException {
-        return Files.createDirectories(directory.resolve("db"));
+        return Files.createDirectories(directory.resolve(DATABASE));
     }
 
     /** Takes over the files of a checkpoint that lie in another directory and stay as they are; most become second names. */
@@ -88,6 +91,11 @@ public final class OfflineReplica {
                 .toList());
     }
 
+    /** Returns the index of a checkpoint from which some files are absent. Nothing else may have opened the replica before. */
+    public CheckpointIndex index(RecordFiles absent) {
+        return new CheckpointIndex(directory, storage, absent);
+    }
+
     /** Returns the last entry that the store has applied. */
     public LogPosition position() {
         try (GroupStore store = new GroupStore(directory, storage.rocks())) {
@@ -103,10 +111,10 @@ public final class OfflineReplica {
 
     /** Visits the rows of all planned, stored and retired objects. */
     public void visitObjects(Consumer<ObjectRow> visitor) {
-        var unused = opened(replica -> {
-            replica.tier().visitAll(visitor);
-            return true;
-        });
+        try (GroupStore store = new GroupStore(directory, storage.rocks())) {
+            store.open();
+            new TierRows(store.queueRows()).visitAll(visitor);
+        }
     }
 
     private <T> T opened(Function<RocksGroupReplica, T> work) {

@@ -109,7 +109,7 @@ final class RocksMaintenance implements ReplicaMaintenance {
 
     private ShardDigestResult digest(BlockReader.Source source) {
         long shardUid = source.uid();
-        ShardDigest digest = new ShardDigest(readable.reader(), source);
+        ShardDigest digest = new ShardDigest();
         applying.lock();
         try {
             digest.begin(
@@ -122,6 +122,6 @@ final class RocksMaintenance implements ReplicaMaintenance {
         } finally {
             applying.unlock();
         }
-        return digest.finish();
+        return digest.finish(readable.reader(), source);
     }
 }

@@ -26,15 +26,11 @@ public final class ShardDigest {
     /** Read at a time: between two runs the store may be replaced. */
     private static final int RUN_BYTES = 4 * 1024 * 1024;
 
-    private final BlockReader reader;
-    private final BlockReader.Source source;
     private final MessageDigest sha = MessageDigests.sha256();
     private @Nullable ShardView view;
+    private long bytes;
 
-    ShardDigest(BlockReader reader, BlockReader.Source source) {
-        this.reader = reader;
-        this.source = source;
-    }
+    ShardDigest() {}
 
     /** Takes in the shard's state; no entry may be applied meanwhile. */
     void begin(Shard shard, List<OffsetRange> hidden) {
@@ -69,20 +65,28 @@ public final class ShardDigest {
     }
 
     /** Takes in the blocks up to where the shard ended at {@link #begin}. */
-    ShardDigestResult finish() {
+    ShardDigestResult finish(BlockReader reader, BlockReader.Source source) {
         ShardView begun = Objects.requireNonNull(view);
-        long bytes = 0;
         long offset = begun.offsets().local();
         while (offset < begun.offsets().end()) {
             for (StoredBlock block :
                     reader.scanStored(source, offset, begun.offsets().end(), RUN_BYTES)) {
-                update(Long.toString(block.baseOffset()));
-                sha.update(block.bytes());
-                bytes += block.bytes().length;
+                add(block.baseOffset(), block.bytes());
                 offset = block.endOffset();
             }
         }
-        return new ShardDigestResult(begun, sha.digest(), bytes);
+        return result();
+    }
+
+    /** Takes in a block, or what stands for it. */
+    void add(long baseOffset, byte[] contents) {
+        update(Long.toString(baseOffset));
+        sha.update(contents);
+        bytes += contents.length;
+    }
+
+    ShardDigestResult result() {
+        return new ShardDigestResult(Objects.requireNonNull(view), sha.digest(), bytes);
     }
 
     /** Backups contain hashes of this exact text. */

@@ -99,7 +99,7 @@ public record Backup(BackupPlace place, String folder, BackupManifest manifest, 
         return Optional.empty();
     }
 
-    private static Optional<Backup> read(BackupPlace place, String folder) throws IOException {
+    static Optional<Backup> read(BackupPlace place, String folder) throws IOException {
         String file = in(folder, BackupManifest.FILE);
         Optional<byte[]> written = bytes(place, file);
         if (written.isEmpty()) {
@@ -109,6 +109,10 @@ public record Backup(BackupPlace place, String folder, BackupManifest manifest, 
         String hash = hash(bytes);
         byte[] hashFile = bytes(place, in(folder, BackupManifest.HASH_FILE)).orElse(new byte[0]);
         if (!new String(hashFile, StandardCharsets.UTF_8).startsWith(hash + " ")) {
+            if (!place.exists(file)) {
+                // It was pruned between the two reads.
+                return Optional.empty();
+            }
             throw CommandFailure.refused("the backup is corrupt: " + place.locate(file) + " does not match the hash in "
                     + BackupManifest.HASH_FILE);
         }
@@ -181,7 +185,7 @@ public record Backup(BackupPlace place, String folder, BackupManifest manifest, 
 
     /** What the next backup need not bring again. */
     KeptFiles kept() {
-        return new KeptFiles(folder, files());
+        return new KeptFiles(folder, files(), manifest.shared());
     }
 
     /**
@@ -197,10 +201,13 @@ public record Backup(BackupPlace place, String folder, BackupManifest manifest, 
 
     /** Copies a file and checks it on the way; see {@link #bytes(StoredFile)}. */
     public void copy(StoredFile file, OutputStream to) throws IOException {
-        String source = location(file.name());
+        String shared = manifest.shared().get(file.name());
+        String name = shared == null ? in(folder, file.name()) : shared;
+        boolean beside = shared != null && folder.isEmpty();
+        String source = place.locate(beside ? "../" + name : name);
         long bytes;
         String hash;
-        try (InputStream in = place.read(in(folder, file.name()))
+        try (InputStream in = (beside ? place.readBeside(name) : place.read(name))
                         .orElseThrow(() -> CommandFailure.refused("the backup is corrupt: " + source + " is missing"));
                 DigestInputStream hashing = new DigestInputStream(in, MessageDigests.sha256())) {
             bytes = hashing.transferTo(to);

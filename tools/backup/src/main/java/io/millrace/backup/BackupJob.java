@@ -9,24 +9,17 @@ import io.millrace.cli.terminal.Human;
 import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.file.FileTree;
-import io.millrace.common.id.GroupId;
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.GroupInfo;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.TierInfo;
 import io.millrace.controller.restore.RestoredMetadata;
 import io.millrace.node.replica.NodeStorage;
-import io.millrace.node.replica.OfflineReplica;
 import io.millrace.node.replica.ShardDigest;
-import io.millrace.node.replica.ShardDigestResult;
-import io.millrace.node.replica.ShardView;
-import io.millrace.node.shard.ShardOffsets;
 import io.millrace.node.store.StoreConfig;
-import io.millrace.node.tierstate.TierRows;
 import io.millrace.objectstore.Place;
 import io.millrace.proto.storage.v1.ObjectRow;
-import io.millrace.proto.storage.v1.ObjectState;
-import io.millrace.raft.checkpoint.CheckpointCopy;
 import io.millrace.raft.checkpoint.CheckpointCopy.Copied;
 import io.millrace.raft.checkpoint.CheckpointCopy.CopiedFile;
 import io.millrace.server.Version;
@@ -38,14 +31,12 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.HexFormat;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
 
 /**
  * Backs up a running cluster (ADR 0028): first the metadata, then each data group, then the metadata again. Each group therefore
@@ -70,6 +61,16 @@ public final class BackupJob {
     /** Both groups of a moving shard may name an object. */
     private final Set<ObjectRow> objects = new LinkedHashSet<>();
 
+    private final Map<Integer, BackupManifest.Origin> origins = new HashMap<>();
+
+    /**
+     * How a backup relates to the previous one.
+     *
+     * @param full whether it reuses nothing
+     * @param series whether it shares objects with other backups in S3
+     */
+    public record Options(boolean full, boolean series) {}
+
     public BackupJob(
             String clusterName,
             BackupSource cluster,
@@ -87,18 +88,28 @@ public final class BackupJob {
 
     /** Creates the backup. If that fails, the partial backup is deleted. */
     public Backup run() throws IOException {
+        return run(new Options(false, false));
+    }
+
+    /** Like {@link #run()}. */
+    public Backup run(Options options) throws IOException {
         Optional<Backup> before = Backup.newestAtHand(place, narrator::say);
         String folder = NAME.format(began);
-        try (BackupDraft draft = place.begin(folder, before.map(Backup::kept).orElse(KeptFiles.NONE));
+        KeptFiles kept = before.filter(
+                        backup -> !options.full() && cluster.stoppedAt().isEmpty())
+                .map(Backup::kept)
+                .orElse(KeptFiles.NONE);
+        try (BackupDraft draft = options.series() ? place.beginInSeries(folder, kept) : place.begin(folder, kept);
                 BackupLease lease = new BackupLease(cluster, narrator)) {
-            BackupManifest manifest = copy(draft, lease, before);
+            BackupManifest manifest = copy(draft, lease, before, options);
             lease.confirm();
             Backup.finish(draft, manifest);
         }
         return Backup.open(place, folder);
     }
 
-    private BackupManifest copy(BackupDraft draft, BackupLease lease, Optional<Backup> before) throws IOException {
+    private BackupManifest copy(BackupDraft draft, BackupLease lease, Optional<Backup> before, Options options)
+            throws IOException {
         List<StoredFile> files = new ArrayList<>();
         Metadata cut = metadata(draft, CUT);
         while (cluster.stoppedAt().isEmpty() && lease.hold(cut.image())) {
@@ -107,13 +118,23 @@ public final class BackupJob {
         files.addAll(keep(draft, CUT, cut));
         MetadataImage image = cut.image();
         before.ifPresent(backup -> checkCluster(backup, image));
+        if (options.series() && !image.cluster().allows(FeatureLevels.BACKUP_HOLDS)) {
+            throw CommandFailure.refused(
+                    "--incremental needs feature level " + FeatureLevels.BACKUP_HOLDS + ", but the cluster has level "
+                            + image.cluster().featureLevel() + "; finalize the upgrade, or leave the option out");
+        }
         narrator.say("metadata: version " + image.version() + ", "
                 + Human.count(image.streams().size(), "stream") + ", "
                 + Human.count(image.openShardCount(), "open shard"));
         List<BackupManifest.Group> groups = new ArrayList<>();
         try (NodeStorage storage = storage()) {
             for (GroupInfo group : image.groups().values()) {
-                groups.add(group(draft, lease, image, group, storage));
+                BackupManifest.Origin earlier = before.filter(backup -> !options.full())
+                        .map(backup ->
+                                backup.manifest().origins().get(group.id().value()))
+                        .filter(origin -> !origin.node().isEmpty())
+                        .orElse(BackupManifest.Origin.NONE);
+                groups.add(group(draft, lease, image, group, earlier, storage));
             }
         }
         Metadata later = metadata(draft, LATER);
@@ -125,12 +146,13 @@ public final class BackupJob {
         TierInfo tier = later.image().cluster().tier();
         objects.removeIf(TierBackup.needed(image, later.image(), groups).negate());
         return new BackupManifest(
-                BackupManifest.FORMAT,
+                origins.isEmpty() ? BackupManifest.FIRST_FORMAT : BackupManifest.FORMAT,
                 Version.current(),
                 cluster.stoppedAt().orElse(began).toString(),
                 image.cluster().clusterId(),
                 clusterName,
-                image.cluster().featureLevel(),
+                // The upgrade may have been finalized before a group was copied.
+                later.image().cluster().featureLevel(),
                 image.version(),
                 new BackupManifest.Positions(cut.index(), later.index()),
                 files,
@@ -138,7 +160,9 @@ public final class BackupJob {
                 groups,
                 tier.exists()
                         ? new TierBackup(narrator).add(draft, tier, began, List.copyOf(objects), tierToCopy)
-                        : null);
+                        : null,
+                origins,
+                draft.shared());
     }
 
     /** A restore uses the newest backup of a place, so all backups there must belong to one cluster. */
@@ -182,111 +206,53 @@ public final class BackupJob {
     }
 
     private BackupManifest.Group group(
-            BackupDraft draft, BackupLease lease, MetadataImage image, GroupInfo group, NodeStorage storage)
+            BackupDraft draft,
+            BackupLease lease,
+            MetadataImage image,
+            GroupInfo group,
+            BackupManifest.Origin earlier,
+            NodeStorage storage)
             throws IOException {
-        String name = "group-" + group.id().value();
-        Copied copied = gather(draft, lease, image, group, name);
-        List<BackupManifest.Shard> shards;
+        BackupSource.Copier<GroupCopy.Result> copier = (node, checkpoint) -> {
+            BackupManifest.Origin origin =
+                    node.equals(earlier.node()) ? earlier : new BackupManifest.Origin(node, Map.of());
+            try (ProgressDisplay display = narrator.bytes("group-" + group.id().value())) {
+                return new GroupCopy(group, checkpoint, draft, lease, display).run(image, origin, storage);
+            }
+        };
+        GroupCopy.Result copy;
         try {
-            shards = digests(group.id(), draft.gather(name), storage);
+            copy = cluster.copyGroup(image, group.id(), preferred(lease, group, earlier), copier);
         } catch (MillraceException e) {
             if (e.code() != ErrorCode.CORRUPT) {
                 throw e;
             }
             cluster.repair(image, group.id());
-            copied = gather(draft, lease, image, group, name);
-            shards = digests(group.id(), draft.gather(name), storage);
+            copy = cluster.copyGroup(image, group.id(), preferred(lease, group, earlier), copier);
         }
-        BackupManifest.Group entry = new BackupManifest.Group(
-                group.id().value(),
-                copied.position().index(),
-                group.replicas().stream().map(node -> node.value()).toList(),
-                stored(name, copied),
-                shards);
-        AtomicLong kept = new AtomicLong();
-        long sent;
-        try (ProgressDisplay progress = narrator.bytes(name + " to the destination")) {
-            sent = draft.keep(name, entry.files(), more -> progress.update(kept.addAndGet(more), entry.bytes(), ""));
-        }
-        narrator.say("group " + group.id().value() + ": " + Human.count(shards.size(), "shard") + ", "
-                + Human.bytes(entry.bytes()) + " of which " + Human.bytes(copied.sentBytes())
-                + " were copied and the rest was reused, at log index "
-                + copied.position().index()
-                + (sent > 0 ? "; " + Human.bytes(sent) + " uploaded" : ""));
+        BackupManifest.Group entry = copy.entry();
+        objects.addAll(copy.objects());
+        copy.origin().ifPresent(origin -> origins.put(entry.group(), origin));
+        narrator.say(
+                "group " + entry.group() + ": " + Human.count(entry.shards().size(), "shard") + ", "
+                        + Human.bytes(entry.bytes()) + " of which " + Human.bytes(copy.fetchedBytes())
+                        + " were copied and the rest was reused, at log index " + entry.index()
+                        + (copy.uploadedBytes() > 0 ? "; " + Human.bytes(copy.uploadedBytes()) + " uploaded" : ""));
         return entry;
     }
 
-    private Copied gather(BackupDraft draft, BackupLease lease, MetadataImage image, GroupInfo group, String name)
-            throws IOException {
+    /** Replicas have different files, so a backup returns to the source of the previous one. */
+    private static Optional<BackupSource.Replica> preferred(
+            BackupLease lease, GroupInfo group, BackupManifest.Origin earlier) throws IOException {
         lease.check();
-        try (ProgressDisplay display = narrator.bytes(name)) {
-            return cluster.copyGroup(
-                    image, group.id(), draft.gather(name), draft.earlier(name), new Gathering(draft, lease, display));
-        }
+        return earlier.node().isEmpty()
+                ? Optional.empty()
+                : lease.barrier(group.id()).map(index -> new BackupSource.Replica(new NodeId(earlier.node()), index));
     }
 
-    /** Tracks the progress of copying one group to this machine. */
-    private static final class Gathering implements CheckpointCopy.Progress {
-
-        private final BackupDraft draft;
-        private final BackupLease lease;
-        private final ProgressDisplay display;
-        private long bytes;
-
-        Gathering(BackupDraft draft, BackupLease lease, ProgressDisplay display) {
-            this.lease = lease;
-            this.draft = draft;
-            this.display = display;
-        }
-
-        @Override
-        public void begins(long all) throws IOException {
-            draft.checkRoom(all);
-        }
-
-        @Override
-        public void copied(long more) {
-            lease.check();
-            bytes += more;
-            display.update(bytes, 0, Human.bytes(bytes));
-        }
-    }
-
-    private static List<StoredFile> stored(String prefix, Copied copied) {
+    static List<StoredFile> stored(String prefix, Copied copied) {
         return copied.files().stream()
                 .map((CopiedFile file) -> new StoredFile(prefix + "/" + file.name(), file.bytes(), file.sha256()))
                 .toList();
-    }
-
-    /** Hashes the shards and collects the rows of evicted objects. It uses a second set of the files, because opening a store modifies some of them. */
-    private List<BackupManifest.Shard> digests(GroupId group, Path copied, NodeStorage storage) throws IOException {
-        Path scratch = copied.resolveSibling("hashing");
-        try {
-            OfflineReplica replica = new OfflineReplica(group, scratch, storage);
-            replica.adopt(copied);
-            List<ShardDigestResult> digests = replica.digests();
-            Map<Long, ShardOffsets> offsets = digests.stream()
-                    .map(ShardDigestResult::view)
-                    .collect(Collectors.toMap(ShardView::uid, ShardView::offsets));
-            replica.visitObjects(row -> {
-                ShardOffsets shard = offsets.get(row.getShardUid());
-                if (row.getState() == ObjectState.OBJECT_STATE_STORED
-                        && shard != null
-                        && TierRows.isNeeded(shard, row)) {
-                    objects.add(row);
-                }
-            });
-            return digests.stream().map(BackupJob::shard).toList();
-        } finally {
-            FileTree.delete(scratch);
-        }
-    }
-
-    static BackupManifest.Shard shard(ShardDigestResult digest) {
-        return new BackupManifest.Shard(
-                digest.view().uid(),
-                digest.view().offsets().first(),
-                digest.view().offsets().end(),
-                HexFormat.of().formatHex(digest.sha256()));
     }
 }

@@ -13,6 +13,7 @@ import io.millrace.proto.storage.v1.BackupPhase;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -70,6 +71,18 @@ final class BackupLease implements AutoCloseable {
             holds.put(group, new PlacedHold(image, index));
         }
         return !unheld.isEmpty();
+    }
+
+    /** Commits an entry in a held group, and returns its index. A replica that has applied it has all that was acknowledged before. */
+    Optional<Long> barrier(GroupId group) throws IOException {
+        PlacedHold hold = holds.get(group);
+        if (hold == null) {
+            return Optional.empty();
+        }
+        return Optional.of(cluster.propose(
+                                hold.image(), group, ReplicaHolds.command(id, BackupHold.Step.CHECK, hold.index()))
+                        .getIndex())
+                .filter(index -> index > hold.index());
     }
 
     /** Fails if the lease is known to be broken, so that a long copy ends early. */

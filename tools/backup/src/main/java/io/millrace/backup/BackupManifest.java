@@ -2,8 +2,12 @@ package io.millrace.backup;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.StoredFile;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param digestFormat what is hashed of a shard; hashes are compared only when it is the same
  * @param groups replica groups
  * @param tier the tiered records that the groups refer to; null if the cluster has never had a tier
+ * @param origins by the number of each group whose shards were hashed by their index rows; the others have {@code digestFormat}
+ * @param shared the files that are not in the backup's folder, each with its name in the place that has that folder
  */
 @JsonIgnoreProperties(ignoreUnknown = true) // a later version may say more
 public record BackupManifest(
@@ -36,15 +42,32 @@ public record BackupManifest(
         List<StoredFile> files,
         int digestFormat,
         List<Group> groups,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Tier tier) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Tier tier,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, Origin> origins,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> shared) {
 
-    static final int FORMAT = 1;
-    static final String FILE = "manifest.json";
+    /** The format of a backup without origins, which all releases restore. */
+    static final int FIRST_FORMAT = 1;
+
+    static final int FORMAT = 2;
+    static final String FILE = BackupPlace.MANIFEST;
     static final String HASH_FILE = "manifest.json.sha256";
 
     public BackupManifest {
         files = List.copyOf(files);
         groups = List.copyOf(groups);
+        origins = origins == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(origins));
+        shared = shared == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(shared));
+    }
+
+    /**
+     * What the next backup must know to reuse a group's files without reading them.
+     *
+     * @param node the node whose replica was copied, or empty if that is not known
+     * @param verifiedOffsets the number of retained offsets in each pack and log file, by its name in the checkpoint
+     */
+    public record Origin(String node, Map<String, Long> verifiedOffsets) {
+        static final Origin NONE = new Origin("", Map.of());
     }
 
     /**
@@ -56,7 +79,7 @@ public record BackupManifest(
     public record Positions(long cut, long later) {}
 
     /**
-     * A replica group, as its leader had it at one log entry.
+     * A replica group, as one replica had it at one log entry.
      *
      * @param group number
      * @param index index of the log entry

@@ -1,13 +1,13 @@
 package io.millrace.backup;
 
 import io.millrace.common.id.GroupId;
+import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.proto.internal.v1.ProposeResponse;
 import io.millrace.proto.storage.v1.BackupAnnouncement;
 import io.millrace.proto.storage.v1.GroupCommand;
-import io.millrace.raft.checkpoint.CheckpointCopy;
 import io.millrace.raft.checkpoint.CheckpointCopy.Copied;
-import io.millrace.raft.checkpoint.CheckpointCopy.Earlier;
+import io.millrace.raft.checkpoint.CheckpointSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -30,10 +30,23 @@ public interface BackupSource {
     /** Copies a checkpoint of the metadata, which has everything that was acknowledged before the call. */
     Copied copyMetadata(Path directory) throws IOException;
 
-    /** Copies such a checkpoint of a data group. */
-    Copied copyGroup(
-            MetadataImage image, GroupId group, Path directory, Earlier earlier, CheckpointCopy.Progress progress)
+    /**
+     * Opens such a checkpoint of a data group and has it copied. If its server fails meanwhile, the copier is called again.
+     *
+     * @param preferred the replica to ask before the leader
+     */
+    <T> T copyGroup(MetadataImage image, GroupId group, Optional<Replica> preferred, Copier<T> copier)
             throws IOException;
+
+    /** A node's replica, which must have applied a log index. */
+    record Replica(NodeId node, long minIndex) {}
+
+    /** Copies what it needs of a checkpoint. */
+    @FunctionalInterface
+    interface Copier<T> {
+        /** @param node the ID of the node that has the checkpoint, or empty if that is not known */
+        T copy(String node, CheckpointSource checkpoint) throws IOException;
+    }
 
     /** Has the replicas of a group repair their corrupt blocks from each other. */
     void repair(MetadataImage image, GroupId group);

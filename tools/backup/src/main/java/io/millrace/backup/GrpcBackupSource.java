@@ -2,6 +2,11 @@ package io.millrace.backup;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.millrace.cli.terminal.Pause;
+import io.millrace.common.env.DaemonThreads;
+import io.millrace.common.env.TimeSource;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.GroupId;
@@ -16,11 +21,16 @@ import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.raft.checkpoint.CheckpointCopy;
 import io.millrace.raft.checkpoint.CheckpointCopy.Copied;
 import io.millrace.raft.checkpoint.CheckpointCopy.Earlier;
+import io.millrace.raft.checkpoint.RemoteCheckpoint;
 import io.millrace.server.config.ControllerAddress;
 import io.millrace.server.config.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -28,12 +38,18 @@ import java.util.stream.Stream;
 public final class GrpcBackupSource implements BackupSource {
 
     private static final long CALL_TIMEOUT_SECONDS = 15;
+    private static final Duration CATCH_UP = Duration.ofSeconds(15);
+    private static final Duration PAUSE = Duration.ofMillis(300);
 
     private final List<String> controllers;
     private final LeaderFinder leaders;
     private final GroupRepair repair;
+    private final Channels channels;
+    private final Narrator narrator;
 
     public GrpcBackupSource(ServerConfig config, Channels channels, Narrator narrator) {
+        this.channels = channels;
+        this.narrator = narrator;
         controllers = config.cluster().controllers().stream()
                 .map(ControllerAddress::grpcEndpoint)
                 .toList();
@@ -43,7 +59,7 @@ public final class GrpcBackupSource implements BackupSource {
 
     @Override
     public boolean announce(BackupAnnouncement announcement) throws IOException {
-        return leaders.call(GroupId.METADATA, controllers, "noted the backup", channel -> {
+        return leaders.call(GroupId.METADATA, controllers, "noted the backup", (endpoint, channel) -> {
             try {
                 return ControllerServiceGrpc.newBlockingStub(channel)
                         .withDeadlineAfter(CALL_TIMEOUT_SECONDS, TimeUnit.SECONDS)
@@ -60,7 +76,7 @@ public final class GrpcBackupSource implements BackupSource {
 
     @Override
     public ProposeResponse propose(MetadataImage image, GroupId group, GroupCommand command) throws IOException {
-        return leaders.call(group, candidates(image, group), "noted the backup", channel -> {
+        return leaders.call(group, candidates(image, group), "noted the backup", (endpoint, channel) -> {
             try {
                 return NodeServiceGrpc.newBlockingStub(channel)
                         .withDeadlineAfter(CALL_TIMEOUT_SECONDS, TimeUnit.SECONDS)
@@ -76,14 +92,74 @@ public final class GrpcBackupSource implements BackupSource {
 
     @Override
     public Copied copyMetadata(Path directory) throws IOException {
-        return leaders.copy(GroupId.METADATA, controllers, directory, Earlier.NONE, bytes -> {});
+        return leaders.call(GroupId.METADATA, controllers, "provided a checkpoint", (endpoint, channel) -> {
+            try (RemoteCheckpoint checkpoint = RemoteCheckpoint.ofLeader(channel, GroupId.METADATA)) {
+                return new CheckpointCopy(checkpoint, directory, Earlier.NONE, bytes -> {}).run(checkpoint.files());
+            }
+        });
     }
 
     @Override
-    public Copied copyGroup(
-            MetadataImage image, GroupId group, Path directory, Earlier earlier, CheckpointCopy.Progress progress)
+    public <T> T copyGroup(MetadataImage image, GroupId group, Optional<Replica> preferred, Copier<T> copier)
             throws IOException {
-        return leaders.copy(group, candidates(image, group), directory, earlier, progress);
+        Optional<NodeInfo> member = preferred.flatMap(replica -> replicas(image, group)
+                .filter(node -> node.id().equals(replica.node()))
+                .findFirst());
+        if (member.isPresent()) {
+            NodeInfo node = member.get();
+            try {
+                return copy(
+                        node.id().value(),
+                        awaitCheckpoint(node, group, preferred.orElseThrow().minIndex()),
+                        copier);
+            } catch (MillraceException e) {
+                narrator.say(group + ": copying from the leader, because node " + node.id()
+                        + ", the source of the last backup, failed at "
+                        + LeaderFinder.passing(group, node.endpoint(), e));
+            }
+        }
+        return leaders.call(
+                group,
+                candidates(image, group),
+                "provided a checkpoint",
+                (endpoint, channel) ->
+                        copy(nodeAt(image, endpoint), RemoteCheckpoint.ofLeader(channel, group), copier));
+    }
+
+    private static String nodeAt(MetadataImage image, String endpoint) {
+        return image.nodes().values().stream()
+                .filter(node -> node.endpoint().equals(endpoint))
+                .map(node -> node.id().value())
+                .findFirst()
+                .orElse("");
+    }
+
+    /** Waiting for a follower is much cheaper than copying all files of another replica. */
+    private RemoteCheckpoint awaitCheckpoint(NodeInfo node, GroupId group, long index) {
+        TimeSource time = narrator.environment().time();
+        long deadline = time.monotonicNanos() + CATCH_UP.toNanos();
+        while (true) {
+            try {
+                return RemoteCheckpoint.reaching(channels.to(node.endpoint()), group, index);
+            } catch (MillraceException e) {
+                if (e.code() != ErrorCode.UNAVAILABLE || time.monotonicNanos() - deadline > 0) {
+                    throw e;
+                }
+                Pause.of(PAUSE, narrator.environment());
+            }
+        }
+    }
+
+    /** The copier may not read for a long time, while it verifies, uploads or reuses files. */
+    private static <T> T copy(String node, RemoteCheckpoint checkpoint, Copier<T> copier) throws IOException {
+        ScheduledExecutorService renewals =
+                Executors.newSingleThreadScheduledExecutor(DaemonThreads.numbered("millrace-backup-checkpoint-"));
+        try (checkpoint) {
+            var unused = renewals.scheduleWithFixedDelay(checkpoint::keepOpen, 1, 1, TimeUnit.MINUTES);
+            return copier.copy(node, checkpoint);
+        } finally {
+            renewals.shutdownNow();
+        }
     }
 
     @Override

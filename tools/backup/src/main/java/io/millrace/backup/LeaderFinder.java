@@ -7,11 +7,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.id.GroupId;
-import io.millrace.raft.checkpoint.CheckpointCopy;
-import io.millrace.raft.checkpoint.CheckpointCopy.Copied;
-import io.millrace.raft.checkpoint.CheckpointCopy.Earlier;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -43,25 +39,10 @@ final class LeaderFinder {
         this.narrator = narrator;
     }
 
-    /**
-     * Copies.
-     *
-     * @param endpoints gRPC endpoints of the servers that may lead the group
-     * @throws CommandFailure when nobody leads it for a minute
-     */
-    Copied copy(GroupId group, List<String> endpoints, Path dir, Earlier earlier, CheckpointCopy.Progress progress)
-            throws IOException {
-        return call(
-                group,
-                endpoints,
-                "provided a checkpoint",
-                channel -> new CheckpointCopy(channel, group, dir, earlier, progress).run());
-    }
-
     /** A call that only the leader of a group serves. */
     @FunctionalInterface
     interface Call<T> {
-        T at(Channel channel) throws IOException;
+        T at(String endpoint, Channel channel) throws IOException;
     }
 
     /**
@@ -79,7 +60,7 @@ final class LeaderFinder {
                 String endpoint = candidates.removeFirst();
                 if (asked.add(endpoint)) {
                     try {
-                        return call.at(channels.to(endpoint));
+                        return call.at(endpoint, channels.to(endpoint));
                     } catch (MillraceException e) {
                         last = passing(group, endpoint, e);
                         e.leaderEndpoint().ifPresent(candidates::addFirst);
@@ -92,7 +73,8 @@ final class LeaderFinder {
                 + " s; last attempt: " + last + ". 'millrace cluster status' shows what is wrong");
     }
 
-    private static String passing(GroupId group, String endpoint, MillraceException e) {
+    /** Describes a failure after which another attempt may succeed, and throws any other. */
+    static String passing(GroupId group, String endpoint, MillraceException e) {
         if (PASSING.contains(e.code())) {
             return endpoint + ": " + e.getMessage();
         }

@@ -23,8 +23,10 @@ import io.millrace.node.replica.DecidedTransactions;
 import io.millrace.node.replica.NodeStorage;
 import io.millrace.node.replica.OfflineReplica;
 import io.millrace.node.replica.PendingGaps;
+import io.millrace.node.replica.RecordFiles;
 import io.millrace.node.replica.ShardCorrections;
 import io.millrace.node.replica.ShardDigest;
+import io.millrace.node.replica.ShardDigestResult;
 import io.millrace.node.replica.ShardView;
 import io.millrace.node.store.StoreConfig;
 import io.millrace.proto.storage.v1.ObjectRow;
@@ -317,9 +319,12 @@ public final class RestoreJob {
 
     /** Verifies that the restored records equal those that were backed up. */
     private void compare(BackupManifest.Group group, OfflineReplica replica) {
+        boolean byRows = backup.manifest().origins().containsKey(group.group());
+        List<ShardDigestResult> digests =
+                byRows ? replica.index(new RecordFiles(List.of())).digests() : replica.digests();
         List<BackupManifest.Shard> found =
-                replica.digests().stream().map(BackupJob::shard).toList();
-        boolean comparable = backup.manifest().digestFormat() == ShardDigest.FORMAT;
+                digests.stream().map(GroupCopy::shard).toList();
+        boolean comparable = byRows || backup.manifest().digestFormat() == ShardDigest.FORMAT;
         if (comparable && !found.equals(group.shards())) {
             String different = group.shards().stream()
                     .filter(shard -> !found.contains(shard))

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -159,7 +160,9 @@ class BackupTest {
                             List.of(file),
                             1,
                             List.of(),
-                            null));
+                            null,
+                            Map.of(),
+                            Map.of()));
         }
         return directory.resolve(name);
     }

@@ -175,7 +175,10 @@ class CheckpointTransferTest {
     }
 
     private CheckpointCopy.Copied copy(String name, CheckpointCopy.Earlier earlier) throws IOException {
-        return new CheckpointCopy(channel, GROUP, staging.resolve(name), earlier, bytes -> {}).run();
+        try (RemoteCheckpoint remote = RemoteCheckpoint.ofLeader(channel, GROUP)) {
+            remote.keepOpen();
+            return new CheckpointCopy(remote, staging.resolve(name), earlier, bytes -> {}).run(remote.files());
+        }
     }
 
     private CheckpointCopy.Earlier known(CheckpointCopy.Copied first) {

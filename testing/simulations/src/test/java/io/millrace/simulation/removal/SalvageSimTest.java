@@ -13,7 +13,7 @@ import io.millrace.node.tier.Catalog;
 import io.millrace.objectstore.DirectoryObjectStore;
 import io.millrace.objectstore.Place;
 import io.millrace.proto.storage.v1.CatalogObject;
-import io.millrace.raft.checkpoint.CheckpointCopy.Earlier;
+import io.millrace.raft.checkpoint.CheckpointCopy;
 import io.millrace.server.data.DataDirectory;
 import io.millrace.testkit.Seeds;
 import java.io.IOException;
@@ -196,7 +196,12 @@ class SalvageSimTest {
             var unused = group == 0
                     ? world.backups.copyMetadata(target)
                     : world.backups.copyGroup(
-                            world.cluster.image(), new GroupId(group), target, Earlier.NONE, bytes -> {});
+                            world.cluster.image(),
+                            new GroupId(group),
+                            Optional.empty(),
+                            (node, checkpoint) -> new CheckpointCopy(
+                                            checkpoint, target, CheckpointCopy.Earlier.NONE, bytes -> {})
+                                    .run(checkpoint.files()));
         }
     }
 }

@@ -28,14 +28,12 @@ import io.millrace.objectstore.Place;
 import io.millrace.proto.internal.v1.ProposeResponse;
 import io.millrace.proto.storage.v1.BackupAnnouncement;
 import io.millrace.proto.storage.v1.GroupCommand;
-import io.millrace.raft.checkpoint.CheckpointCopy;
 import io.millrace.raft.checkpoint.CheckpointCopy.Copied;
 import io.millrace.raft.checkpoint.CheckpointCopy.CopiedFile;
-import io.millrace.raft.checkpoint.CheckpointCopy.Earlier;
+import io.millrace.raft.checkpoint.LocalCheckpoint;
 import io.millrace.server.config.ConfigLoader;
 import io.millrace.server.config.ServerConfig;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -175,18 +173,11 @@ final class SimulatedBackups implements BackupSource, Narrator, Environment {
     }
 
     @Override
-    public Copied copyGroup(
-            MetadataImage image, GroupId group, Path target, Earlier earlier, CheckpointCopy.Progress progress)
+    public <T> T copyGroup(MetadataImage image, GroupId group, Optional<Replica> preferred, Copier<T> copier)
             throws IOException {
         meanwhile.run();
         try (Checkpoint checkpoint = cluster.group(group).replica().checkpoint()) {
-            List<CopiedFile> files = new ArrayList<>();
-            for (Checkpoint.File file : checkpoint.files()) {
-                try (InputStream in = checkpoint.read(file.name(), 0)) {
-                    files.add(write(target, file.name(), in.readAllBytes()));
-                }
-            }
-            return new Copied(checkpoint.position(), files, 0);
+            return copier.copy("n1", new LocalCheckpoint(checkpoint));
         }
     }
 

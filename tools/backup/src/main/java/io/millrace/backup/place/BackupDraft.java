@@ -5,6 +5,8 @@ import io.millrace.raft.checkpoint.CheckpointCopy.Earlier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
@@ -29,11 +31,27 @@ public interface BackupDraft extends AutoCloseable {
     /**
      * Takes over the files that were gathered for a part; durable when it returns. The directory may be gone then.
      *
-     * @param files all files of the part
+     * @param files the files that were gathered since the last call
      * @param onBytes hears of bytes as they get there
      * @return bytes that had to be sent to the place for it
      */
     long keep(String part, List<StoredFile> files, LongConsumer onBytes) throws IOException;
+
+    /** Like {@link #keep}, for files that later backups may {@link #reuse}. */
+    default long keepReusable(String part, List<StoredFile> files, LongConsumer onBytes) throws IOException {
+        return keep(part, files, onBytes);
+    }
+
+    /** Takes over a file of the previous backup without reading it. Returns empty if it is missing, archived or of another size. */
+    Optional<StoredFile> reuse(String file, long bytes) throws IOException;
+
+    /** Removes all files of a part, so that it can be copied again. */
+    void discard(String part) throws IOException;
+
+    /** Returns the files that are kept outside the backup's folder, with their names in the place. */
+    default Map<String, String> shared() {
+        return Map.of();
+    }
 
     /** Adds a file. */
     void write(String file, byte[] bytes) throws IOException;

@@ -20,6 +20,12 @@ import java.util.stream.Collectors;
  */
 public abstract class BackupPlace implements AutoCloseable {
 
+    /** The file that makes a folder a complete backup. */
+    public static final String MANIFEST = "manifest.json";
+
+    /** The prefix of the files that the backups of an incremental series share. */
+    public static final String SHARED = "shared-records/";
+
     private final ObjectStore store;
     private final String prefix;
 
@@ -40,6 +46,27 @@ public abstract class BackupPlace implements AutoCloseable {
      * @throws CommandFailure if the folder exists
      */
     public abstract BackupDraft begin(String folder, KeptFiles before) throws IOException;
+
+    /** Like {@link #begin}, for a backup that shares its reusable files with the others of a series. */
+    public BackupDraft beginInSeries(String folder, KeptFiles before) throws IOException {
+        throw CommandFailure.usage("--incremental is only for s3://; leave it out, because the backups in " + locate("")
+                + " already share files through hard links");
+    }
+
+    /** Like {@link #read}, in the place of which this one is a folder. */
+    public Optional<InputStream> readBeside(String file) throws IOException {
+        String parent = prefix.substring(0, prefix.lastIndexOf('/', prefix.length() - 2) + 1);
+        return translate(() -> store.read(parent + file)).map(TranslatingStream::new);
+    }
+
+    /** Deletes a folder with all its files. */
+    public void deleteFolder(String folder) throws IOException {
+        files(folder + "/").keySet().forEach(this::delete);
+    }
+
+    public boolean exists(String file) {
+        return translate(() -> store.exists(prefix + file));
+    }
 
     /** Returns the sorted names of the folders directly in this place. Not all of them need to be backups. */
     public List<String> folders() throws IOException {
@@ -70,12 +97,12 @@ public abstract class BackupPlace implements AutoCloseable {
     }
 
     /** Lists all files whose names have a prefix, with their sizes. */
-    Map<String, Long> files(String beginning) {
+    public Map<String, Long> files(String beginning) {
         return translate(() -> store.entries(prefix + beginning, "", ObjectStore.UNLIMITED)).stream()
                 .collect(Collectors.toMap(entry -> entry.key().substring(prefix.length()), ObjectStore.Entry::size));
     }
 
-    void write(String file, Content contents) {
+    public void write(String file, Content contents) {
         run(() -> store.write(prefix + file, contents, ObjectStore.Traits.NONE));
     }
 
@@ -84,7 +111,7 @@ public abstract class BackupPlace implements AutoCloseable {
         return translate(() -> store.copy(prefix + source, prefix + file));
     }
 
-    void delete(String file) {
+    public void delete(String file) {
         run(() -> store.delete(prefix + file));
     }
 

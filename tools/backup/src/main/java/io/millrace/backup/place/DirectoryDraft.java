@@ -7,12 +7,14 @@ import io.millrace.raft.checkpoint.CheckpointCopy.Earlier;
 import io.millrace.raft.checkpoint.CheckpointCopy.KnownFile;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
@@ -32,8 +34,7 @@ final class DirectoryDraft implements BackupDraft {
     }
 
     /** Makes the directory, which is for its owner only: it will hold the cluster's secrets. */
-    static DirectoryDraft create(BackupPlace place, Path partial, Path finished, Path former, KeptFiles before)
-            throws IOException {
+    static DirectoryDraft create(BackupPlace place, Path partial, Path finished, KeptFiles before) throws IOException {
         try {
             Files.createDirectory(
                     partial, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -43,7 +44,8 @@ final class DirectoryDraft implements BackupDraft {
         DirectoryDraft draft = new DirectoryDraft(place, partial, finished);
         before.files()
                 .forEach(file -> draft.known.put(
-                        key(file.name(), file.bytes()), new KnownFile(former.resolve(file.name()), file.sha256())));
+                        key(file.name(), file.bytes()),
+                        new KnownFile(finished.resolveSibling(before.locate(file)), file.sha256())));
         return draft;
     }
 
@@ -67,7 +69,28 @@ final class DirectoryDraft implements BackupDraft {
         return (name, size) -> Optional.ofNullable(known.get(key(part + "/" + name, size)));
     }
 
-    /** Who gathers syncs the files and their names; only the part's own name is left. */
+    @Override
+    public Optional<StoredFile> reuse(String file, long bytes) throws IOException {
+        KnownFile source = known.get(key(file, bytes));
+        try {
+            if (source == null || Files.size(source.path()) != bytes) {
+                return Optional.empty();
+            }
+            Path target = partial.resolve(file);
+            Files.createDirectories(Objects.requireNonNull(target.getParent()));
+            DurableFiles.linkOrCopy(source.path(), target);
+            return Optional.of(new StoredFile(file, bytes, source.sha256()));
+        } catch (NoSuchFileException deleted) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void discard(String part) throws IOException {
+        FileTree.delete(gather(part));
+    }
+
+    /** Who gathers syncs the files. Their names are synced before the backup is finished. */
     @Override
     public long keep(String part, List<StoredFile> files, LongConsumer onBytes) throws IOException {
         DurableFiles.sync(partial);
@@ -82,6 +105,7 @@ final class DirectoryDraft implements BackupDraft {
 
     @Override
     public void finish(String file, byte[] bytes) throws IOException {
+        DurableFiles.syncNames(partial);
         write(file, bytes);
         Files.move(partial, finished, StandardCopyOption.ATOMIC_MOVE);
         DurableFiles.sync(finished.resolveSibling("."));

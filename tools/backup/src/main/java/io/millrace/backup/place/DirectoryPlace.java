@@ -1,11 +1,14 @@
 package io.millrace.backup.place;
 
 import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.common.file.FileTree;
 import io.millrace.objectstore.DirectoryObjectStore;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** A {@link BackupPlace} in a directory. The folder of an unfinished backup has the suffix {@value #PARTIAL}. */
 final class DirectoryPlace extends BackupPlace {
@@ -40,8 +43,17 @@ final class DirectoryPlace extends BackupPlace {
             throw CommandFailure.refused(finished + " already exists; try again in a second");
         }
         Files.createDirectories(root);
-        return DirectoryDraft.create(
-                this, root.resolve(folder + PARTIAL), finished, root.resolve(before.folder()), before);
+        return DirectoryDraft.create(this, root.resolve(folder + PARTIAL), finished, before);
+    }
+
+    @Override
+    public Optional<InputStream> readBeside(String file) throws IOException {
+        return new DirectoryPlace(root.resolve("..")).read(file);
+    }
+
+    @Override
+    public void deleteFolder(String folder) throws IOException {
+        FileTree.delete(root.resolve(folder));
     }
 
     @Override

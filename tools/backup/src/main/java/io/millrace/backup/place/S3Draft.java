@@ -7,7 +7,9 @@ import io.millrace.objectstore.FileContent;
 import io.millrace.raft.checkpoint.CheckpointCopy.Earlier;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,9 +17,12 @@ import java.util.function.LongConsumer;
 
 /**
  * A {@link BackupDraft} in an S3 bucket. Files are gathered in a local directory, one part at a time. Files that the previous backup contains
- * are copied within the store, and the others are uploaded.
+ * are copied within the store, and the others are uploaded. In a series, reusable files lie below
+ * {@link BackupPlace#SHARED} and are only named again.
  */
 final class S3Draft implements BackupDraft {
+
+    private static final String STARTED = "started";
 
     private final BackupPlace place;
     private final String folder;
@@ -27,20 +32,117 @@ final class S3Draft implements BackupDraft {
     /** The files of the previous backup, by the hash of their contents. */
     private final Map<String, String> there = new HashMap<>();
 
+    private final KeptFiles before;
+    private final Map<String, StoredFile> earlierByName = new HashMap<>();
+
+    /** The sizes of the objects that the previous backup names, and that existed when this one began. */
+    private final Map<String, Long> available;
+
+    private final boolean series;
+    private final Map<String, String> shared = new HashMap<>();
     private final Map<String, Long> kept = new HashMap<>();
     private boolean complete;
 
-    private S3Draft(BackupPlace place, String folder, Scratch scratch, ScratchDirectory directory) {
+    private S3Draft(BackupPlace place, String folder, KeptFiles before, Scratch scratch, boolean series)
+            throws IOException {
+        if (!place.files(folder + "/").isEmpty()) {
+            throw CommandFailure.refused(place.locate(folder) + " is not empty; try again in a second");
+        }
         this.place = place;
         this.folder = folder;
+        this.before = before;
         this.scratch = scratch;
-        this.directory = directory;
+        this.series = series;
+        for (StoredFile file : before.files()) {
+            there.put(file.sha256(), before.locate(file));
+            earlierByName.put(file.name(), file);
+        }
+        available = before.files().isEmpty() ? new HashMap<>() : list(before.folder(), before.shared());
+        directory = ScratchDirectory.in(scratch.directory());
     }
 
     static S3Draft create(BackupPlace place, String folder, KeptFiles before, Scratch scratch) throws IOException {
-        S3Draft draft = new S3Draft(place, folder, scratch, ScratchDirectory.in(scratch.directory()));
-        before.files().forEach(file -> draft.there.put(file.sha256(), before.folder() + "/" + file.name()));
-        return draft;
+        return new S3Draft(place, folder, before, scratch, false);
+    }
+
+    /** A pruner that misses this backup's folder still keeps the files of every backup that exists once the folder does (ADR 0131). */
+    static S3Draft createInSeries(BackupPlace place, String folder, KeptFiles before, Scratch scratch)
+            throws IOException {
+        S3Draft draft = new S3Draft(place, folder, before, scratch, true);
+        try {
+            draft.write(STARTED, new byte[0]);
+            if (!before.files().isEmpty() && !place.exists(before.folder() + "/" + BackupPlace.MANIFEST)) {
+                draft.available.clear();
+            }
+            return draft;
+        } catch (RuntimeException e) {
+            draft.close();
+            throw e;
+        }
+    }
+
+    private Map<String, Long> list(String backup, Map<String, String> itsShared) {
+        Map<String, Long> found = new HashMap<>();
+        if (!itsShared.isEmpty()) {
+            found.putAll(place.files(BackupPlace.SHARED));
+            found.keySet().retainAll(new HashSet<>(itsShared.values()));
+        }
+        found.putAll(place.files(backup + "/"));
+        return found;
+    }
+
+    @Override
+    public Optional<StoredFile> reuse(String name, long bytes) throws IOException {
+        StoredFile file = earlierByName.get(name);
+        if (file == null || file.bytes() != bytes || !isAvailable(before.locate(file), bytes)) {
+            return Optional.empty();
+        }
+        String source = before.locate(file);
+        boolean inPlace = series && source.startsWith(BackupPlace.SHARED);
+        String key = inPlace ? source : reusablePrefix() + name;
+        if (inPlace ? place.isArchived(source) : !place.copy(source, key)) {
+            return Optional.empty();
+        }
+        note(file, key);
+        return Optional.of(file);
+    }
+
+    private boolean isAvailable(String key, long bytes) {
+        return available.getOrDefault(key, -1L) == bytes;
+    }
+
+    /** No two backups write the same key, so a pruner never deletes a new object in the place of an old one. */
+    private String reusablePrefix() {
+        return (series ? BackupPlace.SHARED : "") + folder + "/";
+    }
+
+    private void note(StoredFile file, String key) {
+        kept.put(key, file.bytes());
+        if (key.startsWith(BackupPlace.SHARED)) {
+            shared.put(file.name(), key);
+        }
+    }
+
+    @Override
+    public Map<String, String> shared() {
+        return Collections.unmodifiableMap(shared);
+    }
+
+    @Override
+    public void discard(String part) throws IOException {
+        String prefix = part + "/";
+        for (String key : List.copyOf(kept.keySet())) {
+            if (key.startsWith(folder + "/" + prefix) || key.startsWith(reusablePrefix() + prefix)) {
+                place.delete(key);
+                kept.remove(key);
+            }
+        }
+        for (String name : List.copyOf(shared.keySet())) {
+            if (name.startsWith(prefix)) {
+                kept.remove(shared.remove(name));
+            }
+        }
+        FileTree.delete(gather(part));
     }
 
     @Override
@@ -61,15 +163,24 @@ final class S3Draft implements BackupDraft {
 
     @Override
     public long keep(String part, List<StoredFile> files, LongConsumer onBytes) throws IOException {
+        return store(folder + "/", part, files, onBytes);
+    }
+
+    @Override
+    public long keepReusable(String part, List<StoredFile> files, LongConsumer onBytes) throws IOException {
+        return store(reusablePrefix(), part, files, onBytes);
+    }
+
+    private long store(String prefix, String part, List<StoredFile> files, LongConsumer onBytes) throws IOException {
         long sent = 0;
         for (StoredFile file : files) {
-            String name = folder + "/" + file.name();
+            String name = prefix + file.name();
             String source = there.get(file.sha256());
-            if (source == null || !place.copy(source, name)) {
+            if (source == null || !isAvailable(source, file.bytes()) || !place.copy(source, name)) {
                 place.write(name, new FileContent(gather(file.name()), file.bytes(), Optional.of(file.sha256())));
                 sent += file.bytes();
             }
-            kept.put(name, file.bytes());
+            note(file, name);
             onBytes.accept(file.bytes());
         }
         FileTree.delete(gather(part));
@@ -85,7 +196,7 @@ final class S3Draft implements BackupDraft {
     /** First checks that all files still exist, because a lifecycle rule or a user may have deleted some. */
     @Override
     public void finish(String file, byte[] bytes) {
-        Map<String, Long> found = place.files(folder + "/");
+        Map<String, Long> found = list(folder, shared);
         if (!found.equals(kept)) {
             String name = kept.entrySet().stream()
                     .filter(entry -> !entry.getValue().equals(found.get(entry.getKey())))
@@ -95,15 +206,19 @@ final class S3Draft implements BackupDraft {
             throw CommandFailure.refused("the backup cannot be finished: " + place.locate(name)
                     + " changed after it was written; check whether something deletes objects there");
         }
-        write(file, bytes);
+        // A write that fails may still take effect, and then a pruner may rely on this backup.
         complete = true;
+        write(file, bytes);
     }
 
     @Override
     public void close() throws IOException {
         directory.close();
         if (!complete) {
-            place.files(folder + "/").keySet().forEach(place::delete);
+            if (series) {
+                place.deleteFolder(BackupPlace.SHARED + folder);
+            }
+            place.deleteFolder(folder);
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.backup.place;
 
-import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.objectstore.S3Connection;
 import java.io.IOException;
 
@@ -29,10 +28,12 @@ final class S3Place extends BackupPlace {
 
     @Override
     public BackupDraft begin(String folder, KeptFiles before) throws IOException {
-        if (!files(folder + "/").isEmpty()) {
-            throw CommandFailure.refused(locate(folder) + " is not empty; try again in a second");
-        }
         return S3Draft.create(this, folder, before, scratch);
+    }
+
+    @Override
+    public BackupDraft beginInSeries(String folder, KeptFiles before) throws IOException {
+        return S3Draft.createInSeries(this, folder, before, scratch);
     }
 
     @Override

@@ -45,7 +45,7 @@ public record Scratch(Path directory, int fullAtPercent) {
         long kept = disk.getTotalSpace() / WHOLE_DISK * (WHOLE_DISK - fullAtPercent);
         long free = Math.max(0, disk.getUsableSpace() - kept);
         if (bytes > free) {
-            throw CommandFailure.refused("the next group needs " + Human.bytes(bytes) + ", but there is only room for "
+            throw CommandFailure.refused("the next files need " + Human.bytes(bytes) + ", but there is only room for "
                     + Human.bytes(free) + " in " + directory
                     + (kept > 0 ? " before writers are throttled" : "")
                     + "; specify a directory on another disk with --scratch");

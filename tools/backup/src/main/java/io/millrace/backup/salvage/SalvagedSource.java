@@ -12,18 +12,16 @@ import io.millrace.node.replica.SalvagedGroup;
 import io.millrace.proto.internal.v1.ProposeResponse;
 import io.millrace.proto.storage.v1.BackupAnnouncement;
 import io.millrace.proto.storage.v1.GroupCommand;
-import io.millrace.raft.checkpoint.CheckpointCopy;
 import io.millrace.raft.checkpoint.CheckpointCopy.Copied;
 import io.millrace.raft.checkpoint.CheckpointCopy.CopiedFile;
-import io.millrace.raft.checkpoint.CheckpointCopy.Earlier;
 import io.millrace.raft.checkpoint.FileHash;
+import io.millrace.raft.checkpoint.LocalCheckpoint;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -55,24 +53,11 @@ record SalvagedSource(MetadataSnapshot metadata, Map<GroupId, SalvagedGroup> gro
         return new Copied(metadata.position(), List.of(file), file.bytes());
     }
 
-    /** Nothing is linked, so the backup shares no file with a server. */
     @Override
-    public Copied copyGroup(
-            MetadataImage image, GroupId group, Path directory, Earlier earlier, CheckpointCopy.Progress progress)
+    public <T> T copyGroup(MetadataImage image, GroupId group, Optional<Replica> preferred, Copier<T> copier)
             throws IOException {
         try (Checkpoint checkpoint = Objects.requireNonNull(groups.get(group)).checkpoint()) {
-            long bytes =
-                    checkpoint.files().stream().mapToLong(Checkpoint.File::size).sum();
-            progress.begins(bytes);
-            List<CopiedFile> files = new ArrayList<>();
-            for (Checkpoint.File file : checkpoint.files()) {
-                try (InputStream in = checkpoint.read(file.name(), 0)) {
-                    files.add(write(directory, file.name(), in));
-                }
-                progress.copied(file.size());
-            }
-            DurableFiles.syncNames(directory);
-            return new Copied(checkpoint.position(), files, bytes);
+            return copier.copy("", new LocalCheckpoint(checkpoint));
         }
     }
 

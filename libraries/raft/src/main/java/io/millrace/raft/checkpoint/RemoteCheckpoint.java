@@ -1,0 +1,187 @@
+package io.millrace.raft.checkpoint;
+
+import io.grpc.Channel;
+import io.grpc.Context;
+import io.grpc.StatusRuntimeException;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.common.hash.MessageDigests;
+import io.millrace.common.id.GroupId;
+import io.millrace.common.log.Checkpoint;
+import io.millrace.common.log.LogPosition;
+import io.millrace.proto.internal.v1.CheckpointChunk;
+import io.millrace.proto.internal.v1.CheckpointServiceGrpc;
+import io.millrace.proto.internal.v1.CheckpointServiceGrpc.CheckpointServiceBlockingStub;
+import io.millrace.proto.internal.v1.CloseCheckpointRequest;
+import io.millrace.proto.internal.v1.HashCheckpointFileRequest;
+import io.millrace.proto.internal.v1.OpenCheckpointRequest;
+import io.millrace.proto.internal.v1.OpenCheckpointResponse;
+import io.millrace.proto.internal.v1.ReadCheckpointRequest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+
+/** A checkpoint that a server holds open for a backup. Failed calls throw a {@link MillraceException}. */
+public final class RemoteCheckpoint implements CheckpointSource, AutoCloseable {
+
+    private static final String ASKER = "backup";
+    private static final int FAILURES_WITHOUT_PROGRESS = 5;
+    private static final long MINUTES_TO_OPEN = 5;
+    private static final long MINUTES_TO_HASH = 30;
+
+    /** This is enough for the names of four million files. */
+    private static final int MAX_LIST_BYTES = 256 << 20;
+
+    private final CheckpointServiceBlockingStub stub;
+    private final String id;
+    private final LogPosition position;
+    private final List<Checkpoint.File> files;
+
+    private RemoteCheckpoint(Channel channel, GroupId group, OpenCheckpointRequest.Builder request) {
+        stub = CheckpointServiceGrpc.newBlockingStub(channel);
+        OpenCheckpointResponse opened;
+        try {
+            opened = stub.withDeadlineAfter(MINUTES_TO_OPEN, TimeUnit.MINUTES)
+                    .withMaxInboundMessageSize(MAX_LIST_BYTES)
+                    .openCheckpoint(
+                            request.setGroup(group.value()).setNodeId(ASKER).build());
+        } catch (StatusRuntimeException e) {
+            throw GrpcErrors.fromStatus(e);
+        }
+        id = opened.getCheckpointId();
+        position = new LogPosition(opened.getTerm(), opened.getIndex());
+        files = opened.getFilesList().stream()
+                .map(file -> new Checkpoint.File(file.getName(), file.getSize()))
+                .toList();
+    }
+
+    /** Opens a checkpoint with everything that was acknowledged before the call. Other servers than the leader respond with NOT_LEADER. */
+    public static RemoteCheckpoint ofLeader(Channel channel, GroupId group) {
+        return new RemoteCheckpoint(
+                channel, group, OpenCheckpointRequest.newBuilder().setFromLeader(true));
+    }
+
+    /** Opens a checkpoint of any replica, which responds with UNAVAILABLE until it has applied the log index. */
+    public static RemoteCheckpoint reaching(Channel channel, GroupId group, long index) {
+        return new RemoteCheckpoint(
+                channel, group, OpenCheckpointRequest.newBuilder().setMinIndex(index));
+    }
+
+    @Override
+    public LogPosition position() {
+        return position;
+    }
+
+    @Override
+    public List<Checkpoint.File> files() {
+        return files;
+    }
+
+    /** Keeps the server from forgetting the checkpoint, by reading no bytes at the end of a file. Any thread may call this. */
+    public void keepOpen() {
+        try {
+            stub.withDeadlineAfter(1, TimeUnit.MINUTES)
+                    .readCheckpoint(request(files.get(0), files.get(0).size()))
+                    .forEachRemaining(empty -> {});
+        } catch (StatusRuntimeException e) {
+            // If the checkpoint is gone, the next fetch reports that.
+            return;
+        }
+    }
+
+    @Override
+    public String hash(Checkpoint.File file) {
+        try {
+            return HexFormat.of()
+                    .formatHex(stub.withDeadlineAfter(MINUTES_TO_HASH, TimeUnit.MINUTES)
+                            .hashCheckpointFile(HashCheckpointFileRequest.newBuilder()
+                                    .setCheckpointId(id)
+                                    .setFile(file.name())
+                                    .build())
+                            .getSha256()
+                            .toByteArray());
+        } catch (StatusRuntimeException e) {
+            throw GrpcErrors.fromStatus(e);
+        }
+    }
+
+    /** After a failure, this resumes at the last byte that arrived in order. */
+    @Override
+    public String fetch(Checkpoint.File file, Path directory, LongConsumer onBytes) throws IOException {
+        StagedFiles.Incoming incoming = new StagedFiles(directory, ".", bytes -> {}).create(file.name(), file.size());
+        int failures = 0;
+        while (true) {
+            long before = incoming.received();
+            try {
+                byte[] received = read(request(file, before), incoming);
+                if (!incoming.complete()) {
+                    throw new MillraceException(ErrorCode.UNAVAILABLE, file.name() + " ended early");
+                }
+                return HexFormat.of().formatHex(before == 0 ? received : FileHash.of(directory.resolve(file.name())));
+            } catch (StatusRuntimeException | MillraceException e) {
+                failures = incoming.received() > before ? 1 : failures + 1;
+                if (failures >= FAILURES_WITHOUT_PROGRESS) {
+                    throw GrpcErrors.fromStatus(e);
+                }
+            } finally {
+                onBytes.accept(incoming.received() - before);
+            }
+        }
+    }
+
+    private ReadCheckpointRequest request(Checkpoint.File file, long offset) {
+        return ReadCheckpointRequest.newBuilder()
+                .setCheckpointId(id)
+                .setFile(file.name())
+                .setOffset(offset)
+                .build();
+    }
+
+    /** Returns the hash of what this call received. It cancels the call when a chunk is refused, or the server would wait for its deadline. */
+    private byte[] read(ReadCheckpointRequest request, StagedFiles.Incoming incoming) throws IOException {
+        MessageDigest sha = MessageDigests.sha256();
+        try (Context.CancellableContext call = Context.current().withCancellation()) {
+            Context outer = call.attach();
+            try {
+                Iterator<CheckpointChunk> chunks =
+                        stub.withDeadlineAfter(1, TimeUnit.HOURS).readCheckpoint(request);
+                incoming.append(new Iterator<>() {
+                    @Override
+                    public boolean hasNext() {
+                        return chunks.hasNext();
+                    }
+
+                    @Override
+                    public CheckpointChunk next() {
+                        CheckpointChunk chunk = chunks.next();
+                        sha.update(chunk.getData().asReadOnlyByteBuffer());
+                        return chunk;
+                    }
+                });
+            } finally {
+                call.detach(outer);
+            }
+        }
+        return sha.digest();
+    }
+
+    @Override
+    public void close() {
+        try {
+            var unused = stub.withDeadlineAfter(5, TimeUnit.SECONDS)
+                    .closeCheckpoint(CloseCheckpointRequest.newBuilder()
+                            .setCheckpointId(id)
+                            .build());
+            assert unused != null;
+        } catch (StatusRuntimeException e) {
+            // The server forgets it by itself.
+            return;
+        }
+    }
+}

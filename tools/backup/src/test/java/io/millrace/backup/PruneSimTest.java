@@ -1,0 +1,250 @@
+package io.millrace.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.backup.place.BackupDraft;
+import io.millrace.backup.place.BackupPlace;
+import io.millrace.backup.place.KeptFiles;
+import io.millrace.backup.place.MemoryPlace;
+import io.millrace.backup.place.StoredFile;
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.common.hash.MessageDigests;
+import io.millrace.testkit.Seeds;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs backups and pruners against one bucket. Only one of them runs at a time, and a seed decides after which request another
+ * continues or one is killed. At every switch, there must be a backup, and each manifest must have all its files.
+ */
+class PruneSimTest {
+
+    private enum PlantedBug {
+        NONE,
+        UNFINISHED_BACKUPS_ARE_OVERLOOKED
+    }
+
+    @TempDir
+    Path scratch;
+
+    private final NavigableMap<String, byte[]> objects = new TreeMap<>();
+    private final Semaphore paused = new Semaphore(0);
+    private PlantedBug bug = PlantedBug.NONE;
+    private int backups;
+
+    @Test
+    void everyBackupStaysRestorableAndNothingElseIsLeft() throws Exception {
+        for (int seed = 0; seed < Seeds.count("prune.seeds", 30, 200); seed++) {
+            simulate(Seeds.shifted(seed));
+        }
+    }
+
+    @Test
+    @Tag("planted-bugs")
+    void aPrunerThatOverlooksRunningBackupsIsCaught() {
+        bug = PlantedBug.UNFINISHED_BACKUPS_ARE_OVERLOOKED;
+        assertThatThrownBy(() -> {
+                    for (int seed = 0; seed < 200; seed++) {
+                        simulate(seed);
+                    }
+                })
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining(BackupPlace.SHARED);
+    }
+
+    @Test
+    void nothingIsDeletedInADryRunOrForABackupThatLacksAFile() throws IOException {
+        BackupPlace place = new MemoryPlace(objects, () -> {}, scratch);
+        backUp(place, true, List.of(1, 2));
+        backUp(place, true, List.of(2, 3));
+        Set<String> before = new HashSet<>(objects.keySet());
+        assertThat(new PruneJob(place, true, line -> {}).run(1).sharedFiles()).isEqualTo(1);
+        String lost = objects.pollLastEntry().getKey();
+        before.remove(lost);
+        assertThatThrownBy(() -> prune(place, 1)).hasMessageContaining(lost);
+        assertThatThrownBy(() -> prune(place, 0)).hasMessageContaining("at least 1");
+        assertThat(objects.keySet()).isEqualTo(before);
+    }
+
+    @Test
+    void aPackOfTheWrongSizeIsNotReused() throws IOException {
+        BackupPlace place = new MemoryPlace(objects, () -> {}, scratch);
+        for (boolean series : List.of(false, true)) {
+            backUp(place, series, List.of(1));
+            objects.replaceAll((key, bytes) -> key.endsWith("pack-1") ? new byte[0] : bytes);
+            backUp(place, series, List.of(1));
+            Backup backup = Backup.open(place);
+            assertThat(backup.bytes(backup.files().get(0))).containsExactly(1);
+        }
+    }
+
+    private void simulate(int seed) throws Exception {
+        Random random = new Random(seed);
+        objects.clear();
+        BackupPlace place = new MemoryPlace(objects, () -> {}, scratch);
+        backUp(place, true, List.of(0, 1));
+        List<Actor> running = new ArrayList<>();
+        try {
+            for (int step = 0; step < 40 || !running.isEmpty(); step++) {
+                if (step < 40 && (running.isEmpty() || (running.size() < 3 && random.nextBoolean()))) {
+                    running.add(new Actor(new Random(random.nextLong())));
+                }
+                Actor actor = running.get(random.nextInt(running.size()));
+                actor.killed = random.nextInt(60) == 0;
+                actor.resume(1 + random.nextInt(random.nextBoolean() ? 6 : 40));
+                if (actor.ended) {
+                    running.remove(actor);
+                    assertThat(actor.failure).as("seed %d", seed).isNull();
+                }
+                check(place, seed);
+            }
+        } finally {
+            for (Actor actor : running) {
+                actor.killed = true;
+                actor.resume(1);
+            }
+        }
+        for (String folder : prune(place, 1).unfinished()) {
+            place.deleteFolder(folder);
+        }
+        prune(place, 1);
+        check(place, seed);
+        assertThat(place.files(BackupPlace.SHARED).keySet())
+                .containsExactlyInAnyOrderElementsOf(
+                        Backup.open(place).manifest().shared().values());
+    }
+
+    private void check(BackupPlace place, int seed) throws IOException {
+        assertThat(Backup.newest(place)).as("seed %d", seed).isPresent();
+        for (String folder : place.folders()) {
+            KeptFiles kept = Backup.read(place, folder).map(Backup::kept).orElse(KeptFiles.NONE);
+            assertThat(kept.files().stream().map(kept::locate))
+                    .as("seed %d", seed)
+                    .allMatch(objects::containsKey);
+        }
+    }
+
+    private static PruneJob.Result prune(BackupPlace place, int keep) throws IOException {
+        return new PruneJob(place, false, line -> {}).run(keep);
+    }
+
+    private void backUp(BackupPlace place, boolean series, List<Integer> packs) throws IOException {
+        String folder = "20260101T%06dZ".formatted(backups++);
+        KeptFiles before =
+                Backup.newestAtHand(place, line -> {}).map(Backup::kept).orElse(KeptFiles.NONE);
+        try (BackupDraft draft = series ? place.beginInSeries(folder, before) : place.begin(folder, before)) {
+            List<StoredFile> files = new ArrayList<>();
+            if (packs.contains(4)) {
+                add(draft, 0);
+                draft.discard("group-1");
+            }
+            for (int pack : packs) {
+                files.add(add(draft, pack));
+            }
+            Backup.finish(
+                    draft,
+                    new BackupManifest(
+                            BackupManifest.FORMAT,
+                            "",
+                            "",
+                            "",
+                            "",
+                            8,
+                            1,
+                            new BackupManifest.Positions(1, 1),
+                            files,
+                            1,
+                            List.of(),
+                            null,
+                            Map.of(),
+                            draft.shared()));
+        }
+    }
+
+    private static StoredFile add(BackupDraft draft, int pack) throws IOException {
+        byte[] bytes = {(byte) pack};
+        StoredFile file = new StoredFile(
+                "group-1/pack-" + pack,
+                1,
+                HexFormat.of().formatHex(MessageDigests.sha256().digest(bytes)));
+        if (draft.reuse(file.name(), 1).isEmpty()) {
+            Files.write(Files.createDirectories(draft.gather("group-1")).resolve("pack-" + pack), bytes);
+            draft.keepReusable("group-1", List.of(file), sent -> {});
+        }
+        return file;
+    }
+
+    /** A command on a thread of its own. The semaphores order all access to its fields. */
+    private final class Actor {
+        private final Semaphore turn = new Semaphore(0);
+        private int calls;
+        boolean killed;
+        boolean ended;
+        Throwable failure;
+
+        Actor(Random random) {
+            new Thread(() -> run(random), "simulated-command").start();
+        }
+
+        void resume(int allowedCalls) {
+            calls = allowedCalls;
+            turn.release();
+            paused.acquireUninterruptibly();
+        }
+
+        private void beforeCall() {
+            if (!killed && calls-- == 0) {
+                paused.release();
+                turn.acquireUninterruptibly();
+            }
+            if (killed) {
+                throw new CancellationException();
+            }
+        }
+
+        private void run(Random random) {
+            turn.acquireUninterruptibly();
+            BackupPlace place = new MemoryPlace(objects, this::beforeCall, scratch) {
+                @Override
+                public List<String> folders() throws IOException {
+                    return super.folders().stream()
+                            .filter(folder -> bug == PlantedBug.NONE || objects.containsKey(folder + "/" + MANIFEST))
+                            .toList();
+                }
+            };
+            boolean prunes = random.nextBoolean();
+            try {
+                if (prunes) {
+                    prune(place, 1);
+                } else {
+                    backUp(
+                            place,
+                            random.nextInt(5) > 0,
+                            random.ints(2, 0, 5).distinct().boxed().toList());
+                }
+            } catch (IOException | RuntimeException e) {
+                // A pruner gives up if another one deletes a backup that it meant to keep. A backup must never fail.
+                failure = killed || (prunes && e instanceof CommandFailure) ? null : e;
+            } finally {
+                ended = true;
+                paused.release();
+            }
+        }
+    }
+}
