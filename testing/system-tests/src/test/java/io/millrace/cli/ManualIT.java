@@ -12,12 +12,15 @@ import io.millrace.server.config.ConfigLoader;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.LocalPostgres;
 import io.millrace.testkit.Needs;
+import io.millrace.testkit.RedshiftStandIn;
+import io.millrace.testkit.S3Proxy;
 import io.millrace.testkit.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +45,7 @@ class ManualIT {
     private static final List<String> COMPILED = List.of("docs/build/client-sdk.md", "docs/build/kinesis.md");
 
     private static final String POSTGRESQL_PAGE = "docs/build/postgresql.md";
+    private static final String REDSHIFT_PAGE = "docs/build/redshift.md";
     private static final String ICEBERG_PAGE = "docs/build/iceberg.md";
     /** Needs Flink, so SqlManualIT runs it in the module of SQL. */
     private static final String SQL_PAGE = "docs/build/sql.md";
@@ -154,6 +158,7 @@ class ManualIT {
                 .filter(page -> page.blocks().stream().anyMatch(Block::isTyped))
                 .filter(page -> !OperatorManualIT.PAGES.contains(page.name()))
                 .filter(page -> !page.name().equals(POSTGRESQL_PAGE))
+                .filter(page -> !page.name().equals(REDSHIFT_PAGE))
                 .filter(page -> !page.name().equals(ICEBERG_PAGE))
                 .filter(page -> !page.name().equals(SQL_PAGE))
                 .filter(page -> !page.name().equals(DEBEZIUM_PAGE))
@@ -205,6 +210,36 @@ class ManualIT {
             places.put("postgresql://127.0.0.1:5432/shop?sslmode=disable", "'" + database.url() + "'");
             shell.type(ManualPage.read(ICEBERG_PAGE), cluster.login("n1"), places);
             assertThat(database.sql("SELECT count(*) FROM orders")).isEqualToIgnoringWhitespace("0");
+        }
+    }
+
+    @Test
+    @Needs(Tool.POSTGRESQL)
+    void commandsWorkWithTheStandInForRedshift(@TempDir Path objects) throws Exception {
+        Files.createDirectory(objects.resolve("staging"));
+        Map<String, String> before = new HashMap<>();
+        S3Proxy.CREDENTIALS.forEach((name, value) -> before.put(name, System.setProperty(name, value)));
+        try (LocalPostgres database = new LocalPostgres();
+                RedshiftStandIn redshift =
+                        new RedshiftStandIn(database, path -> Files.readAllBytes(objects.resolve(path)));
+                S3Proxy store = S3Proxy.start(objects);
+                ManualCluster loader = new ManualCluster(
+                        directory,
+                        environment,
+                        List.of("loader"),
+                        List.of(),
+                        Map.of("delivery.places", "['staging=" + store.url() + "']"))) {
+            database.sql("CREATE TABLE orders (id int)");
+            loader.awaitReady();
+            Map<String, String> places = new LinkedHashMap<>();
+            places.put("redshift://cluster.example.com:5439/shop", "'" + redshift.url() + "'");
+            places.put("the password of loader", LocalPostgres.PASSWORD);
+            places.put("--user loader", "--user " + LocalPostgres.USER);
+            shell.type(ManualPage.read(REDSHIFT_PAGE), loader.login("loader"), places);
+            assertThat(database.sql("SELECT count(*) FROM pg_tables WHERE tablename LIKE 'millrace_loads_%'"))
+                    .isEqualToIgnoringWhitespace("1");
+        } finally {
+            before.forEach((name, value) -> System.getProperties().compute(name, (key, current) -> value));
         }
     }
 
