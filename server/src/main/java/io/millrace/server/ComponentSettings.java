@@ -1,7 +1,12 @@
 package io.millrace.server;
 
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.TierPolicy;
+import io.millrace.common.metadata.TopicInfo;
 import io.millrace.common.tls.TlsFiles;
 import io.millrace.node.DataPlaneSettings;
+import io.millrace.node.store.PackRules;
 import io.millrace.node.store.StoreConfig;
 import io.millrace.node.write.BatcherSettings;
 import io.millrace.raft.RaftHostConfig;
@@ -15,9 +20,11 @@ import io.millrace.server.config.RaftConfig;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.live.LiveSettings;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Translates the settings of a server into those of its components. */
 final class ComponentSettings {
@@ -53,6 +60,21 @@ final class ComponentSettings {
                 config.data().backgroundThreads(),
                 config.memory().tailCache().bytes(),
                 config.retention().reclaimInterval());
+    }
+
+    PackRules packs(Supplier<MetadataImage> images) {
+        return new PackRules(
+                config.storage().packSize().bytes(),
+                config.storage().packDelay(),
+                () -> images.get().cluster().allows(FeatureLevels.PACKS),
+                uid -> localLifetime(images.get(), uid));
+    }
+
+    private static Duration localLifetime(MetadataImage image, long streamUid) {
+        return image.stream(streamUid)
+                .map(stream -> Collections.min(
+                        List.of(stream.retention(), TierPolicy.of(image, stream).localRetention())))
+                .orElse(TopicInfo.FOREVER);
     }
 
     DataPlaneSettings dataPlane(LiveSettings live) {

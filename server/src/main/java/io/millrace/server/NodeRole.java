@@ -4,6 +4,7 @@ import io.grpc.ServerServiceDefinition;
 import io.millrace.common.encryption.MasterKeys;
 import io.millrace.common.env.ClusterEnvironment;
 import io.millrace.common.env.Timers;
+import io.millrace.common.removal.RemovalRules;
 import io.millrace.node.DataPlane;
 import io.millrace.node.api.MembershipApi;
 import io.millrace.node.cluster.AssignmentReconciler;
@@ -18,6 +19,7 @@ import io.millrace.node.cluster.RaftReplicaHost;
 import io.millrace.node.job.retention.DrainedShards;
 import io.millrace.node.load.HotSpotMetrics;
 import io.millrace.node.replica.NodeStorage;
+import io.millrace.node.store.RocksShared;
 import io.millrace.raft.RaftHost;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.data.DataDirectory;
@@ -71,7 +73,12 @@ final class NodeRole implements AutoCloseable {
             NodeCluster cluster,
             ControllerCalls controllers) {
         environment = context.environment();
-        storage = new NodeStorage(new ComponentSettings(config).store(), raft.space(), environment, context.metrics());
+        ComponentSettings settings = new ComponentSettings(config);
+        storage = new NodeStorage(
+                new RocksShared(settings.store(), settings.packs(cluster::image), environment),
+                raft.space(),
+                RemovalRules.STANDARD,
+                context.metrics());
         replicas = new RaftReplicaHost(
                 raft, storage, directory.path().resolve("groups"), cluster, new DamageReports(context.fatal()));
         membership = new MembershipApi(cluster, replicas);
@@ -80,11 +87,11 @@ final class NodeRole implements AutoCloseable {
         follower = new ImageFollower(
                 config.node().id(), controllers.controllers(), channels, environment, cluster::imageChanged);
         controllers.onLeader(follower::prefer);
-        disk = new DiskSampler(directory.path());
+        disk = new DiskSampler(directory.path(), storage::packBytes);
         context.metrics().register(new DiskMetrics(disk));
         tier = new NodeTier(live, cluster, directory.path(), environment);
         dataPlane = new DataPlane(
-                new ComponentSettings(config).dataPlane(live),
+                settings.dataPlane(live),
                 live::limits,
                 environment,
                 cluster,

@@ -126,7 +126,7 @@ public final class RaftHost implements AutoCloseable {
         memberChange = new MemberChange(self, probe, gracefulStop, threads.events());
         deadLeaders =
                 new DeadLeaders(self, groups::values, probe, factory::endpoint, env.timers(), threads.connecting());
-        new RaftMetrics(groups, health).register(metrics);
+        new RaftMetrics(groups, health, fetcher::receivedBytes).register(metrics);
     }
 
     /** Returns the budget that the state machines' background jobs must share with this host. */

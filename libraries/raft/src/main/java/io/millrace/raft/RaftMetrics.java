@@ -5,6 +5,7 @@ import io.millrace.common.log.Leadership;
 import io.millrace.common.log.LogStatus;
 import io.millrace.raft.checkpoint.CopyStatus;
 import io.prometheus.client.Collector;
+import io.prometheus.client.CounterMetricFamily;
 import io.prometheus.client.GaugeMetricFamily;
 import io.prometheus.client.Summary;
 import io.prometheus.client.SummaryMetricFamily;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.MetricRegistryInfo;
@@ -24,8 +26,10 @@ final class RaftMetrics extends Collector {
 
     private final Map<GroupId, HostedGroup<?>> groups;
     private final HostHealth health;
+    private final LongSupplier received;
 
-    RaftMetrics(Map<GroupId, HostedGroup<?>> groups, HostHealth health) {
+    RaftMetrics(Map<GroupId, HostedGroup<?>> groups, HostHealth health, LongSupplier received) {
+        this.received = received;
         this.health = health;
         this.groups = groups;
     }
@@ -83,6 +87,10 @@ final class RaftMetrics extends Collector {
                         "millrace_server_delay_seconds",
                         "typical time of a sync or of a call to the nearest server, whichever is longer",
                         health.reading().median().delay().toNanos() / 1e9),
+                new CounterMetricFamily(
+                        "millrace_checkpoint_received_bytes",
+                        "bytes that this server has downloaded to catch up or to fill replicas",
+                        (double) received.getAsLong()),
                 flushSeconds());
     }
 

@@ -11,6 +11,7 @@ import io.millrace.node.store.BlockCursor;
 import io.millrace.node.store.BlockCursor.RawBlock;
 import io.millrace.node.store.DamagedStoreException;
 import io.millrace.node.store.GroupStore;
+import io.millrace.node.store.Run;
 import io.millrace.node.store.UnreadableStoreException;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,9 +68,30 @@ final class BlockReader {
         return store.read(source.uid(), cursor -> checked(source, offset, () -> cursor.seek(offset)));
     }
 
-    /** Reads the block that contains an offset. Only its header may be used. */
-    private StoredBlock headerStored(Source source, long offset) {
-        return store.headers(source.uid(), cursor -> checked(source, offset, () -> cursor.seek(offset)));
+    /** The offsets of a block or run, and whether all of them arrived at a given time or later. */
+    private record Probe(long from, long to, boolean later) {}
+
+    /** Reads a pack only if the time falls within the run at the offset. */
+    private Probe probe(Source source, long offset, long timestampMillis) {
+        return store.headers(source.uid(), cursor -> {
+            Run run = runAt(cursor, offset).orElse(null);
+            if (run != null
+                    && (run.contents().minArrivalMillis() >= timestampMillis
+                            || run.contents().maxArrivalMillis() < timestampMillis)) {
+                return new Probe(run.from(), run.to(), run.contents().minArrivalMillis() >= timestampMillis);
+            }
+            StoredBlock block = checked(source, offset, () -> cursor.seek(offset));
+            return new Probe(
+                    block.baseOffset(), block.endOffset(), block.header().arrivalMillis() >= timestampMillis);
+        });
+    }
+
+    private static Optional<Run> runAt(BlockCursor cursor, long offset) {
+        try {
+            return cursor.runAt(offset);
+        } catch (DamagedStoreException | UnreadableStoreException reportedByTheRead) {
+            return Optional.empty();
+        }
     }
 
     /**
@@ -116,8 +138,20 @@ final class BlockReader {
         long end = source.view().offsets().end();
         return store.headers(source.uid(), cursor -> {
             List<ReplicaSpace.BlockSize> sizes = new ArrayList<>();
+            boolean positioned = false;
             for (long at = start; at < end && sizes.size() < maxBlocks; ) {
-                StoredBlock block = checked(source, at, sizes.isEmpty() ? () -> cursor.seek(start) : cursor::next);
+                long from = at;
+                Optional<Run> run = positioned && !cursor.isInPack()
+                        ? Optional.empty()
+                        : runAt(cursor, at).filter(it -> it.isWhole() && it.from() == from);
+                if (run.isPresent()) {
+                    at = run.get().to();
+                    sizes.add(new ReplicaSpace.BlockSize(from, at, run.get().bytes()));
+                    positioned = false;
+                    continue;
+                }
+                StoredBlock block = checked(source, at, positioned ? cursor::next : () -> cursor.seek(from));
+                positioned = true;
                 at = block.endOffset();
                 sizes.add(new ReplicaSpace.BlockSize(
                         block.baseOffset(),
@@ -169,11 +203,11 @@ final class BlockReader {
         long high = later ? view.offsets().end() : fall;
         while (low < high) {
             // Every record before low arrived earlier, and no record from high on did.
-            StoredBlock middle = headerStored(source, low + (high - low) / 2);
-            if (middle.header().arrivalMillis() >= timestampMillis) {
-                high = Math.min(high - 1, middle.baseOffset());
+            Probe middle = probe(source, low + (high - low) / 2, timestampMillis);
+            if (middle.later) {
+                high = Math.min(high - 1, middle.from);
             } else {
-                low = middle.endOffset();
+                low = Math.min(high, middle.to);
             }
         }
         return Math.max(low, source.view().offsets().local());
@@ -321,6 +355,7 @@ final class BlockReader {
             while (!done()
                     && offset < end
                     && (!positioned || source.cached(offset).isEmpty())) {
+                cursor.expect(maxBytes - bytes, maxRecords - records);
                 cursor.readAtMost(blocks.isEmpty() ? Long.MAX_VALUE : maxBytes - bytes);
                 StoredBlock block;
                 try {

@@ -50,8 +50,14 @@ final class BlockRepair {
     }
 
     private static boolean fits(BlockCursor cursor, PublishedShard shard, long baseOffset, BlockHeader header) {
-        Optional<RawBlock> local =
-                read(() -> cursor.seekBefore(baseOffset)).filter(raw -> raw.baseOffset() == baseOffset);
+        Optional<RawBlock> before = read(() -> cursor.seekBefore(baseOffset));
+        if (before.filter(RawBlock::isUnreadable).isPresent()) {
+            // Nothing is known of these blocks but where the last one ends.
+            return read(() -> cursor.seekFrom(baseOffset + 1))
+                    .map(next -> baseOffset + header.span() <= next.baseOffset())
+                    .orElse(true);
+        }
+        Optional<RawBlock> local = before.filter(raw -> raw.baseOffset() == baseOffset);
         if (local.isPresent() && local.get().length() != BlockHeader.SIZE + header.bodyLength()) {
             return false;
         }

@@ -28,7 +28,8 @@ public final class CorruptBlocks {
     /** @param lost set once every replica has answered that it has no intact copy */
     private record Attempt(long dueRound, @Nullable Extent lost) {}
 
-    synchronized void found(Id block) {
+    /** Notes a block for repair. */
+    public synchronized void found(Id block) {
         if (blocks.size() < MAX_TRACKED) {
             blocks.putIfAbsent(block, new Attempt(0, null));
         } else {

@@ -34,10 +34,15 @@ public final class NodeStorage implements AutoCloseable {
             RemovalRules rules,
             Environment environment,
             CollectorRegistry registry) {
+        this(new RocksShared(config, environment), space, rules, registry);
+    }
+
+    /** Creates the storage of a server, which takes over what the stores share. */
+    public NodeStorage(RocksShared rocks, SpaceBudget space, RemovalRules rules, CollectorRegistry registry) {
         this.space = space;
         this.rules = rules;
-        rocks = new RocksShared(config, environment);
-        cache = new BlockCache(config.tailCacheBytes());
+        this.rocks = rocks;
+        cache = new BlockCache(rocks.config().tailCacheBytes());
         metrics = new ReplicaMetrics(cache).register(registry);
     }
 
@@ -48,6 +53,11 @@ public final class NodeStorage implements AutoCloseable {
      */
     public RocksGroupReplica replica(GroupId group, Path directory, DamageListener damage) {
         return new RocksGroupReplica(group, directory, this, damage);
+    }
+
+    /** Returns the size of the packs of all open replicas. */
+    public long packBytes() {
+        return metrics.packBytes();
     }
 
     RocksShared rocks() {

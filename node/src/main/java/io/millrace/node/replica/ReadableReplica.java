@@ -3,7 +3,9 @@ package io.millrace.node.replica;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
 import io.millrace.node.store.GroupStore;
+import io.millrace.node.store.StoredShards;
 import io.millrace.proto.storage.v1.SkippedRange;
+import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * What readers see of a replica's store: the views of its shards, its cached blocks, and which blocks are corrupt. The thread that
  * applies the log brings it up to date after each write. Any thread may read.
  */
-final class ReadableReplica {
+final class ReadableReplica implements StoredShards {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReadableReplica.class);
 
@@ -105,8 +107,32 @@ final class ReadableReplica {
         }
     }
 
-    /** Returns the offset below which no block of a shard lies in a log file. */
-    long firstInLog(long shardUid) {
+    @Override
+    public List<Long> uids() {
+        return published.views().stream().map(ShardView::uid).toList();
+    }
+
+    @Override
+    public long streamUid(long shardUid) {
+        return published.find(shardUid).map(shard -> shard.view().streamUid()).orElse(0L);
+    }
+
+    @Override
+    public long garbageBelow(long shardUid) {
+        return published
+                .find(shardUid)
+                .map(shard -> shard.view().garbageBelow())
+                .orElse(Long.MAX_VALUE);
+    }
+
+    @Override
+    public void corrupt(long shardUid, long baseOffset) {
+        integrity.corrupt().found(new CorruptBlocks.Id(shardUid, baseOffset));
+        damage.blockDamaged(group, shardUid, baseOffset);
+    }
+
+    @Override
+    public long firstInLog(long shardUid) {
         return published
                 .find(shardUid)
                 .map(shard ->
@@ -115,9 +141,6 @@ final class ReadableReplica {
     }
 
     BlockReader.Source source(long shardUid) {
-        return new BlockReader.Source(published.get(shardUid), cache, baseOffset -> {
-            integrity.corrupt().found(new CorruptBlocks.Id(shardUid, baseOffset));
-            damage.blockDamaged(group, shardUid, baseOffset);
-        });
+        return new BlockReader.Source(published.get(shardUid), cache, baseOffset -> corrupt(shardUid, baseOffset));
     }
 }

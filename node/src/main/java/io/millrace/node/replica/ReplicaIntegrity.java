@@ -5,6 +5,7 @@ import io.millrace.common.record.BlockHeader;
 import io.millrace.node.store.BlockCursor.RawBlock;
 import io.millrace.node.store.DamagedStoreException;
 import io.millrace.node.store.GroupStore;
+import io.millrace.node.store.Run;
 import io.millrace.node.store.StorageFailedException;
 import io.millrace.node.store.UnreadableStoreException;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
@@ -21,7 +23,7 @@ import java.util.function.Supplier;
  * after it was copied from another one or lost its log, because until then it may lack a block that only one other
  * replica still has. A marker file keeps the request across restarts until nothing corrupt is left.
  *
- * <p>After a copy, the verification passes over the log files that the replica had before, unless it has ever found corruption in them.
+ * <p>After a copy, the verification passes over the log files and packs that the replica had before, unless it has ever found corruption in them.
  *
  * <p>One thread calls {@link #verifySome}; any thread may call the rest.
  */
@@ -42,7 +44,7 @@ public final class ReplicaIntegrity {
     private long finished;
     private boolean marked;
 
-    /** Selects the log entries that the latest request leaves out. */
+    /** Selects the log entries and packs that the latest request leaves out. */
     private volatile LongPredicate skipped = NOTHING;
 
     // The position of the verification.
@@ -75,12 +77,15 @@ public final class ReplicaIntegrity {
         requestVerification(NOTHING);
     }
 
-    /** Selects the log entries that there is no reason to doubt. */
+    /** Selects the log entries and packs that there is no reason to doubt. */
     synchronized LongPredicate trusted() {
-        if (!corrupt.isEmpty() || store.wasRepaired()) {
+        if (!corrupt.isEmpty()) {
             return NOTHING;
         }
-        return isVerifying() ? skipped : index -> true;
+        // A repair cuts a block out of its pack for good, whereas a copied index may lead into a corrupt log file
+        // again.
+        LongPredicate sound = store.wasRepaired() ? Run::isPackId : index -> true;
+        return isVerifying() ? skipped.and(sound) : sound;
     }
 
     /** Like {@link #requestVerification()}, without the blocks in some log entries. After a restart, those are read too. */
@@ -104,7 +109,7 @@ public final class ReplicaIntegrity {
     /** Says why this replica cannot be relied on yet, as the predicate of a sentence. */
     public Optional<String> problem() {
         // In this order: a verification reports its last block before it finishes.
-        boolean verifying = isVerifying();
+        boolean verifying = !store.suspectPacks().isEmpty() || isVerifying();
         long pending = corrupt.pending();
         if (pending > 0) {
             return Optional.of("is repairing corrupt blocks (" + pending + " left)");
@@ -153,6 +158,16 @@ public final class ReplicaIntegrity {
         try {
             return store.headers(shardUid, cursor -> {
                 long at = from;
+                for (int runs = 0; runs < STEP_BLOCKS; runs++) {
+                    Optional<Run> kept = cursor.runAt(at).filter(run -> unread.test(run.pack()));
+                    if (kept.isEmpty()) {
+                        break;
+                    }
+                    at = kept.get().to();
+                }
+                if (at > from) {
+                    return at;
+                }
                 for (int blocks = 0; blocks < STEP_BLOCKS; blocks++) {
                     RawBlock block = (blocks == 0 ? cursor.seek(from) : cursor.next()).orElse(null);
                     if (block == null
@@ -187,11 +202,27 @@ public final class ReplicaIntegrity {
                         .filter(extent -> found.source.shard().isAt(extent.generation())));
     }
 
+    /** Returns whether a corrupt extent may consist of several blocks, because their headers are lost. */
+    public boolean hasUnknownBlocks(CorruptBlocks.Extent extent) {
+        return extent.exact()
+                && store.inspect(
+                        extent.shardUid(),
+                        cursor -> cursor.seekBefore(extent.from())
+                                .filter(RawBlock::isUnreadable)
+                                .isPresent());
+    }
+
     private record Position(BlockReader.Source source, long offset) {}
 
     private synchronized boolean begin() {
         if (corrupt.takeOverflow()) {
             requestVerification();
+        }
+        if (!isVerifying() && corrupt.pending() == 0 && !store.suspectPacks().isEmpty()) {
+            // Corruption rarely ends with one block, and the audit may take weeks to reach the others.
+            Set<Long> suspects = Set.copyOf(store.suspectPacks());
+            requestVerification(source -> !suspects.contains(source));
+            store.suspectPacks().removeAll(suspects);
         }
         if (running < requested) {
             running = requested;

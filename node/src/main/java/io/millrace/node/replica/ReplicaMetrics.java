@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.ToLongFunction;
 
 /** Sizes of stores and of the tail cache and what corruption was repaired, asked for when they are scraped. */
 final class ReplicaMetrics extends Collector {
@@ -95,14 +96,34 @@ final class ReplicaMetrics extends Collector {
                     family.addMetric(List.of(Integer.toString(group.value())), store.property(gauge.property())));
             families.add(family);
         }
-        GaugeMetricFamily logFiles = new GaugeMetricFamily(
-                "millrace_store_log_file_bytes", "Bytes of the log's files that hold records.", List.of("group"));
-        stores.forEach(
-                (group, store) -> logFiles.addMetric(List.of(Integer.toString(group.value())), store.logFileBytes()));
-        families.add(logFiles);
+        families.add(gauge(
+                "millrace_store_log_file_bytes",
+                "Bytes of the log's files that hold records.",
+                GroupStore::logFileBytes));
+        families.add(gauge(
+                "millrace_store_unpacked_bytes",
+                "Bytes of closed log files and of blocks in RocksDB.",
+                GroupStore::unpackedBytes));
+        families.add(gauge(
+                "millrace_store_packs",
+                "Pack files.",
+                store -> store.packTotals().packs()));
+        families.add(gauge(
+                "millrace_store_pack_bytes",
+                "Bytes of pack files.",
+                store -> store.packTotals().bytes()));
+        families.add(gauge(
+                "millrace_store_pack_live_bytes",
+                "Bytes of retained blocks in pack files.",
+                store -> store.packTotals().liveBytes()));
+        CounterMetricFamily packed = new CounterMetricFamily(
+                "millrace_store_packed_bytes", "Bytes that were written to pack files.", List.of("group"));
+        stores.forEach((group, store) ->
+                packed.addMetric(List.of(Integer.toString(group.value())), (double) store.packedBytes()));
+        families.add(packed);
         GaugeMetricFamily stalled = new GaugeMetricFamily(
                 "millrace_store_reclaim_stalled",
-                "1 while the space of deleted records cannot be freed.",
+                "1 while records cannot be packed, or the space of deleted ones cannot be freed.",
                 List.of("group"));
         reclaimers.forEach((group, reclaimer) ->
                 stalled.addMetric(List.of(Integer.toString(group.value())), reclaimer.isStalled() ? 1 : 0));
@@ -139,6 +160,19 @@ final class ReplicaMetrics extends Collector {
                 "Replicas whose files were corrupt at startup and that were rebuilt from their peers.",
                 storesPutAside.sum()));
         return families;
+    }
+
+    long packBytes() {
+        return stores.values().stream()
+                .mapToLong(store -> store.packTotals().bytes())
+                .sum();
+    }
+
+    private GaugeMetricFamily gauge(String name, String help, ToLongFunction<GroupStore> value) {
+        GaugeMetricFamily family = new GaugeMetricFamily(name, help, List.of("group"));
+        stores.forEach((group, store) ->
+                family.addMetric(List.of(Integer.toString(group.value())), (double) value.applyAsLong(store)));
+        return family;
     }
 
     private record StoreGauge(String name, String help, String property) {}

@@ -110,7 +110,7 @@ final class ReplicaRanges implements StoredRanges {
             List<Long> former = basesWithin(shardUid, from, to);
             try (StoreBatch batch = store.batch(size(blocks))) {
                 batch.deleteBlocks(shardUid, former.isEmpty() ? from : Math.min(from, former.get(0)), to);
-                store.markRepaired();
+                store.markRepaired(shardUid, from);
                 blocks.forEach(block -> batch.putBlock(shardUid, block.baseOffset(), block.bytes()));
                 store.write(batch);
             }

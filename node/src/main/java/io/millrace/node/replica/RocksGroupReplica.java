@@ -67,7 +67,9 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
     private final RocksMaintenance maintenance;
     private final StateQueries queries;
     private final StoreCheckpoints checkpoints;
-    private final ReentrantLock applying = new ReentrantLock();
+
+    /** It is fair, because the packer takes it for one run after the other. */
+    private final ReentrantLock applying = new ReentrantLock(true);
 
     /** Guarded by {@link #applying}, except for what its parts say themselves. */
     private volatile GroupState state = new GroupState();
@@ -85,7 +87,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
         readable = new ReadableReplica(group, store, storage.cache(), damage, applying);
         published = readable.shards();
         integrity = readable.integrity();
-        reclaimer = new SpaceReclaimer(store, storage.space(), readable::firstInLog, () -> applied.index(), applying);
+        reclaimer = new SpaceReclaimer(store, storage.space(), readable, () -> applied.index(), applying);
         maintenance = new RocksMaintenance(store, readable, reclaimer, () -> state, applying, storage.metrics());
         queries = new StateQueries(group, () -> state, published, applying);
         checkpoints = new StoreCheckpoints(group, store);
@@ -252,7 +254,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
 
     @Override
     public FileReuse reuse() {
-        return store::reuse;
+        return store.reuse(row -> ShardView.of(RowCodec.shard(row)).garbageBelow());
     }
 
     /** This may also be called with a peer's checkpoint while the log is being applied, to replace a store whose keys are corrupt. */

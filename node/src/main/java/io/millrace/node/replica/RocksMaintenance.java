@@ -59,6 +59,7 @@ final class RocksMaintenance implements ReplicaMaintenance {
     @Override
     public long diskBytes() {
         return store.logFileBytes()
+                + store.packTotals().bytes()
                 + store.property("rocksdb.total-sst-files-size")
                 + store.property("rocksdb.total-blob-file-size");
     }

@@ -64,8 +64,9 @@ final class RocksSpace implements ReplicaSpace {
     }
 
     @Override
-    public CompletableFuture<PurgedStore> purge(Predicate<ByteBuffer> unwanted, Consumer<String> activity) {
+    public CompletableFuture<PurgedStore> purge(
+            long streamUid, Predicate<ByteBuffer> unwanted, Consumer<String> activity) {
         published.views().forEach(shard -> reclaimer.trimmed(shard.uid(), shard.garbageBelow()));
-        return reclaimer.purge(unwanted, activity);
+        return reclaimer.purge(streamUid, unwanted, activity);
     }
 }

@@ -43,6 +43,10 @@ final class BlobRewriter {
         return db.rocks().getLongProperty(db.records(), "rocksdb.live-blob-file-size");
     }
 
+    static long liveBytes(RocksDatabase db) throws RocksDBException {
+        return blobBytes(db) - garbageBytes(db);
+    }
+
     int remainingFiles() {
         return remaining.size();
     }
@@ -82,7 +86,7 @@ final class BlobRewriter {
                 && (count == 0 || bytes + files.get(count).toFile().length() <= limit)) {
             bytes += files.get(count++).toFile().length();
         }
-        reserved.add(index + Math.min(bytes, blobBytes(db) - garbageBytes(db)), priority);
+        reserved.add(index + Math.min(bytes, liveBytes(db)), priority);
         return count;
     }
 

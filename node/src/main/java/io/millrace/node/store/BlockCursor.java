@@ -1,67 +1,60 @@
 package io.millrace.node.store;
 
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.record.Block;
 import io.millrace.common.record.BlockHeader;
 import java.nio.ByteBuffer;
-import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.locks.Lock;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
-import org.rocksdb.Status;
 
 /**
- * Walks the stored blocks of one shard in offset order. One thread. All methods throw {@link DamagedStoreException} when RocksDB
- * finds corruption. Bounds keep it within the shard: RocksDB reads a block as soon as it comes to it, so a step beyond the last one
- * would find the corruption of another shard and take it for this one's.
+ * Walks the stored blocks of one shard in offset order, wherever they lie: in packs, in log files or in the database. No loose block
+ * begins within a run, so this merges two sorted sequences. One thread. All methods throw {@link DamagedStoreException} when RocksDB
+ * finds corruption.
  */
 public final class BlockCursor implements AutoCloseable {
 
-    private final long shardUid;
-    private final Slice begin;
-    private final Slice end;
-    private final ReadOptions options;
-    private final RocksIterator iterator;
-    private final RocksDatabase database;
+    private static final long UNKNOWN = -1;
 
-    /** Whether a corrupt value in a blob file is returned as it is. */
-    private final boolean lenient;
+    private final ShardRows rows;
+    private final PackReader packs;
 
-    private long position;
-    private long maxReadBytes = Long.MAX_VALUE;
-    /** Held, so that what a place names is still there when it is read. */
-    private final Lock files;
-    /** Null: headers are enough. */
+    /** Null if headers are enough. */
     private final @Nullable PlacedBlocks placed;
 
-    /** @param placed reads what lies in the log; null for a cursor that gives only the headers of such blocks */
-    BlockCursor(RocksDatabase database, long shardUid, ReadOptions checks, @Nullable PlacedBlocks placed) {
-        this(database, shardUid, checks, placed, false);
-    }
+    private long maxReadBytes = Long.MAX_VALUE;
+    private long expectedBytes = UNKNOWN;
+    private long expectedOffsets = Long.MAX_VALUE;
 
-    /**
-     * Opens a cursor that also returns blocks that fail the checksums of their blob file, and only the headers of blocks in the
-     * log. Keys are always checked: RocksDB may crash the process while it parses a corrupt table.
-     */
-    static BlockCursor lenient(RocksDatabase database, long shardUid) {
-        return new BlockCursor(database, shardUid, database.verified(), null, true);
-    }
+    // The cursor is at an entry of a table, or else at a loose block.
+    private @Nullable RunTable table;
+    private int index;
+    private @Nullable RawBlock loose;
 
-    private BlockCursor(
-            RocksDatabase database, long shardUid, ReadOptions checks, @Nullable PlacedBlocks placed, boolean lenient) {
-        this.database = database;
-        this.lenient = lenient;
-        this.shardUid = shardUid;
+    /** Where the first run after the loose block begins. */
+    private long nextRun = UNKNOWN;
+
+    /** @param placed reads what lies in the log; null for a cursor that gives only the headers of blocks outside the database */
+    BlockCursor(ShardRows rows, PackReader packs, @Nullable PlacedBlocks placed) {
+        this.rows = rows;
+        this.packs = packs;
         this.placed = placed;
-        files = database.entries().use();
-        files.lock();
-        begin = new Slice(Keys.block(shardUid, 0));
-        end = new Slice(Keys.blocksEnd(shardUid));
-        options = new ReadOptions(checks).setIterateLowerBound(begin).setIterateUpperBound(end);
-        iterator = database.rocks().newIterator(database.records(), options);
+    }
+
+    /** Opens a cursor of headers that also returns blocks that fail the checksums of their blob file. */
+    static BlockCursor lenient(RocksDatabase db, long shardUid) {
+        return new BlockCursor(ShardRows.lenient(db, shardUid), new PackReader(db.packFiles(), false), null);
+    }
+
+    /** Returns the run that covers an offset, without reading its pack or moving the cursor. */
+    public Optional<Run> runAt(long offset) {
+        return Optional.ofNullable(rows.runBefore(offset)).filter(run -> offset < run.to());
+    }
+
+    /** Returns whether the block that was found last is in a pack. */
+    public boolean isInPack() {
+        return table != null;
     }
 
     /** Goes to the last block that begins at the offset or before it, or else to the first one after it. */
@@ -71,91 +64,103 @@ public final class BlockCursor implements AutoCloseable {
 
     /** Goes to the last block that begins at the offset or before it. */
     public Optional<RawBlock> seekBefore(long offset) {
-        return step(it -> it.seekForPrev(Keys.block(shardUid, offset)));
+        nextRun = UNKNOWN;
+        Run run = rows.runBefore(offset);
+        Optional<RawBlock> block = run != null && offset < run.to() ? Optional.empty() : rows.seekBefore(offset);
+        if (run == null || (block.isPresent() && block.get().baseOffset() > run.from())) {
+            return block.map(this::atLoose);
+        }
+        RunTable found = tableOf(run);
+        int before = found.indexBefore(offset);
+        if (before >= 0) {
+            return atPacked(found, before, false);
+        }
+        return run.from() == 0 ? Optional.empty() : seekBefore(run.from() - 1);
     }
 
     /** Goes to the first block that begins at the offset or after it. */
     public Optional<RawBlock> seekFrom(long offset) {
-        return step(it -> it.seek(Keys.block(shardUid, offset)));
+        return seekFrom(offset, false);
     }
 
-    /** From now on, returns only the header of a block in the log that is longer than this. */
+    private Optional<RawBlock> seekFrom(long offset, boolean walking) {
+        nextRun = UNKNOWN;
+        Run run = runAt(offset).orElse(null);
+        if (run == null) {
+            return firstFrom(offset, walking);
+        }
+        RunTable found = tableOf(run);
+        int after = found.indexBefore(offset - 1) + 1;
+        return after < found.entries().size() ? atPacked(found, after, walking) : seekFrom(run.to(), walking);
+    }
+
+    /** From now on, returns only the header of a block outside the database that is longer than this. */
     public void readAtMost(long bytes) {
         maxReadBytes = bytes;
     }
 
+    /** Says how many more uncompressed bytes and offsets are wanted, so that one call can read them from a pack. */
+    public void expect(long rawBytes, long offsets) {
+        expectedBytes = Math.max(0, rawBytes);
+        expectedOffsets = offsets;
+    }
+
     /** Goes to the next block; only after a step that found one. */
     public Optional<RawBlock> next() {
-        return lenient ? seekFrom(position + 1) : step(RocksIterator::next);
-    }
-
-    private Optional<RawBlock> step(Consumer<RocksIterator> move) {
-        move.accept(iterator);
-        try {
-            return here(iterator);
-        } catch (DamagedStoreException e) {
-            if (!lenient || !isInBlobFile(e)) {
-                throw e;
-            }
-            // The keys on the way to the blob have just passed their checksums.
-            try (ReadOptions unchecked =
-                            new ReadOptions(options).setVerifyChecksums(false).setFillCache(false);
-                    RocksIterator again = database.rocks().newIterator(database.records(), unchecked)) {
-                move.accept(again);
-                return here(again);
-            }
+        if (table != null) {
+            return index + 1 < table.entries().size()
+                    ? atPacked(table, index + 1, true)
+                    : seekFrom(table.run().to(), true);
         }
+        RawBlock last = Objects.requireNonNull(loose);
+        long run = nextRunFrom(last.baseOffset() + 1);
+        // The next loose block may lie far behind an adjoining run, and its corruption must not be reported here.
+        return run != Long.MAX_VALUE && last.endsAt(run) ? seekFrom(run, true) : firstFrom(last.baseOffset() + 1, true);
     }
 
-    /** RocksDB says where the corruption is only in its message. */
-    private static boolean isInBlobFile(DamagedStoreException corruption) {
-        String message = String.valueOf(corruption.getMessage()).toLowerCase(Locale.ROOT);
-        return message.contains("blob") && !message.contains(".sst");
+    private Optional<RawBlock> firstFrom(long offset, boolean walking) {
+        long run = nextRunFrom(offset);
+        Optional<RawBlock> block = rows.seekFrom(offset).filter(found -> found.baseOffset() < run);
+        return block.isPresent() || run == Long.MAX_VALUE ? block.map(this::atLoose) : seekFrom(run, walking);
     }
 
-    private Optional<RawBlock> here(RocksIterator iterator) {
-        if (!iterator.isValid()) {
-            checkStatus(iterator);
-            return Optional.empty();
+    private long nextRunFrom(long offset) {
+        if (nextRun == UNKNOWN) {
+            Run run = rows.runFrom(offset);
+            nextRun = run == null ? Long.MAX_VALUE : run.from();
         }
-        long baseOffset = Keys.baseOffset(iterator.key());
-        position = baseOffset;
-        byte[] value = iterator.value();
-        if (!Place.is(value)) {
-            return Optional.of(new RawBlock(baseOffset, value, value.length, null));
-        }
-        Place place = Place.decode(value);
-        return Optional.of(
-                placed == null || place.blockLength() > maxReadBytes
-                        ? new RawBlock(baseOffset, place.header(), place.blockLength(), place)
-                        : whole(baseOffset, placed.read(place), place));
+        return nextRun;
     }
 
-    private static RawBlock whole(long baseOffset, byte[] block, Place place) {
-        return new RawBlock(baseOffset, block, block.length, place);
+    private RunTable tableOf(Run run) {
+        return table != null && table.run().equals(run) ? table : packs.table(run);
     }
 
-    private void checkStatus(RocksIterator iterator) {
-        try {
-            iterator.status();
-        } catch (RocksDBException e) {
-            Status status = e.getStatus();
-            if (status != null && status.getCode() == Status.Code.Corruption) {
-                throw new DamagedStoreException("shard " + shardUid + ": " + e.getMessage(), e);
-            }
-            throw new UnreadableStoreException("shard " + shardUid + ": " + e.getMessage(), e);
+    private RawBlock atLoose(RawBlock block) {
+        table = null;
+        loose = block;
+        Place place = block.place();
+        return place == null || placed == null || block.length() > maxReadBytes
+                ? block
+                : new RawBlock(block.baseOffset(), placed.read(place), block.length(), place);
+    }
+
+    private Optional<RawBlock> atPacked(RunTable found, int at, boolean walking) {
+        table = found;
+        index = at;
+        RunTable.Entry entry = found.entries().get(at);
+        if (placed == null || entry.length() > maxReadBytes) {
+            return Optional.of(new RawBlock(entry.baseOffset(), entry.header(), entry.length(), null));
         }
+        return Optional.of(packs.block(
+                found, at, walking && expectedBytes == UNKNOWN ? Long.MAX_VALUE : expectedBytes, expectedOffsets));
     }
 
     @Override
     public void close() {
-        iterator.close();
-        options.close();
-        end.close();
-        begin.close();
-        files.unlock();
-        if (placed != null) {
-            placed.close();
+        try (packs;
+                placed) {
+            rows.close();
         }
     }
 
@@ -165,7 +170,7 @@ public final class BlockCursor implements AutoCloseable {
      * @param baseOffset offset of its first record
      * @param bytes the block, or its header alone
      * @param length bytes of the whole block
-     * @param place where it lies in the log; null when it lies here
+     * @param place where it lies in the log; null when it lies elsewhere
      */
     @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
     public record RawBlock(
@@ -181,6 +186,28 @@ public final class BlockCursor implements AutoCloseable {
          */
         public BlockHeader header() {
             return BlockHeader.read(ByteBuffer.wrap(bytes, 0, Math.min(bytes.length, BlockHeader.SIZE)), length);
+        }
+
+        /** Returns whether this stands for an unknown number of packed blocks, up to the next one, whose headers are corrupt. */
+        public boolean isUnreadable() {
+            return length == 0;
+        }
+
+        /** Returns whether this is a whole block that passes its checksums. */
+        boolean isIntact() {
+            try {
+                return Block.read(bytes).header().span() > 0;
+            } catch (MillraceException corrupt) {
+                return false;
+            }
+        }
+
+        boolean endsAt(long offset) {
+            try {
+                return baseOffset + header().span() == offset;
+            } catch (MillraceException corrupt) {
+                return false;
+            }
         }
     }
 }

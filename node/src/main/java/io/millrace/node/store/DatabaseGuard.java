@@ -116,6 +116,11 @@ final class DatabaseGuard implements AutoCloseable {
         });
     }
 
+    /** Returns whether a thread waits to close or replace the database. */
+    boolean isAwaited() {
+        return lock.hasQueuedThreads();
+    }
+
     /** Records corruption on disk, so that the next start detects it, and returns the failure. */
     StorageFailedException remember(StorageFailedException failure) {
         if (failure.kind() == StorageFailedException.Kind.DAMAGED) {

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -59,6 +58,7 @@ final class EntryFiles {
     private final AtomicLong highest = new AtomicLong(-1);
 
     private final ReentrantReadWriteLock inUse = new ReentrantReadWriteLock();
+    private final ReentrantReadWriteLock pinned = new ReentrantReadWriteLock();
     private final Cache<Path, EntryFile> indexes = Caffeine.newBuilder()
             .maximumWeight(INDEX_BYTES)
             .weigher((Path path, EntryFile file) ->
@@ -122,6 +122,31 @@ final class EntryFiles {
         return inUse.readLock();
     }
 
+    /** Like {@link #use}, for long work. A deletion that waits for this lock does not hold up readers. */
+    Lock pin() {
+        return pinned.readLock();
+    }
+
+    /** Waits for all who may have read the rows that referred to a file or pack, and runs a change before anybody else begins. */
+    void awaitReaders(Runnable change) {
+        pinned.writeLock().lock();
+        try {
+            inUse.writeLock().lock();
+            try {
+                change.run();
+            } finally {
+                inUse.writeLock().unlock();
+            }
+        } finally {
+            pinned.writeLock().unlock();
+        }
+    }
+
+    /** Returns the files in the order of the log, without copying them. */
+    Iterable<Kept> view() {
+        return files.values();
+    }
+
     PositionFiles positions() {
         return positions;
     }
@@ -139,10 +164,9 @@ final class EntryFiles {
         return files.values().stream().mapToLong(Kept::bytes).sum();
     }
 
-    /** Highest index in a file, -1 without one. */
+    /** Returns the highest index of any file, even of one that was emptied and deleted since the store was opened, or -1. */
     long last() {
-        Map.Entry<Long, Kept> newest = files.lastEntry();
-        return newest == null ? -1 : newest.getValue().last();
+        return highest.get();
     }
 
     /** Makes a file of the log one of the store's; durable when it returns. */
@@ -236,13 +260,10 @@ final class EntryFiles {
 
     /** Deletes a file when nobody uses it any more. */
     void delete(Kept file) throws IOException {
-        inUse.writeLock().lock();
-        try {
+        awaitReaders(() -> {
             files.remove(file.first(), file);
             indexes.invalidate(file.path());
-        } finally {
-            inUse.writeLock().unlock();
-        }
+        });
         positions.delete(file);
         Files.deleteIfExists(file.path());
     }

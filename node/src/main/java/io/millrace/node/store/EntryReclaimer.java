@@ -1,11 +1,13 @@
 package io.millrace.node.store;
 
+import com.google.common.collect.Range;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.SpaceBudget;
 import io.millrace.node.store.BlockCursor.RawBlock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
@@ -62,7 +64,7 @@ final class EntryReclaimer {
     private long fruitlessParts;
     private Optional<String> obstacle = Optional.empty();
 
-    /** The parameters are those of {@link SpaceReclaimer}. */
+    /** @param firstOffsets see {@link StoredShards#firstInLog} */
     EntryReclaimer(
             GroupStore store, SpaceBudget space, LongUnaryOperator firstOffsets, LongSupplier applied, Lock applying) {
         this.store = store;
@@ -214,35 +216,15 @@ final class EntryReclaimer {
     }
 
     private boolean move(RocksDatabase db, EntryFiles.Kept file, FileContents.Part part) throws RocksDBException {
-        List<RawBlock> newestFirst = read(db, file, part);
-        for (int i = newestFirst.size() - 1; i >= 0; i--) {
-            if (!put(db, part.shardUid(), newestFirst.get(i))) {
-                return false;
+        try (PlacedBlocks placed = new PlacedBlocks(db.entries(), null)) {
+            for (RawBlock block : FileContents.places(db, file, part, firstOffsets.applyAsLong(part.shardUid()))) {
+                byte[] whole = placed.read(Objects.requireNonNull(block.place()));
+                if (!put(db, part.shardUid(), new RawBlock(block.baseOffset(), whole, whole.length, block.place()))) {
+                    return false;
+                }
             }
         }
         return true;
-    }
-
-    /** Reads a shard's live blocks in a file. It stops when they add up to the part, without looking at the older ones. */
-    private List<RawBlock> read(RocksDatabase db, EntryFiles.Kept file, FileContents.Part part) {
-        List<RawBlock> blocks = new ArrayList<>();
-        long uid = part.shardUid();
-        long floor = firstOffsets.applyAsLong(uid);
-        try (PlacedBlocks placed = new PlacedBlocks(db.entries(), null);
-                BlockCursor cursor = BlockCursor.lenient(db, uid)) {
-            long before = part.endOffset() - 1;
-            for (long bytes = 0; bytes != part.bytes(); ) {
-                RawBlock block = db.places().before(cursor, uid, before, floor).orElse(null);
-                Place place = block == null ? null : block.place();
-                if (block == null || place == null || place.index() < file.first()) {
-                    break;
-                }
-                blocks.add(new RawBlock(block.baseOffset(), placed.read(place), block.length(), place));
-                bytes += block.length();
-                before = block.baseOffset() - 1;
-            }
-        }
-        return blocks;
     }
 
     /** Excludes the apply thread, which may delete the shard or replace the block with the majority's version. */
@@ -253,8 +235,11 @@ final class EntryReclaimer {
         try {
             byte[] key = Keys.block(shardUid, block.baseOffset());
             byte[] now = db.rocks().get(db.records(), db.verified(), key);
-            if (now != null && Place.is(now)) {
+            if (now != null
+                    && Arrays.equals(now, Objects.requireNonNull(block.place()).encode())) {
                 db.rocks().put(db.records(), db.write(), key, block.bytes());
+                db.wholeBlocks()
+                        .add(shardUid, Range.closedOpen(block.baseOffset(), block.baseOffset() + 1), block.length());
             }
             return true;
         } finally {

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -135,7 +136,7 @@ record FileContents(long last, List<Part> parts) {
     /** Offset behind the last block of a shard that lies in an entry up to {@code last}; 0 without one. Places rise with offsets. */
     private static long endIn(RocksDatabase db, long shardUid, long last) throws RocksDBException {
         long floor = replacedBelow(db, shardUid);
-        try (BlockCursor cursor = BlockCursor.lenient(db, shardUid)) {
+        try (ShardRows cursor = ShardRows.lenient(db, shardUid)) {
             long end = 0;
             long low = floor;
             long high = db.places()
@@ -170,6 +171,30 @@ record FileContents(long last, List<Part> parts) {
         } catch (InvalidProtocolBufferException unreadable) {
             return 0;
         }
+    }
+
+    /** Returns the headers of a shard's blocks in a file, from the one at the floor on. It stops when they add up to the part. */
+    static List<RawBlock> places(RocksDatabase db, EntryFiles.Kept file, Part part, long floor) {
+        List<RawBlock> blocks = new ArrayList<>();
+        try (ShardRows cursor = ShardRows.lenient(db, part.shardUid())) {
+            long before = part.endOffset() - 1;
+            for (long bytes = 0; bytes != part.bytes(); ) {
+                RawBlock block = db.places()
+                        .before(cursor, part.shardUid(), before, floor)
+                        .orElse(null);
+                if (block == null || Objects.requireNonNull(block.place()).index() < file.first()) {
+                    break;
+                }
+                // A shard that was dropped and opened again has other blocks at these offsets.
+                if (Objects.requireNonNull(block.place()).index() <= file.last()) {
+                    blocks.add(block);
+                    bytes += block.length();
+                }
+                before = block.baseOffset() - 1;
+            }
+        }
+        Collections.reverse(blocks);
+        return blocks;
     }
 
     /** Bytes of blocks that somebody may read. */

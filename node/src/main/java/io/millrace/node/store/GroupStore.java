@@ -14,11 +14,16 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.RocksDBException;
 
@@ -35,6 +40,8 @@ public final class GroupStore implements AutoCloseable {
     private final RocksShared shared;
     private final DatabaseGuard database;
     private final LogKeeper log = new LogKeeper();
+    private final LongAdder packedBytes = new LongAdder();
+    private final Set<Long> suspectPacks = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates a closed store; see {@link #open}.
@@ -62,7 +69,20 @@ public final class GroupStore implements AutoCloseable {
 
     /** Returns whether a file of a checkpoint is immutable, so that two stores may share it. */
     public static boolean isNeverChanged(String name) {
-        return name.endsWith(".sst") || name.endsWith(".blob") || name.startsWith(EntryFiles.DIRECTORY + "/");
+        return name.endsWith(".sst")
+                || name.endsWith(".blob")
+                || isPack(name)
+                || name.startsWith(EntryFiles.DIRECTORY + "/");
+    }
+
+    /** Returns whether a file of a checkpoint is a pack. Files of that name have the same contents on all replicas and at all times. */
+    public static boolean isPack(String name) {
+        return PackFiles.isPack(name);
+    }
+
+    /** Returns whether a directory holds packs, of which there are too many to list often. */
+    public static boolean isPackDirectory(Path directory) {
+        return directory.endsWith(PackFiles.DIRECTORY);
     }
 
     /** Returns the directory with the files that a stopped store would open. */
@@ -112,6 +132,10 @@ public final class GroupStore implements AutoCloseable {
 
     private void opened() {
         database.run("reading the last log position", log::load);
+        database.call("deleting unfinished packs", db -> {
+            db.packFiles().settle(db.packs());
+            return db;
+        });
     }
 
     /** Returns the row that {@link StoreBatch#putApplied} wrote last. */
@@ -171,7 +195,7 @@ public final class GroupStore implements AutoCloseable {
      */
     public void write(StoreBatch batch) {
         log.beforeWrite(batch);
-        database.run("writing", db -> db.rocks().write(db.write(), batch.batch()));
+        database.run("writing", db -> batch.write());
         log.afterWrite(batch);
     }
 
@@ -198,6 +222,35 @@ public final class GroupStore implements AutoCloseable {
         return database.tryRead(db -> db.entries().bytes(), () -> 0L);
     }
 
+    /** Returns the sums of the packs, which are 0 while they cannot be read. */
+    public PackTotals packTotals() {
+        return database.tryRead(
+                db -> {
+                    try {
+                        return db.packs().totals();
+                    } catch (RocksDBException e) {
+                        return PackTotals.NONE;
+                    }
+                },
+                () -> PackTotals.NONE);
+    }
+
+    /** Returns the size of the closed log files and of the blocks in the database. */
+    public long unpackedBytes() {
+        return logFileBytes()
+                + property("rocksdb.live-blob-file-size")
+                - property("rocksdb.live-blob-file-garbage-size");
+    }
+
+    /** Returns the bytes that this process has written to packs. */
+    public long packedBytes() {
+        return packedBytes.sum();
+    }
+
+    void countPacked(long bytes) {
+        packedBytes.add(bytes);
+    }
+
     /** Makes all earlier writes durable. This is slow, and may be called on any thread. */
     public void flush() {
         database.run("flushing", db -> db.flush());
@@ -215,22 +268,29 @@ public final class GroupStore implements AutoCloseable {
 
     /** Reads a shard's blocks with RocksDB's checksum verification. The cursor is valid only during the call. */
     public <T> T read(long shardUid, Function<BlockCursor, T> reading) {
-        return withCursor(db -> new BlockCursor(db, shardUid, db.verified(), log.blocks(db)), reading);
+        return withCursor(db -> cursor(db, shardUid, true, log.blocks(db)), reading);
     }
 
-    /** Like {@link #read}, but the cursor returns only the headers of blocks that are stored in the log. */
+    /** Like {@link #read}, but the cursor returns only the headers of blocks that are stored in the log or in packs. */
     public <T> T headers(long shardUid, Function<BlockCursor, T> reading) {
-        return withCursor(db -> new BlockCursor(db, shardUid, db.verified(), null), reading);
+        return withCursor(db -> cursor(db, shardUid, true, null), reading);
     }
 
     /** Like {@link #read}, for a single pass over all blocks. It does not fill the key cache. */
     public <T> T scan(long shardUid, Function<BlockCursor, T> reading) {
-        return withCursor(db -> new BlockCursor(db, shardUid, db.scanning(), log.blocks(db)), reading);
+        return withCursor(db -> cursor(db, shardUid, false, log.blocks(db)), reading);
     }
 
     /** Like {@link #headers}, but without RocksDB's verification of blobs. Use it only to locate corruption. */
     public <T> T inspect(long shardUid, Function<BlockCursor, T> reading) {
         return withCursor(db -> BlockCursor.lenient(db, shardUid), reading);
+    }
+
+    private static BlockCursor cursor(RocksDatabase db, long shardUid, boolean cached, @Nullable PlacedBlocks placed) {
+        return new BlockCursor(
+                new ShardRows(db, shardUid, cached ? db.verified() : db.scanning(), false),
+                new PackReader(db.packFiles(), cached),
+                placed);
     }
 
     private <T> T withCursor(Function<RocksDatabase, BlockCursor> open, Function<BlockCursor, T> reading) {
@@ -241,12 +301,15 @@ public final class GroupStore implements AutoCloseable {
         });
     }
 
-    /** Overwrites a corrupt block. */
+    /** Overwrites a corrupt block. The caller excludes the thread that applies the log. */
     public void putBlock(long shardUid, long baseOffset, byte[] block) {
-        markRepaired();
-        database.run(
-                "repairing a block",
-                db -> db.rocks().put(db.records(), db.write(), Keys.block(shardUid, baseOffset), block));
+        markRepaired(shardUid, baseOffset);
+        database.run("repairing a block", db -> {
+            try (StoreBatch batch = batch(block.length)) {
+                batch.putBlock(shardUid, baseOffset, block);
+                batch.write();
+            }
+        });
     }
 
     /** Records corruption that cannot be repaired block by block, so that the next {@link #open} fails, and returns the exception to throw. */
@@ -261,6 +324,11 @@ public final class GroupStore implements AutoCloseable {
                 Path path = directories.newCheckpoint();
                 checkpoint.createCheckpoint(path.toString());
                 log.addTo(db, path);
+                try (RocksDatabase image = RocksDatabase.openReadOnly(path, shared)) {
+                    for (Pack pack : image.packs().all()) {
+                        var unused = db.packFiles().linkTo(image.packFiles(), pack.id());
+                    }
+                }
                 return path;
             }
         });
@@ -280,24 +348,27 @@ public final class GroupStore implements AutoCloseable {
         return directories.newStaging();
     }
 
-    /** Implements {@link FileReuse}. A failure here ends only the transfer. */
-    public FileReuse.Plan reuse(List<io.millrace.common.log.Checkpoint.File> offered, Path staging) throws IOException {
-        try {
-            return withFiles("linking its log files", db -> LogFileReuse.prepare(db.entries(), offered, staging));
-        } catch (StorageFailedException e) {
-            throw new IOException(e.getCause());
-        }
+    /**
+     * Returns what this store contributes to a checkpoint that is going to replace it.
+     *
+     * @param floors reads from the row of a shard the offset below which it needs no block
+     */
+    public FileReuse reuse(ToLongFunction<byte[]> floors) {
+        return new StoreReuse(this, floors);
     }
 
-    /** Prepares for {@link #replace}, and selects the log indexes that will be read from the same files as now. */
+    /** Prepares for {@link #replace}, and selects the log indexes and the IDs of packs that will be read from the same files as now. */
     public LongPredicate handOverFiles() {
-        return withFiles("installing a checkpoint", db -> LogFileReuse.handOver(db.entries(), directories.staging()));
+        return withFiles(
+                "installing a checkpoint",
+                db -> LogFileReuse.handOver(db.entries(), directories.staging())
+                        .or(db.packFiles().sharedWith(new PackFiles(directories.staging()))::contains));
     }
 
-    /** Runs work during which no log file is deleted. */
-    private <T> T withFiles(String doing, DatabaseGuard.Access<T> work) {
+    /** Runs work during which no log file or pack is deleted. */
+    <T> T withFiles(String doing, DatabaseGuard.Access<T> work) {
         return database.call(doing, db -> {
-            Lock files = db.entries().use();
+            Lock files = db.entries().pin();
             files.lock();
             try {
                 return work.on(db);
@@ -308,8 +379,18 @@ public final class GroupStore implements AutoCloseable {
     }
 
     /** Durably notes that a block is about to be repaired. The repair is in the database, so its log file stays corrupt. */
-    public void markRepaired() {
+    public void markRepaired(long shardUid, long offset) {
+        try {
+            inspect(shardUid, cursor -> cursor.runAt(offset)).ifPresent(run -> suspectPacks.add(run.pack()));
+        } catch (DamagedStoreException | UnreadableStoreException reportedByTheRepair) {
+            // The index itself is corrupt.
+        }
         database.call("repairing a block", db -> directories.markRepaired());
+    }
+
+    /** Returns the IDs of the packs in which blocks were repaired. Whoever verifies the rest of them removes them. */
+    public Set<Long> suspectPacks() {
+        return suspectPacks;
     }
 
     /** Returns whether a block was repaired since the store was last replaced. */
@@ -345,6 +426,11 @@ public final class GroupStore implements AutoCloseable {
     /** Returns whether this database is the open one. */
     boolean isOpen(RocksDatabase db) {
         return database.tryRead(open -> open == db, () -> false);
+    }
+
+    /** See {@link DatabaseGuard#isAwaited}. */
+    boolean isAwaited() {
+        return database.isAwaited();
     }
 
     /** See {@link DatabaseGuard#background}. */

@@ -63,7 +63,7 @@ final class IndexTrimmer {
             changed(shardUid);
             return;
         }
-        try (BlockCursor cursor = BlockCursor.lenient(db, shardUid)) {
+        try (ShardRows cursor = ShardRows.lenient(db, shardUid)) {
             RawBlock oldest =
                     cursor.seekFrom(deletedBelow.getOrDefault(shardUid, 0L)).orElse(null);
             if (oldest == null || oldest.baseOffset() >= firstOffset) {
@@ -79,14 +79,19 @@ final class IndexTrimmer {
                                 Keys.block(shardUid, oldest.baseOffset()),
                                 Keys.block(shardUid, boundary));
                 deletedBelow.put(shardUid, boundary);
-                if (deferred.isEmpty()) {
-                    deferredSinceNanos = time.monotonicNanos();
-                }
-                deferred.put(shardUid, boundary);
-                deferredBytes += (long) ((double) (boundary - oldest.baseOffset())
-                        * Math.max(bytesPerOffset(oldest), bytesPerOffset(newest)));
+                deleted(shardUid, boundary, (long) ((double) (boundary - oldest.baseOffset())
+                        * Math.max(bytesPerOffset(oldest), bytesPerOffset(newest))));
             }
         }
+    }
+
+    /** Notes that keys below an offset were deleted, and about how many bytes their compaction would free. */
+    void deleted(long shardUid, long belowOffset, long bytes) {
+        if (deferred.isEmpty()) {
+            deferredSinceNanos = time.monotonicNanos();
+        }
+        deferred.merge(shardUid, belowOffset, Math::max);
+        deferredBytes += bytes;
     }
 
     /** A block with a corrupt header may reach anywhere. */

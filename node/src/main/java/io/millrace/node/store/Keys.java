@@ -4,12 +4,16 @@ import io.millrace.common.id.ProducerId;
 import java.nio.ByteBuffer;
 
 /**
- * Keys as they are on disk; big-endian, so that they sort as the numbers do. Records: shard uid (8 bytes), offset of the
+ * Keys as they are on disk; big-endian, so that they sort as the numbers do. Records and runs: shard uid (8 bytes), offset of the
  * block's first record (8). State: kind (1), then shard uid (8), then producer id (16). The kinds {@code Q} and
  * {@code q} belong to queues; see {@code QueueKeys}.
  */
 final class Keys {
 
+    static final byte PACK_PARTS = 'C';
+    static final byte PACK = 'P';
+    static final byte PACK_TOTALS = 'T';
+    static final byte UNSETTLED_PACK = 'U';
     static final byte APPLIED = 'a';
     static final byte ENDED = 'e';
     static final byte HIDDEN = 'h';
@@ -104,5 +108,13 @@ final class Keys {
 
     static long baseOffset(byte[] blockKey) {
         return ByteBuffer.wrap(blockKey).getLong(8);
+    }
+
+    static byte[] pack(byte kind, long id) {
+        return ByteBuffer.allocate(9).put(kind).putLong(id).array();
+    }
+
+    static byte[] packTotals() {
+        return new byte[] {PACK_TOTALS};
     }
 }

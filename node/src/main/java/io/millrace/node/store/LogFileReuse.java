@@ -25,7 +25,7 @@ import java.util.function.LongPredicate;
 /**
  * Puts a replica's own log files in the place of a checkpoint's (ADR 0112). A {@link Place} names a log index and an offset in that
  * entry's command, and stores keep only committed entries, which are the same on all replicas. So any files that cover the same
- * indexes will do, even if they begin and end elsewhere. Callers hold {@link EntryFiles#use}.
+ * indexes will do, even if they begin and end elsewhere. Callers hold {@link EntryFiles#pin}.
  */
 final class LogFileReuse {
 

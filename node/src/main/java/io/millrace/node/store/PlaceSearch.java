@@ -19,7 +19,7 @@ final class PlaceSearch {
     private final Map<Long, RangeSet<Long>> whole = new HashMap<>();
 
     /** Returns the last placed block that begins at an offset or before it. Blocks that end at the floor or below may be left out. */
-    Optional<RawBlock> before(BlockCursor cursor, long shardUid, long offset, long floor) {
+    Optional<RawBlock> before(ShardRows cursor, long shardUid, long offset, long floor) {
         long passed = -1;
         for (long at = skip(shardUid, offset); at >= floor; ) {
             Optional<RawBlock> block = cursor.seekBefore(at);

@@ -25,6 +25,8 @@ final class RocksDatabase implements AutoCloseable {
     private final List<ColumnFamilyHandle> handles;
     private final EntryFiles entries;
     private final PlaceSearch places = new PlaceSearch();
+    private final PackFiles packFiles;
+    private final WholeBlocks wholeBlocks = new WholeBlocks();
     private final WriteOptions write = new WriteOptions().setDisableWAL(true);
     private final ReadOptions verified = new ReadOptions().setVerifyChecksums(true);
 
@@ -32,8 +34,14 @@ final class RocksDatabase implements AutoCloseable {
     private final ReadOptions scanning =
             new ReadOptions().setVerifyChecksums(true).setFillCache(false);
 
-    private RocksDatabase(StoreOptions options, RocksDB rocks, List<ColumnFamilyHandle> handles, EntryFiles entries) {
+    private RocksDatabase(
+            StoreOptions options,
+            RocksDB rocks,
+            List<ColumnFamilyHandle> handles,
+            EntryFiles entries,
+            PackFiles packFiles) {
         this.entries = entries;
+        this.packFiles = packFiles;
         this.options = options;
         this.rocks = rocks;
         this.handles = handles;
@@ -58,7 +66,7 @@ final class RocksDatabase implements AutoCloseable {
         try {
             List<ColumnFamilyHandle> handles = new ArrayList<>(3);
             RocksDB rocks = opener.open(options.database(), directory.toString(), options.families(), handles);
-            return new RocksDatabase(options, rocks, handles, entries);
+            return new RocksDatabase(options, rocks, handles, entries, new PackFiles(directory));
         } catch (RocksDBException e) {
             options.close();
             throw StorageFailedException.of(directory, doing, e);
@@ -67,6 +75,10 @@ final class RocksDatabase implements AutoCloseable {
 
     RocksDB rocks() {
         return rocks;
+    }
+
+    ColumnFamilyHandle runs() {
+        return handles.get(0);
     }
 
     ColumnFamilyHandle records() {
@@ -80,6 +92,18 @@ final class RocksDatabase implements AutoCloseable {
     /** Files of the log that hold blocks. */
     EntryFiles entries() {
         return entries;
+    }
+
+    PackFiles packFiles() {
+        return packFiles;
+    }
+
+    PackRows packs() {
+        return new PackRows(this);
+    }
+
+    WholeBlocks wholeBlocks() {
+        return wholeBlocks;
     }
 
     PlaceSearch places() {
@@ -105,7 +129,7 @@ final class RocksDatabase implements AutoCloseable {
     }
 
     void endFlush() throws RocksDBException {
-        while (unflushed(records()) + unflushed(state()) > 0) {
+        while (unflushed(runs()) + unflushed(records()) + unflushed(state()) > 0) {
             if (rocks.getLongProperty("rocksdb.background-errors") > 0) {
                 flush(); // It says what is wrong.
                 return;

@@ -1,9 +1,12 @@
 package io.millrace.node.store;
 
 import io.millrace.common.env.Environment;
+import io.millrace.common.env.RandomSource;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.Cache;
 import org.rocksdb.Env;
 import org.rocksdb.LRUCache;
@@ -12,7 +15,7 @@ import org.rocksdb.WriteBufferManager;
 
 /**
  * What all stores of one server share: one memory bound for cached rows and write buffers, RocksDB's background threads, and
- * one thread {@code millrace-reclaim} that gives trimmed space back. Owned by the server; close it after the stores.
+ * one thread {@code millrace-reclaim} that packs records and gives trimmed space back. Owned by the server; close it after the stores.
  */
 public final class RocksShared implements AutoCloseable {
 
@@ -21,8 +24,24 @@ public final class RocksShared implements AutoCloseable {
     private final Cache cache;
     private final WriteBufferManager writeBuffers;
     private final ThreadPoolExecutor reclaimThread;
+    private final Executor reclaiming;
+    private final PackRules packRules;
+    private final RandomSource packIds;
 
+    /** Creates the shared parts of a tool, which packs nothing. */
     public RocksShared(StoreConfig config, Environment environment) {
+        this(config, PackRules.NEVER, environment);
+    }
+
+    public RocksShared(StoreConfig config, PackRules packRules, Environment environment) {
+        this(config, packRules, environment, null);
+    }
+
+    /** @param reclaiming runs one task at a time in place of the thread {@code millrace-reclaim} */
+    public RocksShared(
+            StoreConfig config, PackRules packRules, Environment environment, @Nullable Executor reclaiming) {
+        this.packRules = packRules;
+        packIds = environment.random("packs");
         RocksLibrary.load();
         this.config = config;
         this.environment = environment;
@@ -37,6 +56,7 @@ public final class RocksShared implements AutoCloseable {
             thread.setDaemon(true);
             return thread;
         });
+        this.reclaiming = reclaiming == null ? reclaimThread : reclaiming;
     }
 
     public StoreConfig config() {
@@ -45,6 +65,14 @@ public final class RocksShared implements AutoCloseable {
 
     public Environment environment() {
         return environment;
+    }
+
+    PackRules packRules() {
+        return packRules;
+    }
+
+    RandomSource packIds() {
+        return packIds;
     }
 
     Cache cache() {
@@ -57,7 +85,7 @@ public final class RocksShared implements AutoCloseable {
 
     void reclaim(Runnable task) {
         if (!reclaimThread.isShutdown()) {
-            reclaimThread.execute(task);
+            reclaiming.execute(task);
         }
     }
 

@@ -7,13 +7,14 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
-import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
@@ -24,7 +25,8 @@ import org.slf4j.LoggerFactory;
  * Gives the space of trimmed and dropped records back to the disk. The log only moves a shard's first offset; what lies below it
  * is garbage that no reader sees. Some time after a trim, the thread {@code millrace-reclaim} deletes its keys ({@link IndexTrimmer})
  * and its log files ({@link EntryReclaimer}). Once more than half of all blob bytes are garbage, it moves the rest together ({@link
- * BlobRewriter}). It works in bounded steps, between which other stores get the thread, and reserves the space that each step needs.
+ * BlobRewriter}). The same thread runs the {@link Packer}.
+ * It works in bounded steps, between which other stores get the thread, and reserves the space that each step needs.
  *
  * <p>Nothing of this is in the log, so replicas may do it at different times; a crash only makes it happen again.
  */
@@ -35,6 +37,9 @@ public final class SpaceReclaimer implements AutoCloseable {
     private final GroupStore store;
     private final SpaceBudget space;
     private final EntryReclaimer entries;
+    private final StoredShards shards;
+    private final LongSupplier applied;
+    private final Lock applying;
     /** First offset to keep, per shard that was trimmed; {@code Long.MAX_VALUE} = dropped. */
     private final Map<Long, Long> pending = new ConcurrentHashMap<>();
     /** Only the reclaiming thread uses this. */
@@ -53,15 +58,17 @@ public final class SpaceReclaimer implements AutoCloseable {
     /**
      * Reclaims nothing yet.
      *
-     * @param firstOffsets gives the offset below which a shard needs no log file, or {@code Long.MAX_VALUE} if it is gone
      * @param applied index of the last entry that was applied
      * @param applying held by whoever applies the log
      */
     public SpaceReclaimer(
-            GroupStore store, SpaceBudget space, LongUnaryOperator firstOffsets, LongSupplier applied, Lock applying) {
+            GroupStore store, SpaceBudget space, StoredShards shards, LongSupplier applied, Lock applying) {
         this.store = store;
         this.space = space;
-        entries = new EntryReclaimer(store, space, firstOffsets, applied, applying);
+        this.shards = shards;
+        this.applied = applied;
+        this.applying = applying;
+        entries = new EntryReclaimer(store, space, shards::firstInLog, applied, applying);
     }
 
     /** A shard's first kept offset has moved up. Called by the thread that applies; never blocks. */
@@ -89,9 +96,21 @@ public final class SpaceReclaimer implements AutoCloseable {
     }
 
     /** See {@link StorePurge}. The future fails if the store is closed or replaced meanwhile. */
-    public CompletableFuture<PurgedStore> purge(Predicate<ByteBuffer> unwanted, Consumer<String> activity) {
-        return new StorePurge(store, space, entries, unwanted, activity)
-                .start(db -> stepsOf(db).deleteTrimmed());
+    public CompletableFuture<PurgedStore> purge(
+            long streamUid, Predicate<ByteBuffer> unwanted, Consumer<String> activity) {
+        // A shard that is gone may have belonged to the stream.
+        LongPredicate concerned = uid -> shards.streamUid(uid) == streamUid || shards.streamUid(uid) == 0;
+        return new StorePurge(
+                        store,
+                        space,
+                        entries,
+                        unwanted,
+                        (db, pack) -> stepsOf(db).packer.purge(pack, concerned),
+                        activity)
+                .start(db -> {
+                    stepsOf(db).packer.abandonJob();
+                    stepsOf(db).deleteTrimmed();
+                });
     }
 
     /** Returns whether the last run had to leave garbage behind. The log has the reason. */
@@ -128,6 +147,8 @@ public final class SpaceReclaimer implements AutoCloseable {
             if (!closed) {
                 store.background(work);
             }
+        } catch (CancellationException closing) {
+            schedule();
         } catch (RocksDBException | DamagedStoreException | UnreadableStoreException | MillraceException e) {
             // Space is all that is lost; if the store is broken, the next write says so.
             report(Optional.of("has failed: " + e.getMessage()));
@@ -138,7 +159,7 @@ public final class SpaceReclaimer implements AutoCloseable {
         if (obstacle.isPresent()) {
             if (!stalled) {
                 LOG.warn(
-                        "Store {}: freeing the space of deleted records {}; it is retried",
+                        "Store {}: packing records or freeing the space of deleted ones {}; it is retried",
                         store.directory(),
                         obstacle.get());
             }
@@ -159,6 +180,7 @@ public final class SpaceReclaimer implements AutoCloseable {
 
         private final RocksDatabase db;
         private final IndexTrimmer index;
+        private final Packer packer;
         private @Nullable BlobRewriter blobs;
         private boolean queued;
 
@@ -167,6 +189,7 @@ public final class SpaceReclaimer implements AutoCloseable {
             RocksShared shared = store.shared();
             index = new IndexTrimmer(
                     db, space, shared.environment().time(), shared.config().memtableBytes() / 8);
+            packer = new Packer(new PackContext(store, db, shards, space, index, applying), applied);
         }
 
         void begin() throws RocksDBException {
@@ -175,6 +198,7 @@ public final class SpaceReclaimer implements AutoCloseable {
                 entries.begin(db);
             }
             entries.retry();
+            packer.beginRound();
             if (!queued) {
                 next();
             }
@@ -188,6 +212,7 @@ public final class SpaceReclaimer implements AutoCloseable {
             for (Map.Entry<Long, Long> trim : Map.copyOf(pending).entrySet()) {
                 pending.remove(trim.getKey(), trim.getValue());
                 newFiles.set(true);
+                packer.trimmed(trim.getKey(), trim.getValue() == Long.MAX_VALUE);
                 index.trim(trim.getKey(), trim.getValue());
             }
         }
@@ -196,7 +221,8 @@ public final class SpaceReclaimer implements AutoCloseable {
         void next() throws RocksDBException {
             queued = false;
             boolean more = entries.step(db);
-            Optional<String> obstacle = entries.obstacle();
+            more |= packer.step();
+            Optional<String> obstacle = entries.obstacle().or(packer::obstacle);
             try {
                 index.compact();
                 more |= collectGarbage();
@@ -209,19 +235,26 @@ public final class SpaceReclaimer implements AutoCloseable {
                 return;
             }
             report(obstacle);
-            if (entries.hasWork() || index.hasWork() || blobs != null) {
+            // Packing also becomes due without a change: with time, with free space, and when an upgrade is finalized.
+            if (entries.hasWork()
+                    || index.hasWork()
+                    || blobs != null
+                    || !store.shared().packRules().equals(PackRules.NEVER)) {
                 schedule();
             }
         }
 
-        /** Begins when half of the blob bytes are garbage, and ends at an eighth. Returns whether it has made progress. */
+        /** Begins when half of the blob bytes are garbage, or sooner for the packer, and ends at an eighth. Returns whether it has made progress. */
         private boolean collectGarbage() throws RocksDBException, SpaceBudget.NoSpaceException {
             long garbage = BlobRewriter.garbageBytes(db);
             long all = BlobRewriter.blobBytes(db);
-            if (blobs != null && (blobs.remainingFiles() == 0 || 8 * garbage <= all)) {
+            if (blobs != null && (blobs.remainingFiles() == 0 || (8 * garbage <= all && !packer.needsSpace()))) {
                 blobs = null;
             }
-            if (blobs == null && garbage > store.shared().config().memtableBytes() && 2 * garbage > all) {
+            if (blobs == null
+                    && (packer.needsSpace()
+                            ? 16 * garbage > all
+                            : garbage > store.shared().config().memtableBytes() && 2 * garbage > all)) {
                 LOG.info(
                         "Store {}: moving live blocks out of blob files; {} of {} bytes are garbage",
                         store.directory(),

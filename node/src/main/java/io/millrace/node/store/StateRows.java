@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -21,17 +22,19 @@ final class StateRows {
         return Optional.ofNullable(db.rocks().get(db.state(), db.verified(), Keys.applied()));
     }
 
-    /** Visits all shard rows and then all producer rows, in key order. */
-    static void visit(RocksDatabase db, GroupStore.RowVisitor visitor) throws RocksDBException {
+    static void visitShards(RocksDatabase db, BiConsumer<Long, byte[]> visitor) throws RocksDBException {
         try (RocksIterator rows = db.rocks().newIterator(db.state(), db.verified())) {
-            for (rows.seek(new byte[] {Keys.SHARD}); rows.isValid(); rows.next()) {
-                ByteBuffer key = ByteBuffer.wrap(rows.key());
-                if (key.get() != Keys.SHARD) {
-                    break;
-                }
-                visitor.shard(key.getLong(), rows.value());
+            for (rows.seek(new byte[] {Keys.SHARD}); rows.isValid() && rows.key()[0] == Keys.SHARD; rows.next()) {
+                visitor.accept(ByteBuffer.wrap(rows.key()).getLong(1), rows.value());
             }
             rows.status();
+        }
+    }
+
+    /** Visits all shard rows and then all producer rows, in key order. */
+    static void visit(RocksDatabase db, GroupStore.RowVisitor visitor) throws RocksDBException {
+        visitShards(db, visitor::shard);
+        try (RocksIterator rows = db.rocks().newIterator(db.state(), db.verified())) {
             for (rows.seek(new byte[] {Keys.PRODUCER}); rows.isValid(); rows.next()) {
                 ByteBuffer key = ByteBuffer.wrap(rows.key());
                 if (key.get() != Keys.PRODUCER) {

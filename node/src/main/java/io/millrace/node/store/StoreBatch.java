@@ -1,12 +1,19 @@
 package io.millrace.node.store;
 
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.ProducerId;
+import io.millrace.common.record.BlockHeader;
 import io.millrace.node.queuestate.Rows;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.TimeIndex;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -23,6 +30,11 @@ public final class StoreBatch implements AutoCloseable {
     private final Map<Long, Long> placedBytes = new HashMap<>();
     private long placedIndex = -1;
 
+    /** By shard, the offsets at which this batch deletes or overwrites blocks, which runs must no longer cover. */
+    private final Map<Long, RangeSet<Long>> cuts = new HashMap<>();
+
+    private final List<Runnable> afterWrite = new ArrayList<>();
+
     StoreBatch(RocksDatabase database, Path directory, int expectedBytes) {
         this.directory = directory;
         this.database = database;
@@ -31,6 +43,21 @@ public final class StoreBatch implements AutoCloseable {
 
     public void putBlock(long shardUid, long baseOffset, byte[] block) {
         edit(() -> batch.put(database.records(), Keys.block(shardUid, baseOffset), block));
+        long end = baseOffset + spanOf(block);
+        cut(shardUid, baseOffset, end);
+        afterWrite.add(() -> database.wholeBlocks().add(shardUid, Range.closedOpen(baseOffset, end), block.length));
+    }
+
+    private static int spanOf(byte[] block) {
+        try {
+            return BlockHeader.read(ByteBuffer.wrap(block)).span();
+        } catch (MillraceException corrupt) {
+            return 1;
+        }
+    }
+
+    private void cut(long shardUid, long from, long to) {
+        cuts.computeIfAbsent(shardUid, uid -> TreeRangeSet.create()).add(Range.closedOpen(from, to));
     }
 
     /** Stores where a block lies in the log, in place of the block. */
@@ -52,6 +79,7 @@ public final class StoreBatch implements AutoCloseable {
 
     /** Forgets the blocks that begin within these offsets. */
     public void deleteBlocks(long shardUid, long fromOffset, long toOffset) {
+        cut(shardUid, fromOffset, toOffset);
         edit(() -> batch.deleteRange(
                 database.records(), Keys.block(shardUid, fromOffset), Keys.block(shardUid, toOffset)));
     }
@@ -95,6 +123,10 @@ public final class StoreBatch implements AutoCloseable {
 
     /** Forgets a shard's row and all its blocks; producers are deleted one by one. */
     public void deleteShard(long shardUid) {
+        cut(shardUid, 0, Long.MAX_VALUE);
+        afterWrite.add(() -> {
+            var unused = database.wholeBlocks().take(shardUid);
+        });
         edit(() -> {
             batch.delete(database.state(), Keys.shard(shardUid));
             batch.deleteRange(database.records(), Keys.block(shardUid, 0), Keys.blocksEnd(shardUid));
@@ -142,12 +174,20 @@ public final class StoreBatch implements AutoCloseable {
         edit(() -> batch.put(database.state(), Keys.applied(), row));
     }
 
-    WriteBatch batch() {
+    void write() throws RocksDBException {
         if (placedIndex >= 0) {
             byte[] index = ByteBuffer.allocate(Long.BYTES).putLong(placedIndex).array();
             edit(() -> batch.put(database.state(), Keys.placed(), index));
         }
-        return batch;
+        if (!cuts.isEmpty() && database.packs().totals().packs() > 0) {
+            PackEdit packs = new PackEdit(database, batch);
+            for (Map.Entry<Long, RangeSet<Long>> cut : cuts.entrySet()) {
+                packs.cut(cut.getKey(), cut.getValue());
+            }
+            packs.finish();
+        }
+        database.rocks().write(database.write(), batch);
+        afterWrite.forEach(Runnable::run);
     }
 
     @Override

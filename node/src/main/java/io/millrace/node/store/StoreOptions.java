@@ -20,26 +20,26 @@ final class StoreOptions implements AutoCloseable {
     static final long TABLE_BYTES = 4 * MIB;
 
     private final DBOptions database;
-    private final ColumnFamilyOptions unused;
+    private final ColumnFamilyOptions runs;
     private final ColumnFamilyOptions records;
     private final ColumnFamilyOptions state;
 
     StoreOptions(RocksShared shared) {
         StoreConfig config = shared.config();
         database = database(shared, config);
-        unused = new ColumnFamilyOptions().setWriteBufferSize(64 * 1024);
+        runs = rows(new ColumnFamilyOptions(), shared, config).setArenaBlockSize(64 * 1024);
         records = records(shared, config);
-        state = state(shared, config);
+        state = rows(rememberingPlaces(Keys.SHARD_OF_ROW), shared, config);
     }
 
     DBOptions database() {
         return database;
     }
 
-    /** The families in the order in which their handles are returned: default (unused), records, state. */
+    /** The families in the order in which their handles are returned: runs (the default one), records, state. */
     List<ColumnFamilyDescriptor> families() {
         return List.of(
-                new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, unused),
+                new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, runs),
                 new ColumnFamilyDescriptor("records".getBytes(StandardCharsets.UTF_8), records),
                 new ColumnFamilyDescriptor("state".getBytes(StandardCharsets.UTF_8), state));
     }
@@ -94,9 +94,8 @@ final class StoreOptions implements AutoCloseable {
                 .setTableFormatConfig(table(shared));
     }
 
-    private static ColumnFamilyOptions state(RocksShared shared, StoreConfig config) {
-        return rememberingPlaces(Keys.SHARD_OF_ROW)
-                .setWriteBufferSize(Math.max(MIB, config.memtableBytes() / 4))
+    private static ColumnFamilyOptions rows(ColumnFamilyOptions options, RocksShared shared, StoreConfig config) {
+        return options.setWriteBufferSize(Math.max(MIB, config.memtableBytes() / 4))
                 .setMaxWriteBufferNumber(4)
                 .setCompressionType(CompressionType.NO_COMPRESSION)
                 .setLevel0SlowdownWritesTrigger(64)
@@ -133,7 +132,7 @@ final class StoreOptions implements AutoCloseable {
     public void close() {
         state.close();
         records.close();
-        unused.close();
+        runs.close();
         database.close();
     }
 }

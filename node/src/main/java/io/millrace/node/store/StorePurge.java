@@ -7,7 +7,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -20,18 +22,21 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Forces deleted records out of a store's files (ADR 0084). It rewrites the database's files, and then deletes the log files that have
- * unwanted entries, after moving their live blocks into the database. Each step is a task of its own on the reclaiming thread, so that
+ * unwanted entries, after moving their live blocks into the database. At last, it rewrites the packs that have dead blocks of the stream.
+ * Each step is a task of its own on the reclaiming thread, so that
  * other stores get that thread in between. A step for which the disk has no room waits.
  */
 final class StorePurge {
 
     private static final Logger LOG = LoggerFactory.getLogger(StorePurge.class);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    private static final int PACKS_PER_STEP = 256;
 
     private final GroupStore store;
     private final SpaceBudget space;
     private final EntryReclaimer entries;
     private final Predicate<ByteBuffer> unwanted;
+    private final PackPurge packs;
     private final Consumer<String> activity;
     private final List<Path> old = new ArrayList<>();
     private final CompletableFuture<PurgedStore> result = new CompletableFuture<>();
@@ -43,7 +48,9 @@ final class StorePurge {
             SpaceBudget space,
             EntryReclaimer entries,
             Predicate<ByteBuffer> unwanted,
+            PackPurge packs,
             Consumer<String> activity) {
+        this.packs = packs;
         this.store = store;
         this.space = space;
         this.entries = entries;
@@ -91,8 +98,8 @@ final class StorePurge {
     private void remove(RocksDatabase db, List<EntryFiles.Kept> files, int next)
             throws RocksDBException, IOException, SpaceBudget.NoSpaceException {
         if (next == files.size()) {
-            old.addAll(store.directories().copies());
-            result.complete(new PurgedStore(old, () -> store.isOpen(db)));
+            Deque<Pack> all = new ArrayDeque<>(db.packs().all());
+            submit(db, same -> rewritePacks(db, all));
             return;
         }
         if (!entries.remove(db, files.get(next))) {
@@ -101,6 +108,22 @@ final class StorePurge {
         }
         activity.accept("is rewriting its log files (" + (files.size() - next - 1) + " left)");
         submit(db, same -> remove(db, files, next + 1));
+    }
+
+    private void rewritePacks(RocksDatabase db, Deque<Pack> left)
+            throws RocksDBException, IOException, SpaceBudget.NoSpaceException {
+        boolean rewritten = false;
+        for (int i = 0; i < PACKS_PER_STEP && !rewritten && !left.isEmpty(); i++) {
+            rewritten = packs.run(db, left.element());
+            left.remove();
+        }
+        if (left.isEmpty()) {
+            old.addAll(store.directories().copies());
+            result.complete(new PurgedStore(old, () -> store.isOpen(db)));
+        } else {
+            activity.accept("is checking its packs (" + left.size() + " left)");
+            submit(db, same -> rewritePacks(db, left));
+        }
     }
 
     private void submitLater(RocksDatabase db, Step step) {
@@ -147,5 +170,11 @@ final class StorePurge {
     @FunctionalInterface
     private interface Step {
         void run(RocksDatabase db) throws RocksDBException, IOException, SpaceBudget.NoSpaceException;
+    }
+
+    /** See {@link Packer#purge}. */
+    @FunctionalInterface
+    interface PackPurge {
+        boolean run(RocksDatabase db, Pack pack) throws RocksDBException, IOException, SpaceBudget.NoSpaceException;
     }
 }

@@ -29,6 +29,8 @@ final class LiveCopy {
                 copyDatabase(store.resolve("db"), copy.resolve("db"));
                 copy(store.resolve("log"), copy.resolve("log"));
                 copy(entries, copy.resolve("db/entries"));
+                copy(store.resolve("db/packs"), copy.resolve("db/packs"));
+                copy(store.resolve("db/packing"), copy.resolve("db/packing"));
                 // A file whose blocks have moved into the database since that was copied is missed, too.
                 if (names(copy.resolve("db/entries")).containsAll(before)) {
                     return copy;

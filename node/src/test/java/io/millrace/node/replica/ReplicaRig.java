@@ -1,5 +1,6 @@
 package io.millrace.node.replica;
 
+import io.millrace.common.env.Environment;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.file.SpaceBudget;
@@ -7,7 +8,9 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.record.Block;
 import io.millrace.common.record.StoredRecord;
+import io.millrace.common.removal.RemovalRules;
 import io.millrace.node.shard.AppendOutcome;
+import io.millrace.node.store.RocksShared;
 import io.millrace.node.store.StorageFailedException;
 import io.millrace.node.store.StoreConfig;
 import io.millrace.proto.storage.v1.BlockAppend;
@@ -22,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 
 /** A replica over a real RocksDB in a temporary directory, with a log that is closed and given to it every few entries. */
 public final class ReplicaRig implements AutoCloseable {
@@ -61,12 +65,19 @@ public final class ReplicaRig implements AutoCloseable {
 
     /** @param reclaimInterval how long after a trim its space is given back */
     ReplicaRig(Path directory, long tailCacheBytes, long memtableBytes, Duration reclaimInterval) {
+        this(
+                directory,
+                environment -> new RocksShared(
+                        new StoreConfig(MIB, 64 * MIB, memtableBytes, 0, 256, 1, tailCacheBytes, reclaimInterval),
+                        environment));
+    }
+
+    ReplicaRig(Path directory, Function<Environment, RocksShared> shared) {
         this.directory = directory;
-        StoreConfig config = new StoreConfig(MIB, 64 * MIB, memtableBytes, 0, 256, 1, tailCacheBytes, reclaimInterval);
         storage = new NodeStorage(
-                config,
+                shared.apply(environment),
                 new SpaceBudget(() -> new SpaceBudget.Disk(diskBytes - usedBytes(), diskBytes), () -> 0.85),
-                environment,
+                RemovalRules.STANDARD,
                 registry);
         replica = storage.replica(GROUP, directory, new DamageListener() {
             @Override

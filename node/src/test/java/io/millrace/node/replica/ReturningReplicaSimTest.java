@@ -127,7 +127,11 @@ class ReturningReplicaSimTest {
                 }
             }
             // A purge empties every file that is left, whichever replica has written it.
-            a.replica.maintenance().space().purge(entry -> true, activity -> {}).join();
+            a.replica
+                    .maintenance()
+                    .space()
+                    .purge(1, entry -> true, activity -> {})
+                    .join();
             assertThat(a.directory.resolve("db/entries")).as("seed %d", seed).isEmptyDirectory();
             for (long uid : SHARDS) {
                 assertThat(a.replica.maintenance().digest(uid).sha256())

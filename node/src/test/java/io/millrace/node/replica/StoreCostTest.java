@@ -154,7 +154,7 @@ class StoreCostTest {
             long before = counted("wchar");
 
             CompletableFuture<PurgedStore> purge =
-                    rig.replica.maintenance().space().purge(entry -> true, activities::add);
+                    rig.replica.maintenance().space().purge(1, entry -> true, activities::add);
 
             Await.until("it waits", () -> activities.stream().anyMatch(it -> it.contains("more disk space")));
             rig.diskBytes = used * 100 / 70;
@@ -200,7 +200,7 @@ class StoreCostTest {
                 == 1;
     }
 
-    private static long counted(String name) throws IOException {
+    static long counted(String name) throws IOException {
         return Files.readAllLines(Path.of("/proc/self/io")).stream()
                 .filter(line -> line.startsWith(name))
                 .mapToLong(line -> Long.parseLong(line.substring(name.length() + 2)))

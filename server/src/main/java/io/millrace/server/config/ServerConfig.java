@@ -68,6 +68,9 @@ public record ServerConfig(
         @Section(doc = "These settings control where and how data is stored.")
         DataConfig data,
 
+        @Section(doc = "These settings control how aged records are [sorted into packs](../internals/storage.md).")
+        StorageConfig storage,
+
         @Section(
                 doc = "The limits of streams and shards come from a profile. The other settings override"
                         + " individual values of that profile.")

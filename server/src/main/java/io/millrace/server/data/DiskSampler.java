@@ -2,6 +2,7 @@ package io.millrace.server.data;
 
 import io.millrace.common.file.SpaceBudget;
 import io.millrace.node.cluster.DiskSpace;
+import io.millrace.node.store.GroupStore;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -11,16 +12,20 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Measures the space of a directory now and then and remembers the last result. Any thread may read it. */
 public final class DiskSampler implements Supplier<DiskSpace> {
 
     private final Path directory;
+    private final LongSupplier packBytes;
     private volatile long usedBytes;
     private volatile DiskSpace last = new DiskSpace(0, 0, 0);
 
-    public DiskSampler(Path directory) {
+    /** @param packBytes the size of all packs, which are not listed */
+    public DiskSampler(Path directory, LongSupplier packBytes) {
+        this.packBytes = packBytes;
         this.directory = directory;
     }
 
@@ -50,10 +55,17 @@ public final class DiskSampler implements Supplier<DiskSpace> {
     }
 
     private long used() throws IOException {
-        AtomicLong bytes = new AtomicLong();
+        AtomicLong bytes = new AtomicLong(packBytes.getAsLong());
         // The log, the store and checkpoints have links to the same files.
         Set<Object> counted = new HashSet<>();
         Files.walkFileTree(directory, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult preVisitDirectory(Path found, BasicFileAttributes attributes) {
+                return GroupStore.isPackDirectory(directory.relativize(found))
+                        ? FileVisitResult.SKIP_SUBTREE
+                        : FileVisitResult.CONTINUE;
+            }
+
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
                 if (attributes.fileKey() == null || counted.add(attributes.fileKey())) {

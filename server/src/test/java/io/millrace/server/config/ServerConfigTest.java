@@ -262,6 +262,7 @@ class ServerConfigTest {
               flush-interval: 2m
             write: {entry-bytes: 256KiB, block-bytes: 64KiB, entries-in-flight: 4, budget: 16MiB, linger: 2ms}
             retention: {interval: 1m, reclaim-interval: 3m, deleted-streams: 2h}
+            storage: {pack-size: 32MiB, pack-delay: 5m}
             cleaner: {read-rate: 5MiB, memory: 7MiB, interval: 2s}
             tier: {place: /mnt/tier, local-retention: 2h, delete-after: 3d, object-size: 8MiB, memory: 40MiB, upload-rate: 9MiB}
             audit: {read-rate: 3MiB, period: 6h}
@@ -417,6 +418,7 @@ class ServerConfigTest {
         assertThat(config.retention())
                 .isEqualTo(new RetentionConfig(
                         Duration.ofMinutes(1), Duration.ofMinutes(3), Optional.of(Duration.ofHours(2))));
+        assertThat(config.storage()).isEqualTo(new StorageConfig(DataSize.mib(32), Duration.ofMinutes(5)));
         assertThat(config.cleaner())
                 .isEqualTo(new CleanerConfig(DataSize.mib(5), DataSize.mib(7), Duration.ofSeconds(2)));
         assertThat(config.tier())

@@ -206,6 +206,9 @@ public final class FeatureLevels {
     /** Deleted streams are kept for a while under reserved names. */
     public static final int UNDELETE = 8;
 
+    /** Replicas sort their aged records into packs. */
+    public static final int PACKS = 8;
+
     /** Users can have SCRAM passwords. */
     public static final int PASSWORDS = 8;
 

@@ -3,6 +3,7 @@ package io.millrace.common.log;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Optional;
 
 /** An image of a state machine: named files and the log position they stand for. Released by {@link #close}. */
 public interface Checkpoint extends AutoCloseable {
@@ -11,6 +12,11 @@ public interface Checkpoint extends AutoCloseable {
 
     /** All files, by name. */
     List<File> files();
+
+    /** Finds a file by its name. */
+    default Optional<File> file(String name) {
+        return files().stream().filter(file -> file.name().equals(name)).findFirst();
+    }
 
     /** Opens a file at an offset. */
     InputStream read(String name, long offset) throws IOException;

@@ -1,5 +1,6 @@
 package io.millrace.common.log;
 
+import io.millrace.common.file.SpaceBudget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,7 +14,7 @@ public interface FileReuse {
     FileReuse NONE = (offered, staging) -> new Plan(Set.of(), offered);
 
     /**
-     * How to complete a checkpoint. The two kinds of files together are equivalent to the offered ones.
+     * How to complete a checkpoint. Together with what {@link #complete} adds, the two kinds of files are equivalent to the offered ones.
      *
      * @param reused the names of the files in the staging directory that stay as they are
      * @param needed the offered files that must be added
@@ -27,4 +28,21 @@ public interface FileReuse {
      * @param staging a directory that may hold complete files of earlier checkpoints of the same group, from any member
      */
     Plan prepare(List<Checkpoint.File> offered, Path staging) throws IOException;
+
+    /** Adds what a plan has left out, after its needed files have arrived. This may change those files. Slow. */
+    default void complete(List<Checkpoint.File> offered, Path staging, Sender sender)
+            throws IOException, SpaceBudget.NoSpaceException {}
+
+    /** The transfer, as {@link #complete} uses it. */
+    interface Sender {
+
+        /** Downloads a part of an offered file, of at least one byte. An unchecked exception ends the attempt. */
+        byte[] read(String name, long offset, int length);
+
+        /** Announces how many more bytes will be written. */
+        void reserve(long bytes) throws SpaceBudget.NoSpaceException;
+
+        /** Reports that some of the announced bytes were written. */
+        void stored(long bytes) throws SpaceBudget.NoSpaceException;
+    }
 }

@@ -21,6 +21,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +53,8 @@ public final class CheckpointFetcher implements AutoCloseable {
      */
     public CheckpointFetcher(
             NodeId self, Path staging, SpaceBudget space, Environment env, Channels channels, Duration pause) {
-        shared = new CheckpointTransfer.Shared(self, new StagingArea(staging), space, env.timers(), channels, pause);
+        shared = new CheckpointTransfer.Shared(
+                self, new StagingArea(staging), space, env.timers(), channels, pause, new LongAdder());
         executor = Executors.newFixedThreadPool(PARALLEL, DaemonThreads.numbered("checkpoint-fetch-" + self + "-"));
     }
 
@@ -150,6 +152,11 @@ public final class CheckpointFetcher implements AutoCloseable {
         } catch (IOException e) {
             LOG.warn("{}: the files of an unfinished copy cannot be deleted", group, e);
         }
+    }
+
+    /** Returns the bytes that all transfers have downloaded. */
+    public long receivedBytes() {
+        return shared.downloaded().sum();
     }
 
     /** Cancels running transfers, whose futures then fail. */

@@ -135,13 +135,16 @@ public final class CheckpointServer extends CheckpointServiceImplBase implements
                     ErrorCode.VALIDATION, "offset " + request.getOffset() + " is not in a file of " + file.size());
         }
         return new FileSender.OpenFile(
-                checkpoint.read(file.name(), request.getOffset()), request.getOffset(), file.size());
+                checkpoint.read(file.name(), request.getOffset()),
+                request.getOffset(),
+                request.getLength() <= 0
+                        ? file.size()
+                        : Math.min(file.size(), request.getOffset() + request.getLength()));
     }
 
     private static Checkpoint.File file(Checkpoint checkpoint, String name) {
-        return checkpoint.files().stream()
-                .filter(candidate -> candidate.name().equals(name))
-                .findFirst()
+        return checkpoint
+                .file(name)
                 .orElseThrow(() ->
                         new MillraceException(ErrorCode.VALIDATION, "'" + name + "' is not a file of the checkpoint"));
     }

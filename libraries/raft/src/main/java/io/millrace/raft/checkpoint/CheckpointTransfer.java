@@ -23,6 +23,7 @@ import io.millrace.proto.internal.v1.OpenCheckpointRequest;
 import io.millrace.proto.internal.v1.OpenCheckpointResponse;
 import io.millrace.proto.internal.v1.ReadCheckpointRequest;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,7 +35,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +49,9 @@ final class CheckpointTransfer {
 
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointTransfer.class);
     private static final int MAX_FAILURES = 10;
+
+    /** The list of a million files fits. */
+    private static final int MAX_LIST_BYTES = 128 << 20;
 
     private final Shared shared;
     private final GroupId group;
@@ -62,13 +68,22 @@ final class CheckpointTransfer {
      * @param pause the delay between attempts
      */
     record Shared(
-            NodeId self, StagingArea staging, SpaceBudget space, Timers timers, Channels channels, Duration pause) {}
+            NodeId self,
+            StagingArea staging,
+            SpaceBudget space,
+            Timers timers,
+            Channels channels,
+            Duration pause,
+            LongAdder downloaded) {}
 
     CheckpointTransfer(Shared shared, GroupId group, Consumer<CopyStatus> status) {
         this.shared = shared;
         this.group = group;
         this.status = status;
-        files = shared.staging().incoming(group, this::received);
+        files = shared.staging().incoming(group, bytes -> {
+            shared.downloaded().add(bytes);
+            received(bytes);
+        });
         space = shared.space().reservation();
     }
 
@@ -124,6 +139,7 @@ final class CheckpointTransfer {
         CheckpointServiceBlockingStub stub =
                 CheckpointServiceGrpc.newBlockingStub(shared.channels().to(endpoint));
         OpenCheckpointResponse opened = stub.withDeadlineAfter(5, TimeUnit.MINUTES)
+                .withMaxInboundMessageSize(MAX_LIST_BYTES)
                 .openCheckpoint(OpenCheckpointRequest.newBuilder()
                         .setGroup(group.value())
                         .setNodeId(shared.self().value())
@@ -138,6 +154,7 @@ final class CheckpointTransfer {
                 space.confirm();
                 fetch(stub, opened.getCheckpointId(), file);
             }
+            reuse.complete(offered(opened), files.dir(), new Parts(stub, opened.getCheckpointId()));
         } finally {
             close(stub, opened.getCheckpointId());
         }
@@ -158,11 +175,7 @@ final class CheckpointTransfer {
     /** Leaves only files of this checkpoint, or their substitutes, in the staging directory, and returns the others. */
     private List<Checkpoint.File> missing(
             CheckpointServiceBlockingStub stub, OpenCheckpointResponse opened, FileReuse reuse) throws IOException {
-        FileReuse.Plan plan = reuse.prepare(
-                opened.getFilesList().stream()
-                        .map(file -> new Checkpoint.File(file.getName(), file.getSize()))
-                        .toList(),
-                Files.createDirectories(files.dir()));
+        FileReuse.Plan plan = reuse.prepare(offered(opened), Files.createDirectories(files.dir()));
         Set<String> present = new HashSet<>(plan.reused());
         List<Checkpoint.File> missing = new ArrayList<>();
         for (Checkpoint.File file : plan.needed()) {
@@ -236,6 +249,75 @@ final class CheckpointTransfer {
             assert unused != null;
         } catch (StatusRuntimeException e) {
             LOG.debug("{}: the checkpoint will expire on the other server", group, e);
+        }
+    }
+
+    private static List<Checkpoint.File> offered(OpenCheckpointResponse opened) {
+        return opened.getFilesList().stream()
+                .map(file -> new Checkpoint.File(file.getName(), file.getSize()))
+                .toList();
+    }
+
+    /** Downloads the parts of files that the state machine asks for. */
+    private final class Parts implements FileReuse.Sender {
+
+        private final CheckpointServiceBlockingStub stub;
+        private final String id;
+
+        Parts(CheckpointServiceBlockingStub stub, String id) {
+            this.stub = stub;
+            this.id = id;
+        }
+
+        @Override
+        public byte[] read(String name, long offset, int length) {
+            ReadCheckpointRequest request = ReadCheckpointRequest.newBuilder()
+                    .setCheckpointId(id)
+                    .setFile(name)
+                    .setOffset(offset)
+                    .setLength(length)
+                    .build();
+            while (true) {
+                try {
+                    return read(request);
+                } catch (StatusRuntimeException | MillraceException e) {
+                    if (GrpcErrors.fromStatus(e).code() == ErrorCode.RESOURCE_NOT_FOUND) {
+                        throw e;
+                    }
+                    failed(e);
+                }
+            }
+        }
+
+        private byte[] read(ReadCheckpointRequest request) {
+            ByteBuffer part = ByteBuffer.allocate(request.getLength());
+            stub.withDeadlineAfter(5, TimeUnit.MINUTES).readCheckpoint(request).forEachRemaining(chunk -> {
+                CRC32C crc = new CRC32C();
+                crc.update(chunk.getData().asReadOnlyByteBuffer());
+                shared.downloaded().add(chunk.getData().size());
+                if ((int) crc.getValue() == chunk.getCrc32C()
+                        && chunk.getOffset() == request.getOffset() + part.position()
+                        && chunk.getData().size() <= part.remaining()) {
+                    chunk.getData().copyTo(part);
+                }
+            });
+            if (part.hasRemaining()) {
+                throw new MillraceException(
+                        ErrorCode.CORRUPT, "a part of " + request.getFile() + " did not arrive intact");
+            }
+            return part.array();
+        }
+
+        @Override
+        public void reserve(long bytes) throws SpaceBudget.NoSpaceException {
+            totalBytes += bytes;
+            space.add(bytes, SpaceBudget.Priority.LASTING);
+        }
+
+        @Override
+        public void stored(long bytes) throws SpaceBudget.NoSpaceException {
+            received(Math.min(bytes, remainingBytes()));
+            space.confirm();
         }
     }
 }

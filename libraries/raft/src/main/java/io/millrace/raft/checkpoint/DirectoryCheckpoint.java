@@ -13,7 +13,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +28,7 @@ public final class DirectoryCheckpoint implements Checkpoint {
     private final Path dir;
     private final LogPosition position;
     private final List<File> files;
+    private final Map<String, File> byName;
     private final Runnable onClose;
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -38,6 +42,7 @@ public final class DirectoryCheckpoint implements Checkpoint {
         this.position = position;
         this.onClose = onClose;
         files = list(dir);
+        byName = files.stream().collect(Collectors.toMap(File::name, file -> file));
     }
 
     private static List<File> list(Path dir) {
@@ -69,8 +74,13 @@ public final class DirectoryCheckpoint implements Checkpoint {
     }
 
     @Override
+    public Optional<File> file(String name) {
+        return Optional.ofNullable(byName.get(name));
+    }
+
+    @Override
     public InputStream read(String name, long offset) throws IOException {
-        if (files.stream().noneMatch(file -> file.name().equals(name))) {
+        if (!byName.containsKey(name)) {
             throw new FileNotFoundException(name + " is not in the checkpoint");
         }
         FileChannel channel = FileChannel.open(dir.resolve(name), StandardOpenOption.READ);

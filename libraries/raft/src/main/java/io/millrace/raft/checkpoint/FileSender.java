@@ -52,7 +52,7 @@ final class FileSender {
     /**
      * A file opened at a place.
      *
-     * @param size of the whole file
+     * @param size the position at which the wanted part ends
      */
     record OpenFile(InputStream in, long offset, long size) {}
 

@@ -51,7 +51,9 @@ public final class AuditApi extends AuditServiceGrpc.AuditServiceImplBase {
         Replies.send(observer, () -> {
             GroupReplica replica = replica(request.getGroup());
             AuditRange range = range(request);
-            auditor.heard(replica, AuditMessages.state(request));
+            if (request.hasState()) {
+                auditor.heard(replica, AuditMessages.state(request));
+            }
             return auditor.local(replica)
                     .read(range, request.getListBlocks() ? Detail.BLOCKS : Detail.DIGEST, AuditMessages.state(request))
                     .thenApply(AuditMessages::message);

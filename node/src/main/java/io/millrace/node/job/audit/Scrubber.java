@@ -8,6 +8,8 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.GroupInfo;
 import io.millrace.node.cluster.ClusterView;
+import io.millrace.node.comparison.BlockEntry;
+import io.millrace.node.comparison.ReplicaAnswer;
 import io.millrace.node.peer.Peers;
 import io.millrace.node.reader.RunMessages;
 import io.millrace.node.replica.CorruptBlocks;
@@ -17,6 +19,7 @@ import io.millrace.node.replica.StoredBlock;
 import io.millrace.node.replica.StoredRanges;
 import io.millrace.node.replica.StoredRun;
 import io.millrace.proto.internal.v1.FetchBlocksRequest;
+import io.millrace.proto.internal.v1.ReadRangeRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -40,6 +43,7 @@ public final class Scrubber implements AutoCloseable {
     private static final int BLOCKS_PER_SYNC = 256;
     private static final int RETRY_ROUNDS = 5;
     private static final int LOST_RETRY_ROUNDS = 60;
+    private static final int MAX_FETCHED_BYTES = 4 << 20;
 
     private final ClusterView view;
     private final Peers peers;
@@ -53,7 +57,7 @@ public final class Scrubber implements AutoCloseable {
      * Another replica's response about a block. A response with neither a copy nor a report of corruption is
      * inconclusive.
      */
-    private record Answer(Optional<StoredBlock> copy, long generation, boolean corrupt) {}
+    private record Answer(List<StoredBlock> copies, long generation, boolean corrupt) {}
 
     /** @param thread a single thread, which may read from disk */
     public Scrubber(Timers timers, ClusterView view, Peers peers, Executor thread) {
@@ -138,23 +142,55 @@ public final class Scrubber implements AutoCloseable {
             return CompletableFuture.completedFuture(true);
         }
         CorruptBlocks.Extent extent = corrupt.get();
+        // The beginning of the extent may have left the other replicas already.
+        CorruptBlocks.Id wanted =
+                new CorruptBlocks.Id(block.shardUid(), Math.max(block.offset(), localOffset(replica, extent)));
         // Ask all replicas, which also makes each of them check its own copy.
-        List<CompletableFuture<Answer>> asked = new ArrayList<>(List.of(fromCache(replica, block)));
-        for (NodeId member :
-                view.image().group(replica.group()).map(GroupInfo::replicas).orElse(List.of())) {
-            if (!member.equals(view.self())) {
-                asked.add(ask(member, replica.group(), block));
+        List<CompletableFuture<Answer>> asked = new ArrayList<>(List.of(fromCache(replica, wanted)));
+        boolean several = integrity.hasUnknownBlocks(extent);
+        List<NodeId> others = view.image().group(replica.group()).map(GroupInfo::replicas).orElse(List.of()).stream()
+                .filter(member -> !member.equals(view.self()))
+                .toList();
+        others.forEach(member -> asked.add(
+                ask(member, replica.group(), wanted, several ? Math.max(1, extent.to() - wanted.offset()) : 1)));
+        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).thenCompose(answered -> {
+            List<Answer> answers = asked.stream().map(CompletableFuture::join).toList();
+            CompletableFuture<Boolean> lost = CompletableFuture.completedFuture(
+                    extent.exact() && answers.stream().allMatch(Answer::corrupt));
+            for (NodeId member : several ? others : List.<NodeId>of()) {
+                lost = lost.thenCompose(soFar -> soFar
+                        ? lacksAll(member, replica, integrity.corrupt(), extent)
+                        : CompletableFuture.completedFuture(false));
             }
-        }
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-                .thenApplyAsync(
-                        answered -> decide(
-                                replica,
-                                integrity.corrupt(),
-                                block,
-                                extent,
-                                asked.stream().map(CompletableFuture::join).toList()),
-                        thread);
+            return lost.thenApplyAsync(
+                    everywhere -> decide(replica, integrity.corrupt(), block, extent, answers, everywhere), thread);
+        });
+    }
+
+    /** A replica that has lost the first block of an extent may have later ones. Those are repaired first, which narrows the extent. */
+    private CompletableFuture<Boolean> lacksAll(
+            NodeId member, GroupReplica replica, CorruptBlocks corrupt, CorruptBlocks.Extent extent) {
+        ReadRangeRequest request = ReadRangeRequest.newBuilder()
+                .setGroup(replica.group().value())
+                .setShardUid(extent.shardUid())
+                .setFromOffset(Math.max(localOffset(replica, extent), extent.from()))
+                .setToOffset(extent.to())
+                .setListBlocks(true)
+                .build();
+        return CompletableFuture.completedFuture(member)
+                .thenCompose(it -> peers.auditRange(view.endpoint(it).orElseThrow(), request))
+                .handle((response, failure) -> {
+                    if (failure != null
+                            || !(AuditMessages.answer(response) instanceof ReplicaAnswer.Read read)
+                            || read.generation() != extent.generation()) {
+                        return false;
+                    }
+                    Optional<BlockEntry> intact =
+                            read.entries().stream().filter(BlockEntry::isIntact).findFirst();
+                    intact.ifPresent(
+                            entry -> corrupt.found(new CorruptBlocks.Id(extent.shardUid(), entry.baseOffset())));
+                    return intact.isEmpty();
+                });
     }
 
     /** @param answers the responses, beginning with this replica's own */
@@ -163,19 +199,22 @@ public final class Scrubber implements AutoCloseable {
             CorruptBlocks corrupt,
             CorruptBlocks.Id block,
             CorruptBlocks.Extent extent,
-            List<Answer> answers) {
-        boolean repaired = answers.stream()
-                .anyMatch(answer -> answer.copy()
-                        .filter(copy -> replica.maintenance()
-                                .repair(block.shardUid(), answer.generation(), copy.baseOffset(), copy.bytes()))
-                        .isPresent());
-        if (repaired) {
-            return true;
+            List<Answer> answers,
+            boolean lostEverywhere) {
+        for (Answer answer : answers) {
+            long repaired = answer.copies().stream()
+                    .takeWhile(copy -> copy.baseOffset() < extent.to()
+                            && replica.maintenance()
+                                    .repair(block.shardUid(), answer.generation(), copy.baseOffset(), copy.bytes()))
+                    .count();
+            if (repaired > 0) {
+                return true;
+            }
         }
         List<StoredBlock> others = answers.stream()
                 .skip(1)
                 .filter(answer -> answer.generation() == extent.generation())
-                .flatMap(answer -> answer.copy().stream())
+                .flatMap(answer -> answer.copies().stream().limit(1))
                 .toList();
         if (!extent.exact() && !others.isEmpty() && others.size() == answers.size() - 1) {
             // The index is corrupt and all other replicas are intact at this position, so this may trigger a rebuild of
@@ -190,7 +229,7 @@ public final class Scrubber implements AutoCloseable {
                 return true;
             }
         }
-        if (!extent.exact() || !answers.stream().allMatch(Answer::corrupt)) {
+        if (!lostEverywhere) {
             corrupt.postpone(block, round + RETRY_ROUNDS);
         } else if (corrupt.lost(block, extent, round + LOST_RETRY_ROUNDS)) {
             LOG.error(
@@ -211,13 +250,13 @@ public final class Scrubber implements AutoCloseable {
                 block);
     }
 
-    private CompletableFuture<Answer> ask(NodeId member, GroupId group, CorruptBlocks.Id block) {
+    private CompletableFuture<Answer> ask(NodeId member, GroupId group, CorruptBlocks.Id block, long records) {
         FetchBlocksRequest request = FetchBlocksRequest.newBuilder()
                 .setGroup(group.value())
                 .setShardUid(block.shardUid())
                 .setFromOffset(block.offset())
-                .setMaxRecords(1)
-                .setMaxBytes(1)
+                .setMaxRecords((int) Math.min(records, Integer.MAX_VALUE))
+                .setMaxBytes(records > 1 ? MAX_FETCHED_BYTES : 1)
                 .build();
         return answer(
                 view.endpoint(member)
@@ -229,7 +268,19 @@ public final class Scrubber implements AutoCloseable {
 
     private static CompletableFuture<Answer> answer(CompletableFuture<StoredRun> read, CorruptBlocks.Id block) {
         return read.handle((run, failure) -> failure == null
-                ? new Answer(run.first().filter(found -> found.baseOffset() <= block.offset()), run.generation(), false)
-                : new Answer(Optional.empty(), 0, GrpcErrors.fromStatus(failure).code() == ErrorCode.CORRUPT));
+                ? new Answer(
+                        run.first()
+                                .filter(found -> found.baseOffset() <= block.offset())
+                                .map(found -> run.blocks())
+                                .orElse(List.of()),
+                        run.generation(),
+                        false)
+                : new Answer(List.of(), 0, GrpcErrors.fromStatus(failure).code() == ErrorCode.CORRUPT));
+    }
+
+    private static long localOffset(GroupReplica replica, CorruptBlocks.Extent extent) {
+        return replica.shard(extent.shardUid())
+                .map(shard -> shard.offsets().local())
+                .orElse(0L);
     }
 }

@@ -127,7 +127,9 @@ public final class PurgeApi extends PurgeServiceGrpc.PurgeServiceImplBase {
         purges.put(
                 key,
                 new Purge(
-                        replica.maintenance().space().purge(unwanted, activity::set), activity, time.monotonicNanos()));
+                        replica.maintenance().space().purge(request.getStreamUid(), unwanted, activity::set),
+                        activity,
+                        time.monotonicNanos()));
         return String.valueOf(activity.get());
     }
 }

@@ -1,0 +1,114 @@
+package io.millrace.node.store;
+
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.file.SpaceBudget;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.rocksdb.RocksDBException;
+
+/** Chooses the log files that are packed next, oldest first. */
+final class LogBacklog {
+
+    /** Limits the memory of a job whose files each have many shards. */
+    private static final int MAX_PARTS = 500_000;
+
+    private final PackContext context;
+    private final LongSupplier applied;
+
+    /** The first indexes of the files whose records mostly leave soon. They are examined again after each delay. */
+    private final Set<Long> shortLived = new HashSet<>();
+
+    /** The first indexes of the files that have had their turn in this round. */
+    private final Set<Long> tried = new HashSet<>();
+
+    private long examinedNanos;
+    private long waitingSinceNanos;
+    private long oldestWaiting = -1;
+
+    LogBacklog(PackContext context, LongSupplier applied) {
+        this.context = context;
+        this.applied = applied;
+        examinedNanos = context.time().monotonicNanos();
+    }
+
+    void beginRound() {
+        tried.clear();
+        if (context.hasWaited(examinedNanos)) {
+            shortLived.clear();
+            examinedNanos = context.time().monotonicNanos();
+        }
+    }
+
+    /** Returns files that fill a pack or have waited long enough, or one that it has just adopted and that only has to be released. */
+    Optional<PackInput> next() throws IOException, RocksDBException {
+        Map<EntryFiles.Kept, FileContents> batch = new LinkedHashMap<>();
+        long bytes = 0;
+        int parts = 0;
+        for (EntryFiles.Kept file : context.db().entries().view()) {
+            // After a crash, the blocks of the newest files are not known until the log has been replayed.
+            if (file.last() > applied.getAsLong()
+                    || shortLived.contains(file.first())
+                    || tried.contains(file.first())) {
+                continue;
+            }
+            context.checkOpen();
+            FileContents contents;
+            try {
+                contents = FileContents.of(context.db(), file);
+            } catch (DamagedStoreException | UnreadableStoreException | MillraceException reportedByTheReclaimer) {
+                tried.add(file.first());
+                continue;
+            }
+            long living = contents.livingBytes(context.shards()::firstInLog);
+            if (2 * contents.livingBytes(this::firstLasting) < living) {
+                shortLived.add(file.first());
+                continue;
+            }
+            SpaceBudget.Priority priority = RewriteSpace.priorityOf(file.path());
+            LogAdoption adoption = new LogAdoption(context, file, contents);
+            if (adoption.isWorthwhile()) {
+                tried.add(file.first());
+                if (priority != SpaceBudget.Priority.ESSENTIAL) {
+                    continue;
+                }
+                adoption.run();
+                return Optional.of(new LogInput(context, Map.of(file, contents)));
+            }
+            bytes += Math.min(living, file.bytes());
+            parts += contents.parts().size();
+            long room = context.space().available(priority) / 2;
+            if (!batch.isEmpty() && (bytes > Math.min(room, context.rules().packBytes()) || parts > MAX_PARTS)) {
+                return take(batch);
+            }
+            if (bytes > room && priority == SpaceBudget.Priority.SPARE) {
+                break;
+            }
+            batch.put(file, contents);
+        }
+        long oldest = batch.keySet().stream()
+                .mapToLong(EntryFiles.Kept::first)
+                .findFirst()
+                .orElse(-1);
+        if (oldest != oldestWaiting) {
+            oldestWaiting = oldest;
+            waitingSinceNanos = context.time().monotonicNanos();
+        }
+        return !batch.isEmpty() && context.hasWaited(waitingSinceNanos) ? take(batch) : Optional.empty();
+    }
+
+    private long firstLasting(long shardUid) {
+        return context.rules().lasts(context.shards().streamUid(shardUid))
+                ? context.shards().firstInLog(shardUid)
+                : Long.MAX_VALUE;
+    }
+
+    private Optional<PackInput> take(Map<EntryFiles.Kept, FileContents> batch) {
+        batch.keySet().forEach(file -> tried.add(file.first()));
+        return Optional.of(new LogInput(context, batch));
+    }
+}

@@ -1,0 +1,149 @@
+package io.millrace.node.store;
+
+import io.millrace.common.record.BlockHeader;
+import io.millrace.node.store.BlockCursor.RawBlock;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import org.jspecify.annotations.Nullable;
+
+/** Reads packs for one thread. What a missing or short file lacks reads as zeros, which then fail their checksums. */
+final class PackReader implements RunTable.Source, AutoCloseable {
+
+    private static final int BUFFER_BYTES = 1 << 20;
+
+    /** Arrays of this size would burden the collector, and a read into them costs another copy. */
+    private static final BlockingQueue<ByteBuffer> SPARE_BUFFERS = new ArrayBlockingQueue<>(32);
+
+    private final PackFiles files;
+    private final boolean cached;
+    private @Nullable FileChannel channel;
+    private long openPack;
+    private @Nullable ByteBuffer buffer;
+    private long bufferedPack;
+    private long bufferedFrom;
+
+    /** @param cached whether headers may come from memory */
+    PackReader(PackFiles files, boolean cached) {
+        this.files = files;
+        this.cached = cached;
+    }
+
+    RunTable table(Run run) {
+        RunTable table = cached ? files.tables().getIfPresent(run) : null;
+        if (table == null) {
+            table = RunTable.read(run, this);
+            if (cached && table.isIntact()) {
+                files.tables().put(run, table);
+            }
+        }
+        return table;
+    }
+
+    /** Returns a block unchecked, and reads the rest of its run with the same call. */
+    RawBlock block(RunTable table, int index) {
+        return block(table, index, Long.MAX_VALUE, Long.MAX_VALUE);
+    }
+
+    /** Returns a block unchecked. The same call reads the following ones, up to a number of uncompressed bytes and of offsets. */
+    RawBlock block(RunTable table, int index, long aheadBytes, long aheadOffsets) {
+        RunTable.Entry entry = table.entries().get(index);
+        long pack = table.run().pack();
+        byte[] block = Arrays.copyOf(entry.header(), entry.length());
+        if (entry.bodyLength() > 0 && !copyBuffered(pack, entry, block)) {
+            int length =
+                    lengthAhead(table.entries().subList(index, table.entries().size()), aheadBytes, aheadOffsets);
+            if (length <= entry.bodyLength()) {
+                fill(pack, entry.position(), ByteBuffer.wrap(block, BlockHeader.SIZE, entry.bodyLength()));
+            } else {
+                if (buffer == null) {
+                    buffer = Objects.requireNonNullElseGet(
+                            SPARE_BUFFERS.poll(), () -> ByteBuffer.allocateDirect(BUFFER_BYTES));
+                }
+                bufferedPack = 0;
+                fill(pack, entry.position(), buffer.clear().limit(length));
+                bufferedPack = pack;
+                bufferedFrom = entry.position();
+                copyBuffered(pack, entry, block);
+            }
+        }
+        return new RawBlock(entry.baseOffset(), block, block.length, null);
+    }
+
+    private static int lengthAhead(List<RunTable.Entry> entries, long maxRawBytes, long maxOffsets) {
+        int length = 0;
+        long rawBytes = 0;
+        for (RunTable.Entry entry : entries) {
+            if (!entry.isReadable()
+                    || rawBytes >= maxRawBytes
+                    || entry.baseOffset() - entries.get(0).baseOffset() >= maxOffsets
+                    || entry.bodyLength() > BUFFER_BYTES - length) {
+                break;
+            }
+            length += entry.bodyLength();
+            rawBytes += entry.rawLength();
+        }
+        return length;
+    }
+
+    private boolean copyBuffered(long pack, RunTable.Entry entry, byte[] block) {
+        long at = entry.position() - bufferedFrom;
+        if (buffer == null || pack != bufferedPack || at < 0 || at + entry.bodyLength() > buffer.position()) {
+            return false;
+        }
+        buffer.get((int) at, block, BlockHeader.SIZE, entry.bodyLength());
+        return true;
+    }
+
+    @Override
+    public byte[] read(long pack, long position, int length) {
+        byte[] bytes = new byte[length];
+        fill(pack, position, ByteBuffer.wrap(bytes));
+        return bytes;
+    }
+
+    private void fill(long pack, long position, ByteBuffer target) {
+        try {
+            if (channel == null || pack != openPack) {
+                closeChannel();
+                channel = FileChannel.open(files.path(pack), StandardOpenOption.READ);
+                openPack = pack;
+            }
+            long origin = position - target.position();
+            while (target.hasRemaining() && channel.read(target, origin + target.position()) >= 0) {}
+        } catch (NoSuchFileException lost) {
+            // The caller finds the blocks corrupt.
+        } catch (IOException e) {
+            throw new UnreadableStoreException("cannot read " + files.path(pack) + ": " + e, e);
+        }
+    }
+
+    private void closeChannel() throws IOException {
+        FileChannel open = channel;
+        channel = null;
+        if (open != null) {
+            open.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        if (buffer != null) {
+            var unused = SPARE_BUFFERS.offer(buffer);
+            buffer = null;
+        }
+        try {
+            closeChannel();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot close a file after reading it", e);
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package io.millrace.node.store;
+
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import io.millrace.common.file.SpaceBudget;
+import io.millrace.common.log.Checkpoint;
+import io.millrace.common.log.FileReuse;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Supplies the packs of another replica's checkpoint, whose database has been downloaded (ADR 0129). Wherever this replica has packed
+ * the same blocks, its own rows and links to its own packs take the place of the sender's. {@link PackDownload} fetches the other runs.
+ * The live store is only read, and an attempt that breaks off begins again with the sender's database.
+ */
+final class PackReuse {
+
+    private final GroupStore store;
+    private final RocksDatabase staged;
+    private final PackDownload download;
+
+    /** The packs of the live store that have a link and a row in the staged one. */
+    private final Set<Long> linked = new HashSet<>();
+
+    private PackReuse(GroupStore store, RocksDatabase staged, PackDownload download) {
+        this.store = store;
+        this.staged = staged;
+        this.download = download;
+    }
+
+    /** Leaves the packs out of a plan, and keeps what earlier attempts have downloaded of them. */
+    static FileReuse.Plan without(FileReuse.Plan plan, Path staging) throws IOException {
+        List<Checkpoint.File> needed = plan.needed().stream()
+                .filter(file -> !PackFiles.isPack(file.name()))
+                .toList();
+        Set<String> reused = new HashSet<>(plan.reused());
+        if (needed.size() < plan.needed().size()) {
+            reused.add(PackDownload.SALT);
+            new PackFiles(staging).list().forEach(file -> reused.add(PackFiles.DIRECTORY + "/" + file.getFileName()));
+        }
+        return new FileReuse.Plan(reused, needed);
+    }
+
+    /** @param floors reads from the row of a shard the offset below which it needs no block */
+    static void complete(
+            GroupStore store,
+            List<Checkpoint.File> offered,
+            Path staging,
+            FileReuse.Sender sender,
+            ToLongFunction<byte[]> floors)
+            throws IOException, SpaceBudget.NoSpaceException {
+        if (offered.stream().noneMatch(file -> PackFiles.isPack(file.name()))) {
+            return;
+        }
+        try (RocksDatabase staged = RocksDatabase.open(staging, store.shared())) {
+            new PackReuse(store, staged, new PackDownload(store, staged, staging, offered, sender)).run(floors);
+            staged.flush();
+        } catch (RocksDBException | StorageFailedException | DamagedStoreException | UnreadableStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private void run(ToLongFunction<byte[]> floors) throws IOException, RocksDBException, SpaceBudget.NoSpaceException {
+        Map<Long, Long> shards = new TreeMap<>();
+        StateRows.visitShards(staged, (uid, row) -> shards.put(uid, floors.applyAsLong(row)));
+        for (Map.Entry<Long, Long> shard : shards.entrySet()) {
+            List<Run> page = staged.packs().runs(shard.getKey(), 0, Long.MAX_VALUE, PackRows.PAGE);
+            while (!page.isEmpty()) {
+                substitute(page, shard.getValue());
+                page = staged.packs()
+                        .runs(shard.getKey(), page.get(page.size() - 1).to(), Long.MAX_VALUE, PackRows.PAGE);
+            }
+        }
+        List<Pack> missing = new ArrayList<>();
+        for (Pack pack : staged.packs().all()) {
+            if (pack.liveBytes() == 0) {
+                PackEdit.write(staged, edit -> edit.removePack(pack.id()));
+                linked.remove(pack.id());
+            } else if (!linked.contains(pack.id())) {
+                missing.add(pack);
+            }
+        }
+        download.run(missing, linked);
+    }
+
+    private void substitute(List<Run> page, long floor) throws RocksDBException {
+        download.keepOpen();
+        long uid = page.get(0).shardUid();
+        List<Run> live =
+                new ArrayList<>(page.stream().filter(run -> run.to() > floor).toList());
+        List<Run> own = live.isEmpty()
+                ? List.of()
+                : link(uid, live.get(0).from(), live.get(live.size() - 1).to());
+        if (!own.isEmpty() && own.get(0).from() <= floor) {
+            // This replica may have deleted trimmed blocks with which the sender's first run begins.
+            live.set(0, live.get(0).within(Range.closedOpen(own.get(0).from(), Long.MAX_VALUE)));
+        }
+        RangeSet<Long> equal;
+        try (PackReader reader = new PackReader(staged.packFiles(), false)) {
+            equal = RunComparison.equalRanges(own, reader, live, download);
+        }
+        PackEdit.write(staged, edit -> {
+            for (Run run : page) {
+                if (run.to() <= floor || equal.intersects(run.range())) {
+                    edit.remove(run);
+                }
+            }
+            for (Run run : own) {
+                for (Range<Long> range : equal.subRangeSet(run.range()).asRanges()) {
+                    if (range.upperEndpoint() > floor) {
+                        edit.add(run.within(range));
+                    }
+                }
+            }
+        });
+    }
+
+    /** Returns the live store's runs in a range, after linking their packs so that its packer cannot take them away. */
+    private List<Run> link(long shardUid, long from, long to) throws RocksDBException {
+        Map<Pack, List<Pack.Part>> added = new HashMap<>();
+        List<Run> runs = store.withFiles("linking its packs", db -> {
+            List<Run> found = db.packs().runs(shardUid, from, to, Integer.MAX_VALUE);
+            for (Run run : found) {
+                Optional<Pack> pack = linked.contains(run.pack())
+                        ? Optional.empty()
+                        : db.packs().find(run.pack());
+                if (pack.isPresent()
+                        && db.packFiles().path(run.pack()).toFile().length()
+                                == pack.get().bytes()
+                        && !mayRevive(pack.get())
+                        && db.packFiles().linkTo(staged.packFiles(), run.pack())) {
+                    linked.add(run.pack());
+                    added.put(pack.get(), db.packs().parts(run.pack()));
+                }
+            }
+            return found;
+        });
+        PackEdit.write(staged, edit -> {
+            for (Map.Entry<Pack, List<Pack.Part>> pack : added.entrySet()) {
+                edit.addPack(pack.getKey(), pack.getValue());
+            }
+        });
+        return runs.stream().filter(run -> linked.contains(run.pack())).toList();
+    }
+
+    /** The replicas of a restored cluster have the same packs, so the sender's rows could lead to a block that is corrupt here. */
+    private boolean mayRevive(Pack pack) {
+        return download.isOffered(pack.id()) && pack.liveBytes() < pack.bytes() && store.wasRepaired();
+    }
+}
