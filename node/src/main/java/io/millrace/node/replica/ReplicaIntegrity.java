@@ -1,6 +1,5 @@
 package io.millrace.node.replica;
 
-import io.millrace.common.file.DurableFiles;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.node.store.BlockCursor.RawBlock;
 import io.millrace.node.store.DamagedStoreException;
@@ -69,7 +68,13 @@ public final class ReplicaIntegrity {
         marked = Files.exists(marker());
         if (marked) {
             requested++;
+            skipped = VerificationMarker.read(marker());
         }
+    }
+
+    /** Has the blocks verified that are in no pack, in addition to what was requested before. */
+    synchronized void requestVerificationOfLog() {
+        requestVerification(isVerifying() ? skipped.and(Run::isPackId) : Run::isPackId);
     }
 
     /** Has all blocks read from disk, from the beginning. The request is durable when this returns. */
@@ -88,18 +93,23 @@ public final class ReplicaIntegrity {
         return isVerifying() ? skipped.and(sound) : sound;
     }
 
-    /** Like {@link #requestVerification()}, without the blocks in some log entries. After a restart, those are read too. */
+    /** Like {@link #requestVerification()}, without the blocks in some log entries and packs. A restart forgets the entries. */
     synchronized void requestVerification(LongPredicate except) {
         skipped = except;
         requested++;
-        if (!marked) {
-            try {
-                DurableFiles.replace(marker(), new byte[0]);
-            } catch (IOException e) {
-                throw StorageFailedException.of(store.directory(), "requesting a verification", e);
-            }
-            marked = true;
+        try {
+            // Corrupt blocks are known only in memory, and a restart must find them again.
+            VerificationMarker.write(
+                    marker(),
+                    except.equals(NOTHING) || !corrupt.isEmpty()
+                            ? Optional.empty()
+                            : Optional.of(store.packIds().stream()
+                                    .filter(id -> !except.test(id))
+                                    .toList()));
+        } catch (IOException e) {
+            throw StorageFailedException.of(store.directory(), "requesting a verification", e);
         }
+        marked = true;
     }
 
     public synchronized boolean isVerifying() {

@@ -239,7 +239,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
 
     @Override
     public void verifyRecords() {
-        integrity.requestVerification();
+        integrity.requestVerificationOfLog();
     }
 
     @Override

@@ -235,6 +235,12 @@ public final class GroupStore implements AutoCloseable {
                 () -> PackTotals.NONE);
     }
 
+    public List<Long> packIds() {
+        return database.call(
+                "listing its packs",
+                db -> db.packs().all().stream().map(Pack::id).toList());
+    }
+
     /** Returns the size of the closed log files and of the blocks in the database. */
     public long unpackedBytes() {
         return logFileBytes()

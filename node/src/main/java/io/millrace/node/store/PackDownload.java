@@ -71,8 +71,15 @@ final class PackDownload implements RunTable.Source {
         calledNanos = store.shared().environment().time().monotonicNanos();
     }
 
+    /** Hears of each pack that is complete and synced. */
+    @FunctionalInterface
+    interface Listener {
+        void downloaded(Pack pack, List<Pack.Part> parts, List<Run> runs) throws RocksDBException;
+    }
+
     /** @param kept the other packs that the staged database has */
-    void run(List<Pack> packs, Set<Long> kept) throws IOException, RocksDBException, SpaceBudget.NoSpaceException {
+    void run(List<Pack> packs, Set<Long> kept, Listener listener)
+            throws IOException, RocksDBException, SpaceBudget.NoSpaceException {
         Set<Long> useful = new HashSet<>(kept);
         long bytes = 0;
         for (Pack pack : packs) {
@@ -90,14 +97,20 @@ final class PackDownload implements RunTable.Source {
         for (Pack pack : packs) {
             Copy copy = plan(pack);
             Map<Long, Long> positions = write(copy);
+            Pack copied = pack.copiedAs(copy.id, copy.bytes);
+            List<Pack.Part> parts = Pack.partsOf(copy.runs);
+            List<Run> moved = copy.rows.stream()
+                    .map(row -> row.movedTo(copy.id, Objects.requireNonNull(positions.get(row.position()))))
+                    .toList();
             PackEdit.write(staged, edit -> {
-                edit.addPack(pack.copiedAs(copy.id, copy.bytes), Pack.partsOf(copy.runs));
-                for (Run row : copy.rows) {
-                    edit.remove(row);
-                    edit.add(row.movedTo(copy.id, Objects.requireNonNull(positions.get(row.position()))));
+                edit.addPack(copied, parts);
+                for (int i = 0; i < moved.size(); i++) {
+                    edit.remove(copy.rows.get(i));
+                    edit.add(moved.get(i));
                 }
                 edit.removePack(pack.id());
             });
+            listener.downloaded(copied, parts, moved);
         }
     }
 

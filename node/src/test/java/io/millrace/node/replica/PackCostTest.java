@@ -159,6 +159,7 @@ class PackCostTest {
 
             long missed = before * 600 / 2000;
             assertThat(away.downloadedBytes).isBetween(missed * 99 / 100, missed * 11 / 10);
+            away.crash(List.of());
             long read = StoreCostTest.counted("rchar");
             assertThat(away.repairFrom(sender.rig)).isZero();
             assertThat(StoreCostTest.counted("rchar") - read < 2 * missed)
@@ -166,6 +167,23 @@ class PackCostTest {
                     .isEqualTo(packs);
             assertThat(away.rig.payloads(SECOND, 333)).isEqualTo(sender.rig.payloads(SECOND, 333));
             assertThat(read(away, FIRST)).isEqualTo(read(sender, FIRST));
+        }
+    }
+
+    @Test
+    void aDownloadContinuesWithAnotherSender() throws Exception {
+        try (PackingReplica first = replica("first", MIB);
+                PackingReplica second = replica("second", 3 * MIB / 4);
+                PackingReplica empty = replica("empty", MIB)) {
+            fill(2000, 4000, first, second);
+            long all = first.metric("pack_bytes");
+
+            assertThat(empty.copyFrom(first, 12, staging -> {})).isFalse();
+            assertThat(empty.downloadedBytes).isGreaterThan(all / 2);
+            empty.copyFrom(second, Integer.MAX_VALUE, staging -> {});
+
+            assertThat(empty.downloadedBytes).isLessThan(all * 105 / 100);
+            assertThat(empty.rig.payloads(FIRST, 0)).isEqualTo(first.rig.payloads(FIRST, 0));
         }
     }
 
@@ -180,7 +198,7 @@ class PackCostTest {
         for (PackingReplica replica : replicas) {
             for (int i = 0; i < blocks; i += 2) {
                 replica.rig.apply(Commands.append(
-                        0,
+                        i,
                         Commands.block(FIRST, Commands.random(i, 1, bytes)),
                         Commands.block(SECOND, Commands.random(i + 1, 1, bytes))));
             }

@@ -122,6 +122,9 @@ class PackSimTest {
                 PackingReplica sender = present.get(random.nextInt(2));
                 boolean corrupt = random.nextInt(4) == 0 && damage(sender);
                 copy(sender, away, Integer.MAX_VALUE);
+                if (random.nextInt(3) == 0) {
+                    away.crash(log);
+                }
                 int repaired = away.repairFrom(model);
                 if (corrupt) {
                     repair(sender);
@@ -240,7 +243,7 @@ class PackSimTest {
         }
 
         private void repair(PackingReplica replica) {
-            replica.rig.replica.verifyRecords();
+            replica.rig.replica.maintenance().integrity().orElseThrow().requestVerification();
             replica.repairFrom(model);
         }
 

@@ -16,6 +16,7 @@ import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.raft.checkpoint.DirectoryCheckpoint;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.SimulatedEnvironment;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -24,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** A real replica whose background work happens one step at a time, when the test says so, and in simulated time. */
 final class PackingReplica implements AutoCloseable {
@@ -81,6 +84,9 @@ final class PackingReplica implements AutoCloseable {
     void crash(List<GroupCommand> log) throws IOException {
         Path before = rig.directory;
         Path left = LiveCopy.of(before, base.resolve("start-" + starts++));
+        if (Files.exists(before.resolve("unverified"))) {
+            Files.copy(before.resolve("unverified"), left.resolve("unverified"));
+        }
         rig.close();
         FileTree.delete(before);
         start(left);
@@ -132,11 +138,17 @@ final class PackingReplica implements AutoCloseable {
                 .longValue();
     }
 
-    List<Path> files(String directory) throws IOException {
-        return FileTree.childrenFirst(rig.directory.resolve("db").resolve(directory)).stream()
-                .filter(Files::isRegularFile)
+    List<Path> files(String directory) {
+        return filesIn(rig.directory.resolve("db").resolve(directory).toFile())
                 .sorted()
                 .toList();
+    }
+
+    /** RocksDB may delete files meanwhile. */
+    private static Stream<Path> filesIn(File file) {
+        return file.isFile()
+                ? Stream.of(file.toPath())
+                : Stream.ofNullable(file.listFiles()).flatMap(Arrays::stream).flatMap(PackingReplica::filesIn);
     }
 
     /** Does what a transfer does. It breaks off after a number of downloads from packs, and returns whether it came to its end. */
