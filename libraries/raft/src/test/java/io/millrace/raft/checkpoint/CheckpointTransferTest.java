@@ -164,6 +164,18 @@ class CheckpointTransferTest {
     }
 
     @Test
+    void aBackUpAcceptsAListBeyondTheMessageLimit() {
+        Map<String, byte[]> many = new TreeMap<>();
+        for (int i = 0; i < 600_000; i++) {
+            many.put("entries/0000000000000000000-0000000000000" + i + ".log", new byte[0]);
+        }
+        source.files = many;
+        try (RemoteCheckpoint remote = RemoteCheckpoint.ofLeader(channel, GROUP)) {
+            assertThat(remote.files().size()).isEqualTo(many.size());
+        }
+    }
+
+    @Test
     void onlyALeaderGivesABackUp() {
         source.leads = false;
         assertThatThrownBy(() -> copy("first", CheckpointCopy.Earlier.NONE))
