@@ -11,8 +11,10 @@ import io.millrace.node.store.BlockCursor.RawBlock;
 import io.millrace.node.store.DamagedStoreException;
 import io.millrace.node.store.GroupStore;
 import io.millrace.node.store.Place;
+import io.millrace.node.store.Run;
 import io.millrace.node.store.StorageFailedException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,6 +68,18 @@ public final class CheckpointIndex {
     private ShardDigestResult addRows(BlockCursor cursor, Shard shard, ShardDigest digest) {
         long uid = shard.spec().uid();
         for (long at = shard.offsets().local(); at < shard.offsets().end(); ) {
+            Run run = cursor.runAt(at).orElse(null);
+            if (run != null) {
+                digest.add(
+                        run.from(),
+                        ByteBuffer.allocate(2 * Long.BYTES)
+                                .putLong(run.to())
+                                .putLong(run.digest())
+                                .array());
+                files.add(run.fileName(), uid, at, run.to());
+                at = run.to();
+                continue;
+            }
             RawBlock block = holding(cursor.seek(at), uid, at);
             Place place = block.place();
             long end = block.baseOffset() + block.header().span();

@@ -1,5 +1,6 @@
 package io.millrace.node.replica;
 
+import io.millrace.node.store.GroupStore;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -47,6 +48,7 @@ public final class RecordFiles {
             }
             highest = Math.max(highest, log.last());
         }
+        names.stream().filter(GroupStore::isPack).forEach(pack -> ranges.put(pack, new ArrayList<>()));
         ranges.put(OTHERS, new ArrayList<>());
     }
 

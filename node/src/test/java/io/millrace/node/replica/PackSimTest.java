@@ -134,6 +134,7 @@ class PackSimTest {
                 all.forEach(this::compare);
                 all.forEach(replica -> replica.allowed = true);
             }
+            BackupCheck.run(all.get(0).rig);
             erase();
             apply(Commands.drop(PackWorkload.SHARDS), all);
             for (PackingReplica replica : all) {

@@ -118,9 +118,9 @@ public final class BackupJob {
         files.addAll(keep(draft, CUT, cut));
         MetadataImage image = cut.image();
         before.ifPresent(backup -> checkCluster(backup, image));
-        if (options.series() && !image.cluster().allows(FeatureLevels.BACKUP_HOLDS)) {
+        if (options.series() && !image.cluster().allows(FeatureLevels.PACKS)) {
             throw CommandFailure.refused(
-                    "--incremental needs feature level " + FeatureLevels.BACKUP_HOLDS + ", but the cluster has level "
+                    "--incremental needs feature level " + FeatureLevels.PACKS + ", but the cluster has level "
                             + image.cluster().featureLevel() + "; finalize the upgrade, or leave the option out");
         }
         narrator.say("metadata: version " + image.version() + ", "

@@ -18,6 +18,7 @@ import io.millrace.node.replica.RecordFiles;
 import io.millrace.node.replica.ShardDigestResult;
 import io.millrace.node.replica.ShardView;
 import io.millrace.node.shard.ShardOffsets;
+import io.millrace.node.store.GroupStore;
 import io.millrace.node.tierstate.TierRows;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.proto.storage.v1.ObjectState;
@@ -83,7 +84,9 @@ final class GroupCopy implements CheckpointCopy.Progress {
     Result run(MetadataImage image, Origin earlier, NodeStorage storage) throws IOException {
         List<String> names =
                 checkpoint.files().stream().map(Checkpoint.File::name).toList();
-        boolean byRows = image.cluster().allows(FeatureLevels.BACKUP_HOLDS);
+        // The upgrade may have been finalized since the metadata was copied.
+        boolean byRows =
+                image.cluster().allows(FeatureLevels.PACKS) || names.stream().anyMatch(GroupStore::isPack);
         RecordFiles records = new RecordFiles(byRows ? names : List.of());
         draft.discard(part);
         Path gathered = draft.gather(part);

@@ -129,7 +129,7 @@ class IncrementalBackupIT {
         backUp(place, "--from-data-dir", data.toString());
         restore(place, 1);
         Path largest = Collections.max(
-                files(cluster.config(0).data().dir().resolve("groups"), ".log"),
+                files(cluster.config(0).data().dir().resolve("groups"), ".pack"),
                 Comparator.comparingLong(file -> file.toFile().length()));
         try (RandomAccessFile file = new RandomAccessFile(largest.toFile(), "rw")) {
             file.seek(RECORD_BYTES / 2);
@@ -145,7 +145,12 @@ class IncrementalBackupIT {
                 .unlimited()
                 .failover()
                 .setting("cluster.groups-per-three-nodes", "1")
-                .setting("raft.segment-size", "1MiB");
+                .setting("raft.segment-size", "1MiB")
+                .setting("storage.pack-size", "2MiB")
+                .setting("storage.pack-delay", "100ms")
+                .setting("retention.reclaim-interval", "200ms")
+                .setting("raft.keep-log", "1MiB")
+                .setting("raft.flush-interval", "1s");
     }
 
     private void start(int servers) {
@@ -154,7 +159,7 @@ class IncrementalBackupIT {
         put(500);
         for (int server = 0; server < servers; server++) {
             Path groups = cluster.config(server).data().dir().resolve("groups");
-            Await.until("the records are in closed files", () -> bytes(groups, ".log") > 470L * RECORD_BYTES);
+            Await.until("the records are packed", () -> bytes(groups, ".pack") > 450L * RECORD_BYTES);
         }
     }
 
