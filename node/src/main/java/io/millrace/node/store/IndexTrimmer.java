@@ -117,8 +117,8 @@ final class IndexTrimmer {
         }
         try (CompactRangeOptions options = new CompactRangeOptions().setExclusiveManualCompaction(false)) {
             while (!due.isEmpty()) {
-                boolean together =
-                        due.size() > MAX_RANGES && cost(due.size()) <= space.available(SpaceBudget.Priority.ESSENTIAL);
+                boolean together = (due.size() > MAX_RANGES || db.indexBytes() <= negligibleBytes)
+                        && cost(due.size()) <= space.available(SpaceBudget.Priority.ESSENTIAL);
                 Map.Entry<Long, Long> last = together ? due.lastEntry() : due.firstEntry();
                 try (SpaceBudget.Reservation reserved = space.reservation()) {
                     reserved.add(cost(together ? due.size() : 1), SpaceBudget.Priority.ESSENTIAL);

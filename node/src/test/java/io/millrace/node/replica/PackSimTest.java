@@ -161,7 +161,7 @@ class PackSimTest {
                 switch (random.nextInt(60)) {
                     case 0, 1 -> replica.crash(log);
                     case 2 -> replica.rig.diskBytes = replica.rig.usedBytes() + random.nextInt(20_000);
-                    case 3, 4, 5, 6, 7, 8 -> replica.rig.diskBytes = 1L << 50;
+                    case 3, 4, 5, 6, 7, 8 -> replica.rig.diskBytes = ReplicaRig.ROOMY;
                     case 9 -> {
                         if (damage(replica)) {
                             // The packer may come upon the corrupt blocks first.
@@ -259,7 +259,7 @@ class PackSimTest {
                 PackWorkload.blocks(model.replica, uid).forEach(block -> gone.remove(body(block.bytes())));
             }
             for (PackingReplica replica : all) {
-                replica.rig.diskBytes = 1L << 50;
+                replica.rig.diskBytes = ReplicaRig.ROOMY;
                 PurgedStore purged = replica.purge(1, entry -> true);
                 Await.until("the old files are gone", () -> purged.remaining().isEmpty());
                 for (Path file : replica.files("packs")) {

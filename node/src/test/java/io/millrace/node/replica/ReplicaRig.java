@@ -33,6 +33,10 @@ public final class ReplicaRig implements AutoCloseable {
     private static final int ENTRIES_IN_A_FILE = 40;
 
     public static final GroupId GROUP = new GroupId(3);
+
+    /** The size of a disk whose use is not worth measuring. */
+    static final long ROOMY = 1L << 50;
+
     private static final long MIB = 1024 * 1024;
 
     final Path directory;
@@ -46,7 +50,7 @@ public final class ReplicaRig implements AutoCloseable {
     private final SystemEnvironment environment = new SystemEnvironment();
 
     /** The size of a disk that has only this replica on it. */
-    volatile long diskBytes = 1L << 50;
+    volatile long diskBytes = ROOMY;
 
     private long index;
     private int entries;
@@ -76,7 +80,9 @@ public final class ReplicaRig implements AutoCloseable {
         this.directory = directory;
         storage = new NodeStorage(
                 shared.apply(environment),
-                new SpaceBudget(() -> new SpaceBudget.Disk(diskBytes - usedBytes(), diskBytes), () -> 0.85),
+                new SpaceBudget(
+                        () -> new SpaceBudget.Disk(diskBytes == ROOMY ? ROOMY : diskBytes - usedBytes(), diskBytes),
+                        () -> 0.85),
                 RemovalRules.STANDARD,
                 registry);
         replica = storage.replica(GROUP, directory, new DamageListener() {
