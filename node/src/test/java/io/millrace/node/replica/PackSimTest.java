@@ -48,7 +48,7 @@ class PackSimTest {
     @TempDir
     Path directory;
 
-    enum Bug {
+    enum PlantedBug {
         NONE,
         A_COPY_OVERLOOKS_REPLACEMENTS,
         THE_PACKER_DAMAGES_WHAT_IT_HAS_READ_BACK
@@ -57,7 +57,7 @@ class PackSimTest {
     @Test
     void replicasStayEqual() throws Exception {
         for (int seed = Seeds.shifted(1); seed <= Seeds.shifted(Integer.getInteger("packs.seeds", 2)); seed++) {
-            run(seed, Bug.NONE);
+            run(seed, PlantedBug.NONE);
         }
     }
 
@@ -67,14 +67,14 @@ class PackSimTest {
         "THE_PACKER_DAMAGES_WHAT_IT_HAS_READ_BACK, corrupt"
     })
     @Tag("planted-bugs")
-    void aPlantedBugIsFound(Bug bug, String finding) {
+    void aPlantedBugIsFound(PlantedBug bug, String finding) {
         assertThat(IntStream.rangeClosed(1, 20)
                         .anyMatch(seed -> String.valueOf(catchThrowable(() -> run(seed, bug)))
                                 .contains(finding)))
                 .isTrue();
     }
 
-    private void run(int seed, Bug bug) throws Exception {
+    private void run(int seed, PlantedBug bug) throws Exception {
         Path base = directory.resolve("seed-" + seed);
         try (World world = new World(base, seed, bug)) {
             world.run();
@@ -86,13 +86,13 @@ class PackSimTest {
 
     private static final class World implements AutoCloseable {
         private final Random random;
-        private final Bug bug;
+        private final PlantedBug bug;
         private final ReplicaRig model;
         private final PackWorkload workload;
         private final List<PackingReplica> all = new ArrayList<>();
         private final List<GroupCommand> log = new ArrayList<>();
 
-        World(Path base, int seed, Bug bug) {
+        World(Path base, int seed, PlantedBug bug) {
             this.bug = bug;
             random = new Random(seed);
             model = new ReplicaRig(base.resolve("model"), 0, 16 << 20, Duration.ofDays(1));
@@ -184,7 +184,7 @@ class PackSimTest {
                 flip(written.get(0));
             }
             replica.step();
-            if (bug == Bug.THE_PACKER_DAMAGES_WHAT_IT_HAS_READ_BACK
+            if (bug == PlantedBug.THE_PACKER_DAMAGES_WHAT_IT_HAS_READ_BACK
                     && !written.isEmpty()
                     && Files.exists(written.get(0))) {
                 flip(written.get(0));
@@ -206,7 +206,7 @@ class PackSimTest {
 
         private boolean copy(PackingReplica sender, PackingReplica receiver, int maxCalls) throws Exception {
             return receiver.copyFrom(sender, maxCalls, staging -> {
-                for (long uid : bug == Bug.A_COPY_OVERLOOKS_REPLACEMENTS ? PackWorkload.SHARDS : new long[0]) {
+                for (long uid : bug == PlantedBug.A_COPY_OVERLOOKS_REPLACEMENTS ? PackWorkload.SHARDS : new long[0]) {
                     NavigableMap<Long, byte[]> before = new TreeMap<>();
                     PackWorkload.blocks(receiver.rig.replica, uid)
                             .forEach(block -> before.put(block.baseOffset(), block.bytes()));
