@@ -2,7 +2,6 @@ package io.millrace.node.store;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.millrace.common.file.DurableFiles;
 import io.millrace.common.record.BlockHeader;
@@ -57,7 +56,12 @@ final class LogAdoption {
 
     /** Adopts the blocks, or leaves them to be rewritten. Raft must have given the file up, so that it cannot grow. */
     void run() throws IOException, RocksDBException {
-        EntryFile entries = context.db().entries().positions().of(file);
+        EntryFile entries;
+        try {
+            entries = context.db().entries().positions().of(file);
+        } catch (IOException foundAgainByTheRewrite) {
+            return;
+        }
         if (entries.first() != file.first() || entries.last() != file.last()) {
             return;
         }
@@ -99,7 +103,7 @@ final class LogAdoption {
         }
     }
 
-    private boolean hasOnly(EntryFile entries, int blocks) throws IOException {
+    private boolean hasOnly(EntryFile entries, int blocks) {
         int found = 0;
         ByteBuffer command = ByteBuffer.allocate(0);
         try (FileChannel channel = FileChannel.open(file.path(), StandardOpenOption.READ)) {
@@ -121,7 +125,7 @@ final class LogAdoption {
                         + parsed.getReplaceBlocks().getBlocksCount()
                         + parsed.getMoveShards().getBackfill().getBlocksCount();
             }
-        } catch (InvalidProtocolBufferException corrupt) {
+        } catch (IOException corruptOrUnreadable) {
             return false;
         }
         return found == blocks;

@@ -56,15 +56,19 @@ final class LogInput implements PackInput {
         long next = fromOffset;
         try (PlacedBlocks placed = new PlacedBlocks(context.db().entries(), null)) {
             for (Piece piece : pieces.getOrDefault(shardUid, List.of())) {
-                for (RawBlock block : places(context, piece.file, piece.part)) {
-                    // Files may overlap.
-                    if (block.baseOffset() >= next) {
-                        if (pack.isFull()) {
-                            return next;
+                try {
+                    for (RawBlock block : places(context, piece.file, piece.part)) {
+                        // Files may overlap.
+                        if (block.baseOffset() >= next) {
+                            if (pack.isFull()) {
+                                return next;
+                            }
+                            pack.add(shardUid, whole(placed, block));
+                            next = block.baseOffset() + 1;
                         }
-                        pack.add(shardUid, whole(placed, block));
-                        next = block.baseOffset() + 1;
                     }
+                } catch (UnreadableStoreException reportedByTheRelease) {
+                    // The blocks of the other files are still packed.
                 }
             }
         }

@@ -23,12 +23,12 @@ final class PackRemover {
         this.context = context;
     }
 
-    /** @param dropped whether the shard was dropped since the last call, even if it has returned */
-    void trimmed(long shardUid, boolean dropped) throws RocksDBException {
+    /** @param anew whether dead runs may have appeared below the earlier floor, because the shard was dropped or a run was cut */
+    void trimmed(long shardUid, boolean anew) throws RocksDBException {
         long from = Objects.requireNonNullElse(trimmedBelow.remove(shardUid), 0L);
         long floor = context.shards().garbageBelow(shardUid);
         if (floor != Long.MAX_VALUE && context.db().packs().totals().packs() > 0) {
-            trim(shardUid, dropped ? 0 : Math.max(0, from - 1));
+            trim(shardUid, anew ? 0 : Math.max(0, from - 1));
             trimmedBelow.put(shardUid, floor);
         }
     }

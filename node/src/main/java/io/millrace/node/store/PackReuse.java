@@ -70,7 +70,8 @@ final class PackReuse {
             FileReuse.Sender sender,
             ToLongFunction<byte[]> floors)
             throws IOException, SpaceBudget.NoSpaceException {
-        if (offered.stream().noneMatch(file -> PackFiles.isPack(file.name()))) {
+        // The sender may have lost all its packs, and then this replica's are needed all the more.
+        if (store.packTotals().packs() == 0 && offered.stream().noneMatch(file -> PackFiles.isPack(file.name()))) {
             return;
         }
         try (RocksDatabase staged = RocksDatabase.open(staging, store.shared());

@@ -1,10 +1,10 @@
 package io.millrace.node.store;
 
-import com.google.common.collect.Maps;
 import com.google.common.collect.Range;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.SpaceBudget;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -27,16 +29,15 @@ final class Packer {
 
     private static final int MAX_DELETED_PACKS = 256;
 
-    /** A replacement can keep an input from being emptied once. That it happens in this many rounds in a row is reported. */
-    private static final int MAX_UNFINISHED_ROUNDS = 3;
+    /** A replacement can keep an input from being emptied once. That it happens this often is reported until the file is gone. */
+    private static final int MAX_ATTEMPTS = 3;
 
     private final PackContext context;
     private final PackRemover remover;
     private final LogBacklog log;
     private final Deque<Planner> planners;
     private final Set<Long> tried = new HashSet<>();
-    private final Set<Path> unfinished = new HashSet<>();
-    private Map<Path, Integer> unfinishedRounds = Map.of();
+    private final Map<Path, Integer> failedAttempts = new TreeMap<>();
     private @Nullable PackJob job;
     private boolean searched;
     private long databaseEmptiedNanos;
@@ -56,22 +57,23 @@ final class Packer {
     }
 
     void beginRound() {
-        Map<Path, Integer> before = unfinishedRounds;
-        unfinishedRounds = Maps.toMap(unfinished, file -> before.getOrDefault(file, 0) + 1);
-        unfinished.clear();
+        failedAttempts.keySet().removeIf(Files::notExists);
         tried.clear();
         log.beginRound();
         obstacle = Optional.empty();
     }
 
     /** See {@link PackRemover#trimmed}. */
-    void trimmed(long shardUid, boolean dropped) throws RocksDBException {
-        remover.trimmed(shardUid, dropped);
+    void trimmed(long shardUid, boolean anew) throws RocksDBException {
+        remover.trimmed(shardUid, anew);
     }
 
-    /** Says what went wrong in this round, as the predicate of a sentence. */
+    /** Says what went wrong in this round or keeps going wrong, as the predicate of a sentence. */
     Optional<String> obstacle() {
-        return obstacle;
+        return obstacle.or(() -> failedAttempts.entrySet().stream()
+                .filter(file -> file.getValue() >= MAX_ATTEMPTS)
+                .findFirst()
+                .map(file -> "cannot empty " + file.getKey() + ", which may be corrupt or unreadable"));
     }
 
     /** Returns whether whole blocks wait for space, which collecting the garbage of blob files would give them. */
@@ -104,6 +106,13 @@ final class Packer {
             obstacle = Optional.ofNullable(e.getMessage());
         } catch (IOException | DamagedStoreException | UnreadableStoreException | MillraceException e) {
             obstacle = Optional.of("cannot write a pack (" + e.getMessage() + ")");
+        } catch (CancellationException closing) {
+            throw closing;
+        } catch (RuntimeException unexpected) {
+            // Otherwise, each retry would leave another unfinished pack behind.
+            job = running;
+            abandonJob();
+            throw unexpected;
         }
         job = running;
         abandonJob();
@@ -111,10 +120,7 @@ final class Packer {
     }
 
     private void remains(Path file) {
-        unfinished.add(file);
-        if (unfinishedRounds.getOrDefault(file, 0) + 1 >= MAX_UNFINISHED_ROUNDS) {
-            obstacle = Optional.of("cannot empty " + file + ", which may have a corrupt block");
-        }
+        failedAttempts.merge(file, 1, Integer::sum);
     }
 
     /** Deletes the pack that is in the making. Those that the job has committed stay. */

@@ -60,11 +60,15 @@ final class RewriteInput implements PackInput {
                     if (pack.isFull()) {
                         return run.from();
                     }
-                    RunTable table = reader.table(run);
-                    for (int i = Math.max(0, table.indexBefore(floor));
-                            i < table.entries().size();
-                            i++) {
-                        pack.add(shardUid, reader.block(table, i));
+                    try {
+                        RunTable table = reader.table(run);
+                        for (int i = Math.max(0, table.indexBefore(floor));
+                                i < table.entries().size();
+                                i++) {
+                            pack.add(shardUid, reader.block(table, i));
+                        }
+                    } catch (UnreadableStoreException reportedByTheRelease) {
+                        // The other runs are still copied.
                     }
                 }
             }

@@ -152,6 +152,11 @@ public final class SpaceReclaimer implements AutoCloseable {
         } catch (RocksDBException | DamagedStoreException | UnreadableStoreException | MillraceException e) {
             // Space is all that is lost; if the store is broken, the next write says so.
             report(Optional.of("has failed: " + e.getMessage()));
+        } catch (RuntimeException e) {
+            if (!stalled) {
+                LOG.error("Store {}: its background work has failed unexpectedly", store.directory(), e);
+            }
+            report(Optional.of("has failed: " + e));
         }
     }
 
@@ -208,6 +213,7 @@ public final class SpaceReclaimer implements AutoCloseable {
             for (long shardUid : Set.copyOf(replaced)) {
                 replaced.remove(shardUid);
                 index.changed(shardUid);
+                packer.trimmed(shardUid, true);
             }
             for (Map.Entry<Long, Long> trim : Map.copyOf(pending).entrySet()) {
                 pending.remove(trim.getKey(), trim.getValue());
