@@ -70,7 +70,10 @@ final class IndexTrimmer {
                 return;
             }
             RawBlock newest = cursor.seekBefore(firstOffset - 1).orElse(oldest);
-            long boundary = firstOffset - newest.baseOffset() >= span(newest) ? firstOffset : newest.baseOffset();
+            boolean dead = firstOffset - newest.baseOffset() >= span(newest) || isReplaced(cursor, newest, firstOffset);
+            // A repair may yet store a packed block that begins between this one and the first offset.
+            long boundary = newest.baseOffset() + (dead ? 1 : 0);
+            long end = dead ? firstOffset : boundary;
             if (boundary > oldest.baseOffset()) {
                 db.rocks()
                         .deleteRange(
@@ -79,10 +82,17 @@ final class IndexTrimmer {
                                 Keys.block(shardUid, oldest.baseOffset()),
                                 Keys.block(shardUid, boundary));
                 deletedBelow.put(shardUid, boundary);
-                deleted(shardUid, boundary, (long) ((double) (boundary - oldest.baseOffset())
+                deleted(shardUid, end, (long) ((double) (end - oldest.baseOffset())
                         * Math.max(bytesPerOffset(oldest), bytesPerOffset(newest))));
             }
         }
+    }
+
+    /** The replacement of a partly trimmed block begins within it, and leaves its row behind. */
+    private static boolean isReplaced(ShardRows cursor, RawBlock block, long firstOffset) {
+        Run run = cursor.runBefore(firstOffset);
+        return (run != null && run.from() > block.baseOffset())
+                || cursor.seekBefore(firstOffset).orElse(block).baseOffset() > block.baseOffset();
     }
 
     /** Notes that keys below an offset were deleted, and about how many bytes their compaction would free. */

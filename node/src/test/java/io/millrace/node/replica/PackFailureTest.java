@@ -3,6 +3,9 @@ package io.millrace.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.metadata.TopicInfo;
+import io.millrace.node.store.PurgedStore;
+import io.millrace.testkit.Await;
+import io.millrace.testkit.FileSearch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What goes wrong with one file or job is reported, and does not affect the others. */
@@ -120,6 +124,33 @@ class PackFailureTest {
             replica.rig.apply(Commands.gap(SHARD, 0, 9, 10, ARRIVAL_MILLIS));
             replica.settle();
             assertThat(pack).doesNotExist();
+        }
+    }
+
+    /** The replacement of a partly trimmed block begins within it, and so does not overwrite its row. */
+    @ParameterizedTest
+    @CsvSource({"false,false,false", "false,true,true", "true,false,false", "true,false,true", "true,true,true"})
+    void aPurgeRemovesAPartlyTrimmedBlockThatWasReplaced(
+            boolean inDatabase, boolean packsBlock, boolean packsReplacement) {
+        try (PackingReplica replica = replica("a")) {
+            if (inDatabase) {
+                replica.rig.storingWhole();
+            }
+            replica.allowed = packsBlock;
+            replica.rig.append(ARRIVAL_MILLIS, Commands.block(SHARD, Commands.records("expired", "erased-record")));
+            append(replica, 3, 100);
+            replica.rig.apply(Commands.trim(SHARD, 1));
+            replica.rig.persist();
+            replica.settle();
+            assertThat(FileSearch.filesWith(directory, "erased-record")).isNotEmpty();
+
+            replica.rig.apply(Commands.gap(SHARD, 0, 1, 2, ARRIVAL_MILLIS));
+            replica.allowed = packsReplacement;
+            replica.settle();
+            PurgedStore purged = replica.purge(1, entry -> true);
+            Await.until("the old files are gone", () -> purged.remaining().isEmpty());
+            assertThat(FileSearch.filesWith(directory, "erased-record")).isEmpty();
+            assertThat(replica.rig.payloads(SHARD, 2)).hasSize(3);
         }
     }
 
