@@ -27,7 +27,7 @@ class PlanCommandTest {
         assertThat(cli.out)
                 .contains("3, 1 in each of three zones")
                 .contains("disk per server")
-                .contains("50 TB")
+                .contains("50 TB, written at 105 MB/s")
                 .contains("200 can accept 200 MB/s");
         String guide = Files.readString(Path.of("..", "docs", "operate", "sizing.md"));
         cli.out.lines().forEach(line -> assertThat(guide).contains(line.stripTrailing()));
@@ -44,7 +44,7 @@ class PlanCommandTest {
     void moreServersWhenTheCoresAreFew() {
         CapacityPlan few = plan(400e6, 4);
         CapacityPlan many = plan(400e6, 32);
-        assertThat(few.servers()).isEqualTo(9);
+        assertThat(few.servers()).isEqualTo(12);
         assertThat(many.servers()).isEqualTo(3);
         assertThat(few.cores()).isCloseTo(many.cores(), org.assertj.core.data.Percentage.withPercentage(5));
     }

@@ -1,5 +1,6 @@
 package io.millrace.bench;
 
+import io.millrace.bench.storage.StorageBench;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Spec;
             QueueBench.class,
             FunctionBench.class,
             PolicyBench.class,
+            StorageBench.class,
             ConsoleBench.class
         },
         footer = {
@@ -57,7 +59,7 @@ public final class BenchCommand implements Runnable {
                     own.commandLine(),
                     "specify what to measure: put, get, subscribe, e2e, kinesis, reshard, shards, groups,"
                             + " handover, leases,"
-                            + " delivery, queue, function, policy or console");
+                            + " delivery, queue, function, policy, storage or console");
         }
     }
 }

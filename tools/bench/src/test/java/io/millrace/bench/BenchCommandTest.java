@@ -49,7 +49,7 @@ class BenchCommandTest {
         assertThat(out.toString())
                 .contains("specify what to measure: put, get, subscribe, e2e, kinesis, reshard, shards, groups,"
                         + " handover, leases,"
-                        + " delivery, queue, function, policy or console");
+                        + " delivery, queue, function, policy, storage or console");
     }
 
     @ParameterizedTest
@@ -77,6 +77,9 @@ class BenchCommandTest {
         "kinesis,--endpoint=127.0.0.1:1 --url=http://127.0.0.1:1 --via=leader,--via applies only to a local cluster",
         "queue,--backlog=5,--backlog at least 1000",
         "queue,--endpoint=a:1,this benchmark starts its own cluster",
+        "storage,--size=big,is not a size",
+        "storage,--size=1GB,each of the --kinds needs at least 500MB",
+        "storage,--size=900000TB,choose another disk with --scratch",
         "policy,--statements=0,--statements and --seconds must be at least 1"
     })
     void refusesBadOptionsBeforeItStartsServers(String benchmark, String option, String message) {

@@ -68,6 +68,11 @@ public final class LocalServer {
         return spec.dataDir();
     }
 
+    /** Returns the file with its settings, which commands such as {@code cluster backup} take. */
+    public Path configFile() {
+        return spec.configFile();
+    }
+
     /** Everything the process printed, over all its starts. */
     public Path logFile() {
         return spec.logFile();
