@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A small file system in memory, mounted where a server keeps its data. Needs root. */
-final class SmallDisk implements AutoCloseable {
+public final class SmallDisk implements AutoCloseable {
 
     private final Path mountPoint;
 
@@ -17,11 +17,18 @@ final class SmallDisk implements AutoCloseable {
         this.mountPoint = mountPoint;
     }
 
-    static SmallDisk mount(Path mountPoint, int mebibytes) throws IOException {
+    public static SmallDisk mount(Path mountPoint, int mebibytes) throws IOException {
         assumeTrue("root".equals(System.getProperty("user.name")), "mounting a small disk needs root");
         Files.createDirectories(mountPoint);
         run("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "tmpfs", mountPoint.toString());
         return new SmallDisk(mountPoint);
+    }
+
+    /** Returns the share of the space that is in use. */
+    public double used() {
+        return 1
+                - (double) mountPoint.toFile().getUsableSpace()
+                        / (double) mountPoint.toFile().getTotalSpace();
     }
 
     /** Puts a file of that size there, which stays. */

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,6 +33,7 @@ final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
     private final int kafkaPort = TestPorts.next();
     private final ServerProbe probe = new ServerProbe(endpoint(), ContainerCluster.SECRET);
     private Optional<Program> program = Optional.empty();
+    private final List<String> variables = new ArrayList<>();
     private int starts;
 
     ProcessServer(int index, Path directory) {
@@ -63,6 +65,29 @@ final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
         return probe;
     }
 
+    Path dataDir() {
+        return directory.resolve(id());
+    }
+
+    /** Adds environment variables, as NAME=VALUE, to its later starts. */
+    void configure(String... more) {
+        variables.addAll(List.of(more));
+    }
+
+    /** Returns the sum of a metric over all groups. */
+    double metric(String name) {
+        try (InputStream page =
+                URI.create("http://127.0.0.1:" + adminPort + "/metrics").toURL().openStream()) {
+            return new String(page.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.startsWith(name + "{"))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                    .sum();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Returns its element of {@code cluster.controllers}. */
     String asController() {
         return id() + "@localhost:" + grpcPort + ":" + raftPort;
@@ -85,40 +110,40 @@ final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        program = Optional.of(Program.start(
-                directory.resolve(id() + "-" + ++starts + ".log"),
-                directory,
-                List.of(
-                        "env",
-                        "-i",
-                        "MILLRACE_NODE_ID=" + id(),
-                        "MILLRACE_NODE_ZONE=zone-" + (index + 1),
-                        "MILLRACE_DATA_DIR=" + directory.resolve(id()),
-                        "MILLRACE_CLUSTER_CONTROLLERS=" + controllers,
-                        "MILLRACE_CLUSTER_SECRET=" + ContainerCluster.SECRET,
-                        "MILLRACE_CLUSTER_GROUPS_PER_THREE_NODES=2",
-                        "MILLRACE_LIMITS_PROFILE=unlimited",
-                        "MILLRACE_LISTEN_HOST=127.0.0.1",
-                        "MILLRACE_LISTEN_ADVERTISED_HOST=localhost",
-                        "MILLRACE_LISTEN_GRPC_PORT=" + grpcPort,
-                        "MILLRACE_LISTEN_RAFT_PORT=" + raftPort,
-                        "MILLRACE_LISTEN_ADMIN_PORT=" + adminPort,
-                        "MILLRACE_GATEWAY_PORT=" + kinesisPort,
-                        "MILLRACE_GATEWAY_AUTHENTICATION=none",
-                        "MILLRACE_KAFKA_PORT=" + kafkaPort,
-                        "MILLRACE_KAFKA_ADVERTISED_ADDRESS=" + kafkaAddress(),
-                        // Short, so that restarts also begin from snapshots.
-                        "MILLRACE_RAFT_FLUSH_INTERVAL=5s",
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx512m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Xms256m",
-                        "-Djdk.net.hosts.file=" + hosts,
-                        "-cp",
-                        classPath,
-                        "io.millrace.server.MillraceMain",
-                        "server")));
+        List<String> command = new ArrayList<>(List.of(
+                "env",
+                "-i",
+                "MILLRACE_NODE_ID=" + id(),
+                "MILLRACE_NODE_ZONE=zone-" + (index + 1),
+                "MILLRACE_DATA_DIR=" + dataDir(),
+                "MILLRACE_CLUSTER_CONTROLLERS=" + controllers,
+                "MILLRACE_CLUSTER_SECRET=" + ContainerCluster.SECRET,
+                "MILLRACE_CLUSTER_GROUPS_PER_THREE_NODES=2",
+                "MILLRACE_LIMITS_PROFILE=unlimited",
+                "MILLRACE_LISTEN_HOST=127.0.0.1",
+                "MILLRACE_LISTEN_ADVERTISED_HOST=localhost",
+                "MILLRACE_LISTEN_GRPC_PORT=" + grpcPort,
+                "MILLRACE_LISTEN_RAFT_PORT=" + raftPort,
+                "MILLRACE_LISTEN_ADMIN_PORT=" + adminPort,
+                "MILLRACE_GATEWAY_PORT=" + kinesisPort,
+                "MILLRACE_GATEWAY_AUTHENTICATION=none",
+                "MILLRACE_KAFKA_PORT=" + kafkaPort,
+                "MILLRACE_KAFKA_ADVERTISED_ADDRESS=" + kafkaAddress(),
+                // Short, so that restarts also begin from snapshots.
+                "MILLRACE_RAFT_FLUSH_INTERVAL=5s"));
+        command.addAll(variables);
+        command.addAll(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx512m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-Xms256m",
+                "-Djdk.net.hosts.file=" + hosts,
+                "-cp",
+                classPath,
+                "io.millrace.server.MillraceMain",
+                "server"));
+        program = Optional.of(Program.start(directory.resolve(id() + "-" + ++starts + ".log"), directory, command));
     }
 
     void awaitReady() {

@@ -2,22 +2,30 @@ package io.millrace.chaos.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.chaos.SmallDisk;
 import io.millrace.chaos.report.Summary;
 import io.millrace.client.MillraceClient;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.testkit.Await;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.DoubleSummaryStatistics;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
@@ -51,8 +59,8 @@ class ProcessUpgradeIT {
                         cluster.fault("upgrade again", () -> roll(cluster, client, ProcessCluster.THIS_VERSION));
                         assertThat(client.operations().finalizeUpgrade()).isEqualTo(FeatureLevels.KNOWN);
                         load.awaitProgress();
-                        moveFirstPartition(client, 1);
-                        moveFirstPartition(client, 2);
+                        moveFirstPartition(client, "group", 1);
+                        moveFirstPartition(client, "group", 2);
                         load.awaitProgress();
                         written.addAll(load.acknowledged());
                     });
@@ -64,25 +72,102 @@ class ProcessUpgradeIT {
         }
     }
 
+    /** The disks are in memory, and take up to 9 GB of it unless {@code upgrade.disk-mib} is lowered. */
+    @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void disksThatAre70PercentFullArePackedAndKeepEveryRecord() throws IOException {
+        int diskMib = Integer.getInteger("upgrade.disk-mib", 3000);
+        try (ProcessCluster cluster = new ProcessCluster("upgrade-full-disks");
+                SmallDisk first = SmallDisk.mount(cluster.nodes().get(0).dataDir(), diskMib);
+                SmallDisk second = SmallDisk.mount(cluster.nodes().get(1).dataDir(), diskMib);
+                SmallDisk third = SmallDisk.mount(cluster.nodes().get(2).dataDir(), diskMib);
+                MillraceClient client = MillraceClient.builder()
+                        .endpoints(cluster.endpoints())
+                        .plaintext()
+                        .build()) {
+            cluster.nodes()
+                    .forEach(server -> server.configure(
+                            "MILLRACE_RAFT_KEEP_LOG=16MiB",
+                            "MILLRACE_STORAGE_PACK_DELAY=10s",
+                            "MILLRACE_RETENTION_RECLAIM_INTERVAL=2s"));
+            cluster.start(cluster.nodes(), RELEASE);
+            BulkRecords bulk = new BulkRecords(client);
+            DoubleSupplier fill = () -> Math.max(first.used(), Math.max(second.used(), third.used()));
+            bulk.write(100_000_000);
+            // The blocks of a moved partition are in RocksDB instead of in log files.
+            moveFirstPartition(
+                    client,
+                    "small",
+                    3 - client.admin().listShards("small").get(0).group());
+            while (fill.getAsDouble() < 0.7) {
+                bulk.write(20_000_000);
+            }
+
+            for (String version : List.of(ProcessCluster.THIS_VERSION, RELEASE, ProcessCluster.THIS_VERSION)) {
+                bulk.writeDuring(() -> cluster.fault(
+                        version.equals(RELEASE) ? "back to the release" : "upgrade",
+                        () -> roll(cluster, client, version, () -> bulk.write(diskMib * 3000L))));
+                bulk.assertIntactOn(cluster.nodes().get(0));
+                assertThat(cluster.nodes())
+                        .allSatisfy(server -> assertThat(server.metric("millrace_store_packs"))
+                                .isZero());
+            }
+            bulk.writeDuring(() -> {
+                assertThat(client.operations().finalizeUpgrade()).isEqualTo(FeatureLevels.KNOWN);
+                cluster.fault("packing", () -> awaitPacks(cluster, bulk.bytes(), fill));
+            });
+
+            cluster.nodes().forEach(ProcessServer::kill);
+            cluster.start(cluster.nodes(), ProcessCluster.THIS_VERSION);
+            cluster.nodes().forEach(bulk::assertIntactOn);
+            cluster.nodes().forEach(ProcessServer::kill);
+        }
+    }
+
+    /** On a disk this full, the files that the two logs still keep may stay unpacked, because packing them would free nothing. */
+    private static void awaitPacks(ProcessCluster cluster, long bytes, DoubleSupplier fill) {
+        DoubleSummaryStatistics fills = new DoubleSummaryStatistics();
+        Supplier<List<Double>> packed = () -> cluster.nodes().stream()
+                .map(server -> server.metric("millrace_store_pack_live_bytes"))
+                .toList();
+        Await.until(
+                bytes + " bytes are packed",
+                Duration.ofMinutes(8),
+                HistoryCluster.POLL,
+                () -> {
+                    fills.accept(fill.getAsDouble());
+                    return Collections.min(packed.get()) > bytes - 2 * (48 << 20);
+                },
+                () -> packed.get() + " " + fills);
+        System.out.println("Packed " + bytes + " bytes; the share of the disk in use: " + fills);
+        assertThat(fills.getMax())
+                .as("packing stays below data.refuse-at-percent")
+                .isLessThan(0.92);
+    }
+
     /** The workload's reshards reject or cancel some attempts. */
-    private static void moveFirstPartition(MillraceClient client, int group) {
+    private static void moveFirstPartition(MillraceClient client, String stream, int group) {
         Await.until(
                 "the first partition is in group " + group,
                 TIMEOUT,
                 HistoryCluster.POLL,
                 () -> {
                     try {
-                        client.operations().movePartition("group", 0, group);
+                        client.operations().movePartition(stream, 0, group);
                     } catch (MillraceException e) {
                         assertThat(e.code()).as(e.getMessage()).isEqualTo(ErrorCode.RESOURCE_IN_USE);
                     }
-                    return client.admin().listShards("group").get(0).group() == group
+                    return client.admin().listShards(stream).get(0).group() == group
                             && client.operations().balance().moves().isEmpty();
                 },
                 () -> client.operations().balance().toString());
     }
 
     private static void roll(ProcessCluster cluster, MillraceClient client, String classPath) {
+        roll(cluster, client, classPath, () -> {});
+    }
+
+    private static void roll(ProcessCluster cluster, MillraceClient client, String classPath, Runnable whileDown) {
         for (ProcessServer server : cluster.nodes()) {
             Await.until(
                     server.id() + " can be stopped",
@@ -91,6 +176,7 @@ class ProcessUpgradeIT {
                     () -> client.operations().claimStop(server.id()).isEmpty(),
                     () -> client.operations().objectionsToStopping(server.id()).toString());
             server.stop();
+            whileDown.run();
             cluster.start(List.of(server), classPath);
         }
     }
