@@ -24,6 +24,7 @@ class StorageBenchIT {
         StringWriter out = new StringWriter();
 
         int status = new CommandLine(new BenchCommand())
+                .setCaseInsensitiveEnumValuesAllowed(true)
                 .setOut(new PrintWriter(out))
                 .execute("storage", "--scratch", scratch.toString());
 
