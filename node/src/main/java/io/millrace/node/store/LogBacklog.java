@@ -81,7 +81,9 @@ final class LogBacklog {
             }
             bytes += Math.min(living, file.bytes());
             parts += contents.parts().size();
-            long room = context.space().available(priority) / 2;
+            // A batch is on disk twice for a moment, which should not take a small disk to where writers are slowed
+            // down.
+            long room = context.space().available(priority) / (priority == SpaceBudget.Priority.SPARE ? 2 : 8);
             if (!batch.isEmpty() && (bytes > Math.min(room, context.rules().packBytes()) || parts > MAX_PARTS)) {
                 return take(batch);
             }

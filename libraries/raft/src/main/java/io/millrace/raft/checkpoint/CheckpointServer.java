@@ -84,12 +84,12 @@ public final class CheckpointServer extends CheckpointServiceImplBase implements
     public void openCheckpoint(OpenCheckpointRequest request, StreamObserver<OpenCheckpointResponse> answer) {
         GroupId group = new GroupId(request.getGroup());
         if (!request.getFromLeader()) {
-            onSender(() -> answer(answer, () -> open(group, request.getMinIndex())));
+            onSender(() -> answer(answer, () -> open(request, request.getMinIndex())));
             return;
         }
         CompletableFuture<?> unused = replicas.barrier(group).whenComplete((index, failure) -> {
             if (failure == null) {
-                onSender(() -> answer(answer, () -> open(group, Math.max(index, request.getMinIndex()))));
+                onSender(() -> answer(answer, () -> open(request, Math.max(index, request.getMinIndex()))));
             } else {
                 answer.onError(GrpcErrors.toStatus(failure));
             }
@@ -97,8 +97,11 @@ public final class CheckpointServer extends CheckpointServiceImplBase implements
         assert unused != null;
     }
 
-    private OpenCheckpointResponse open(GroupId group, long minIndex) {
-        CheckpointShelf.Holder holder = shelf.open(group, minIndex);
+    private OpenCheckpointResponse open(OpenCheckpointRequest request, long minIndex) {
+        CheckpointShelf.Holder holder = shelf.open(new GroupId(request.getGroup()), minIndex);
+        if (request.getReplacesEarlier()) {
+            shelf.replaceEarlier(holder, request.getNodeId());
+        }
         Checkpoint checkpoint = holder.checkpoint();
         if (checkpoint.position().index() < minIndex) {
             shelf.close(holder.id());

@@ -57,6 +57,16 @@ final class CheckpointShelf {
         return holder;
     }
 
+    /** Makes a holder the only one that a node has of its group. An abandoned one would keep deleted files on disk until it expires. */
+    synchronized void replaceEarlier(Holder holder, String node) {
+        for (Holder earlier : List.copyOf(holders.values())) {
+            if (node.equals(earlier.node) && earlier.shared.group.equals(holder.shared.group)) {
+                close(earlier.id);
+            }
+        }
+        holder.node = node;
+    }
+
     private @Nullable Shared find(GroupId group, long minIndex) {
         return holders.values().stream()
                 .map(holder -> holder.shared)
@@ -116,6 +126,7 @@ final class CheckpointShelf {
         private final String id;
         private final Shared shared;
         private long lastUseNanos;
+        private @Nullable String node;
 
         Holder(String id, Shared shared, long now) {
             this.id = id;

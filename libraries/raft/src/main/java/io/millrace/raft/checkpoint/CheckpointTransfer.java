@@ -143,6 +143,7 @@ final class CheckpointTransfer {
                 .openCheckpoint(OpenCheckpointRequest.newBuilder()
                         .setGroup(group.value())
                         .setNodeId(shared.self().value())
+                        .setReplacesEarlier(true)
                         .setMinIndex(Math.max(0, minIndex))
                         .build());
         try (space) {

@@ -176,6 +176,17 @@ class CheckpointTransferTest {
     }
 
     @Test
+    void aTransferReleasesTheCheckpointOfOneThatWasKilled() {
+        source.files = Map.of("CURRENT", bytes(16));
+        var unused = CheckpointServiceGrpc.newBlockingStub(channel)
+                .openCheckpoint(request(0).toBuilder().setReplacesEarlier(true).build());
+
+        fetch().close();
+
+        assertThat(source.allClosed()).isTrue();
+    }
+
+    @Test
     void onlyALeaderGivesABackUp() {
         source.leads = false;
         assertThatThrownBy(() -> copy("first", CheckpointCopy.Earlier.NONE))

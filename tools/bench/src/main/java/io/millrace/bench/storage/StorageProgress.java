@@ -9,7 +9,7 @@ import java.util.Locale;
 
 /** Tells a person what a run is doing, and waits for the servers. For one thread. */
 final class StorageProgress {
-    /** A wait ends if its value has not changed for this long. The checkpoint for a killed follower keeps deleted files for five minutes. */
+    /** A wait ends if its value has not changed for this long. */
     private static final Duration PATIENCE = Duration.ofMinutes(6);
 
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(15);
