@@ -89,6 +89,9 @@ public final class BlockCursor implements AutoCloseable {
         if (run == null) {
             return firstFrom(offset, walking);
         }
+        if (walking && expectsAllOf(run)) {
+            packs.prefetch(run);
+        }
         RunTable found = tableOf(run);
         int after = found.indexBefore(offset - 1) + 1;
         return after < found.entries().size() ? atPacked(found, after, walking) : seekFrom(run.to(), walking);
@@ -130,6 +133,16 @@ public final class BlockCursor implements AutoCloseable {
             nextRun = run == null ? Long.MAX_VALUE : run.from();
         }
         return nextRun;
+    }
+
+    /** Assumes that the next run is compressed like the current block. */
+    private boolean expectsAllOf(Run next) {
+        if (placed == null || table == null) {
+            return false;
+        }
+        RunTable.Entry last = table.entries().get(index);
+        double expansion = Math.max(1, (double) last.rawLength() / Math.max(1, last.bodyLength()));
+        return expansion * next.bytes() <= (double) expectedBytes && next.to() - next.from() <= expectedOffsets;
     }
 
     private RunTable tableOf(Run run) {

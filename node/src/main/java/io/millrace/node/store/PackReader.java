@@ -58,21 +58,14 @@ final class PackReader implements RunTable.Source, AutoCloseable {
         RunTable.Entry entry = table.entries().get(index);
         long pack = table.run().pack();
         byte[] block = Arrays.copyOf(entry.header(), entry.length());
-        if (entry.bodyLength() > 0 && !copyBuffered(pack, entry, block)) {
+        if (entry.bodyLength() > 0 && !copyBuffered(pack, entry.position(), block, BlockHeader.SIZE)) {
             int length =
                     lengthAhead(table.entries().subList(index, table.entries().size()), aheadBytes, aheadOffsets);
             if (length <= entry.bodyLength()) {
                 fill(pack, entry.position(), ByteBuffer.wrap(block, BlockHeader.SIZE, entry.bodyLength()));
             } else {
-                if (buffer == null) {
-                    buffer = Objects.requireNonNullElseGet(
-                            SPARE_BUFFERS.poll(), () -> ByteBuffer.allocateDirect(BUFFER_BYTES));
-                }
-                bufferedPack = 0;
-                fill(pack, entry.position(), buffer.clear().limit(length));
-                bufferedPack = pack;
-                bufferedFrom = entry.position();
-                copyBuffered(pack, entry, block);
+                load(pack, entry.position(), length);
+                copyBuffered(pack, entry.position(), block, BlockHeader.SIZE);
             }
         }
         return new RawBlock(entry.baseOffset(), block, block.length, null);
@@ -94,19 +87,39 @@ final class PackReader implements RunTable.Source, AutoCloseable {
         return length;
     }
 
-    private boolean copyBuffered(long pack, RunTable.Entry entry, byte[] block) {
-        long at = entry.position() - bufferedFrom;
-        if (buffer == null || pack != bufferedPack || at < 0 || at + entry.bodyLength() > buffer.position()) {
+    /** Reads the headers and bodies of a run with one call. */
+    void prefetch(Run run) {
+        if (run.isWhole() && run.contents().header().isEmpty() && run.contents().length() <= BUFFER_BYTES) {
+            load(run.pack(), run.position(), run.contents().length());
+        }
+    }
+
+    private void load(long pack, long position, int length) {
+        if (buffer == null) {
+            buffer = Objects.requireNonNullElseGet(SPARE_BUFFERS.poll(), () -> ByteBuffer.allocateDirect(BUFFER_BYTES));
+        }
+        bufferedPack = 0;
+        fill(pack, position, buffer.clear().limit(length));
+        bufferedPack = pack;
+        bufferedFrom = position;
+    }
+
+    /** Fills an array from an index on, and returns false if the buffer does not have all those bytes. */
+    private boolean copyBuffered(long pack, long position, byte[] target, int from) {
+        long at = position - bufferedFrom;
+        if (buffer == null || pack != bufferedPack || at < 0 || at + target.length - from > buffer.position()) {
             return false;
         }
-        buffer.get((int) at, block, BlockHeader.SIZE, entry.bodyLength());
+        buffer.get((int) at, target, from, target.length - from);
         return true;
     }
 
     @Override
     public byte[] read(long pack, long position, int length) {
         byte[] bytes = new byte[length];
-        fill(pack, position, ByteBuffer.wrap(bytes));
+        if (!copyBuffered(pack, position, bytes, 0)) {
+            fill(pack, position, ByteBuffer.wrap(bytes));
+        }
         return bytes;
     }
 
