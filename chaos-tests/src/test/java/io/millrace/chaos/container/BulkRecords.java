@@ -3,7 +3,6 @@ package io.millrace.chaos.container;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.chaos.ReadBack;
-import io.millrace.client.EncryptionClient;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.Producer;
 import io.millrace.client.ProducerOptions;
@@ -39,7 +38,6 @@ final class BulkRecords {
             client.admin().createStream(stream, 16);
             client.admin().awaitActive(stream, Duration.ofMinutes(1));
         }
-        
     }
 
     synchronized long bytes() {
@@ -110,9 +108,8 @@ final class BulkRecords {
         }
     }
 
-    
     private static byte[] data(String stream, int number) {
-        byte[] data = new byte[ RECORD_BYTES];
+        byte[] data = new byte[RECORD_BYTES];
         new SplittableRandom(((long) stream.hashCode() << 32) + number).nextBytes(data);
         return data;
     }

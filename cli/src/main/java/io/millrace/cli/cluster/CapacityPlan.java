@@ -17,14 +17,15 @@ import java.time.Duration;
 record CapacityPlan(
         double cores,
         double diskPerServer,
-        double diskWritesPerServer, double memoryPerServer,
+        double diskWritesPerServer,
+        double memoryPerServer,
         double networkPerServer,
         int servers,
         int groupsPerThreeServers,
         int shardsNeeded) {
 
     /** CPU seconds of all three replicas per GB that is written in blocks of 8 KB and packed (bench storage, on busy cores: 54). */
-static final double CPU_PER_GB_WRITTEN = 54;
+    static final double CPU_PER_GB_WRITTEN = 54;
 
     /** CPU seconds per GB pushed to a reader (bench subscribe: 0.9). */
     static final double CPU_PER_GB_READ = 0.9;
@@ -39,10 +40,10 @@ static final double CPU_PER_GB_WRITTEN = 54;
     static final double FULL = 0.7;
 
     /** Bytes on disk for each byte of data (bench storage: 1.01), with room for the log and for dead records in packs. */
-static final double DISK_PER_BYTE = 1.15;
+    static final double DISK_PER_BYTE = 1.15;
 
-/** A replica writes each byte to the log and to a pack (bench storage: 2.03 to 2.07). */
-static final double DISK_WRITES_PER_BYTE = 2.1;
+    /** A replica writes each byte to the log and to a pack (bench storage: 2.03 to 2.07). */
+    static final double DISK_WRITES_PER_BYTE = 2.1;
 
     /** What one replica group writes with fsync; less than half of what it does when three servers and the writer share two cores. */
     static final double MB_PER_GROUP = 40;
@@ -94,7 +95,14 @@ static final double DISK_WRITES_PER_BYTE = 2.1;
                 BASE_MEMORY + groups * MEMORY_PER_GROUP + (double) shards * REPLICAS / servers * MEMORY_PER_SHARD;
         double network = oneIsEnough ? sent : Math.max(ofSet, sent / REPLICAS);
         return new CapacityPlan(
-                busy / BUSY + IDLE_CORES_PER_THREE * sets, stored / servers, ofSet * DISK_WRITES_PER_BYTE, memory, network, servers, groups, needed);
+                busy / BUSY + IDLE_CORES_PER_THREE * sets,
+                stored / servers,
+                ofSet * DISK_WRITES_PER_BYTE,
+                memory,
+                network,
+                servers,
+                groups,
+                needed);
     }
 
     private static int threes(int atLeast) {

@@ -119,7 +119,9 @@ public final class PlanCommand implements Callable<Integer> {
                 .row(
                         "memory per server",
                         size(plan.memoryPerServer()) + " (heap " + size(plan.memoryPerServer() / 2) + ")")
-                .row("disk per server", size(plan.diskPerServer()) + ", written at " + size(plan.diskWritesPerServer()) + "/s")
+                .row(
+                        "disk per server",
+                        size(plan.diskPerServer()) + ", written at " + size(plan.diskWritesPerServer()) + "/s")
                 .row("network per server", size(plan.networkPerServer()) + "/s each way")
                 .row("replica groups", "cluster.groups-per-three-nodes: " + plan.groupsPerThreeServers())
                 .row("shards", shardAdvice(plan));
@@ -144,7 +146,7 @@ public final class PlanCommand implements Callable<Integer> {
         json.put("memoryBytesPerServer", Math.round(plan.memoryPerServer()));
         json.put("diskBytesPerServer", Math.round(plan.diskPerServer()));
         json.put("diskWriteBytesPerSecondPerServer", Math.round(plan.diskWritesPerServer()));
-json.put("networkBytesPerSecondPerServer", Math.round(plan.networkPerServer()));
+        json.put("networkBytesPerSecondPerServer", Math.round(plan.networkPerServer()));
         json.put("groupsPerThreeServers", plan.groupsPerThreeServers());
         json.put("shardsNeeded", plan.shardsNeeded());
         if (tierBytes() > 0) {

@@ -1,6 +1,5 @@
 package io.millrace.bench.storage;
 
-import java.time.Duration;
 import io.millrace.cli.terminal.ByteCounts;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
@@ -14,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -137,7 +137,8 @@ public final class StorageBench implements Callable<Integer> {
         Path directory = Files.createTempDirectory(scratch, "millrace-storage-").toAbsolutePath();
         LocalClusterBuilder builder = LocalCluster.builder()
                 .profile("unlimited")
-                .dataDir(directory).readyTimeout(Duration.ofMinutes(5))
+                .dataDir(directory)
+                .readyTimeout(Duration.ofMinutes(5))
                 // Otherwise, the compilers keep reading the files that tell the free memory.
                 .jvmOptions("-XX:-UseDynamicNumberOfCompilerThreads")
                 // The space has been checked, and other files on the disk must not throttle the run.

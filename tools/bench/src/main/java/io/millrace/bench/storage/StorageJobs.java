@@ -1,6 +1,5 @@
 package io.millrace.bench.storage;
 
-import java.util.Comparator;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Human;
 import io.millrace.client.MillraceClient;
@@ -10,6 +9,7 @@ import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -59,7 +59,7 @@ final class StorageJobs {
 
     private record ColdRead(long bytes, IoCounts io) {}
 
-private interface Reading<T> {
+    private interface Reading<T> {
         T of(StoreProbe probe) throws IOException, InterruptedException;
     }
 
@@ -160,19 +160,19 @@ private interface Reading<T> {
     }
 
     /** Counts the median partition, because a server that has just started also reads classes and other files now and then. */
-private void readCold(StorageTopics topics) throws IOException, InterruptedException {
-List<ColdRead> reads = new ArrayList<>();
-for (int partition = 0; partition < COLD_PARTITIONS; partition++) {
-IoCounts before = total(StoreProbe::io);
-long bytes = topics.read(partition, partition + 1);
-reads.add(new ColdRead(bytes, total(StoreProbe::io).minus(before)));
-}
-reads.sort(Comparator.comparingDouble(read -> (double) read.io().readCalls() / (double) read.bytes()));
-ColdRead median = reads.get(COLD_PARTITIONS / 2);
-long bytes = median.bytes();
-count("cold read: MB read", topics.label(), bytes, median.io().read() / MB, 1.2 * bytes / MB);
-count("cold read: calls", topics.label(), bytes, (double) median.io().readCalls(), 4.0 * bytes / (1 << 20));
-}
+    private void readCold(StorageTopics topics) throws IOException, InterruptedException {
+        List<ColdRead> reads = new ArrayList<>();
+        for (int partition = 0; partition < COLD_PARTITIONS; partition++) {
+            IoCounts before = total(StoreProbe::io);
+            long bytes = topics.read(partition, partition + 1);
+            reads.add(new ColdRead(bytes, total(StoreProbe::io).minus(before)));
+        }
+        reads.sort(Comparator.comparingDouble(read -> (double) read.io().readCalls() / (double) read.bytes()));
+        ColdRead median = reads.get(COLD_PARTITIONS / 2);
+        long bytes = median.bytes();
+        count("cold read: MB read", topics.label(), bytes, median.io().read() / MB, 1.2 * bytes / MB);
+        count("cold read: calls", topics.label(), bytes, (double) median.io().readCalls(), 4.0 * bytes / (1 << 20));
+    }
 
     /** A killed server takes its counter along, so what it received after the last poll is not counted. */
     private void leaveAndReturn(StorageTopics topics, long missed) throws IOException, InterruptedException {
@@ -195,7 +195,8 @@ count("cold read: calls", topics.label(), bytes, (double) median.io().readCalls(
         for (int start = 1; start <= 3; start++) {
             long killAt = start < 3 ? missed / 4 : Long.MAX_VALUE;
             follower.server().launch();
-progress.await("the start", Duration.ZERO, Duration.ofMillis(100), () -> follower.isListening() ? 0 : missed);
+            progress.await(
+                    "the start", Duration.ZERO, Duration.ofMillis(100), () -> follower.isListening() ? 0 : missed);
             progress.await("the return", Duration.ZERO, FAST_POLL, () -> {
                 peak.accumulate(follower.diskBytes());
                 long copied = follower.metricOrZero(RECEIVED);

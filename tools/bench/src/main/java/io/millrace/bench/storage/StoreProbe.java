@@ -1,9 +1,9 @@
 package io.millrace.bench.storage;
 
-import java.net.Socket;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.local.LocalServer;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -55,14 +55,16 @@ final class StoreProbe {
     }
 
     boolean isListening() {
-URI admin = URI.create(server.adminUrl());
-try (Socket socket = new Socket(admin.getHost(), admin.getPort())) { return socket.isConnected(); } catch (IOException starting) {
-requireAlive();
-return false;
-}
-}
+        URI admin = URI.create(server.adminUrl());
+        try (Socket socket = new Socket(admin.getHost(), admin.getPort())) {
+            return socket.isConnected();
+        } catch (IOException starting) {
+            requireAlive();
+            return false;
+        }
+    }
 
-/** Returns 0 while the server is starting. */
+    /** Returns 0 while the server is starting. */
     long metricOrZero(String name) throws InterruptedException {
         try {
             return metric(name);
