@@ -14,6 +14,8 @@
 
   <properties>
     <it.order>alphabetical</it.order>
+    <!-- One JVM runs all tests of this module, beside those of another, which takes about half an hour on two cores. -->
+    <test.timeout-seconds>3600</test.timeout-seconds>
   </properties>
 
   <dependencies>
