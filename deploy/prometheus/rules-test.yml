@@ -742,6 +742,27 @@ tests:
             exp_annotations:
               summary: "Kafka group g has committed no offset in 1 of its topics"
               runbook: docs/operate/alerts.md#millracegroupnevercommitted
+  - name: MillraceShareGroupDiscardsRecords
+    interval: 1m
+    input_series:
+      - series: 'millrace_consumer_group_exhausted_records{group="g",instance="a"}'
+        values: '0x4 3x30'
+      - series: 'millrace_consumer_group_expired_offsets{group="g",instance="a"}'
+        values: '0x35'
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: MillraceShareGroupDiscardsRecords
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MillraceShareGroupDiscardsRecords
+        exp_alerts:
+          - exp_labels: {severity: ticket, group: g}
+            exp_annotations:
+              summary: "Share group g has given up 3 records in 15 minutes"
+              runbook: docs/operate/alerts.md#millracesharegroupdiscardsrecords
+      - eval_time: 25m
+        alertname: MillraceShareGroupDiscardsRecords
+        exp_alerts: []
   - name: MillraceGroupLosesRecords
     interval: 15s
     input_series:

@@ -190,6 +190,17 @@ groups:
         annotations:
           summary: "Kafka group {{ $labels.group }} has committed no offset in {{ $value }} of its topics"
           runbook: docs/operate/alerts.md#millracegroupnevercommitted
+      # The counts move with the leading controller, and a new group has no earlier ones.
+      - alert: MillraceShareGroupDiscardsRecords
+        expr: >-
+          max by (group) (millrace_consumer_group_exhausted_records + millrace_consumer_group_expired_offsets)
+          - (max by (group) (max_over_time(millrace_consumer_group_exhausted_records[10m] offset 15m) + max_over_time(millrace_consumer_group_expired_offsets[10m] offset 15m))
+          or 0 * max by (group) (millrace_consumer_group_exhausted_records)) > 0
+        for: 1m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Share group {{ $labels.group }} has given up {{ $value }} records in 15 minutes"
+          runbook: docs/operate/alerts.md#millracesharegroupdiscardsrecords
       - alert: MillraceGroupLosesRecords
         expr: max by (group) (millrace_consumer_group_retention_used_ratio) > 0.75
         for: 5m

@@ -153,13 +153,18 @@ function ReadStreams({ group }) {
   );
 }
 
+const SHARE_COUNTS = { locked: '->Locked', rejected: '->Rejected', exhausted: '>Exhausted', expired: '->Expired' };
+
 function Partitions({ group, reload }) {
+  const isShare = group.kafkaProtocol === 'share';
   const { partitions, allPartitions } = group;
+  const pending = partitions.reduce((sum, { pendingDeadLetters = 0 }) => sum + pendingDeadLetters, 0);
   return (
     <Panel title="Partitions" aside={allPartitions > partitions.length && `the ${count(partitions.length)} furthest behind of ${count(allPartitions)}`}>
       {group.rebalance && <p class="soft">{group.rebalance}</p>}
+      {pending > 0 && <p class="notice warn">Dead letters that are not written yet: {count(pending)}.</p>}
       {partitions.length ? (
-        <Table label="Offset and lag of each partition" head={['Topic', '>Partition', '>Committed offset', '->End offset', '>Unread records', '>Lag', '-Worker']}>
+        <Table label="Offset and lag of each partition" head={['Topic', '>Partition', isShare ? '>Start offset' : '>Committed offset', '->End offset', '>Unread records', '>Lag', ...(isShare ? Object.values(SHARE_COUNTS) : ['-Worker'])]}>
           {partitions.map((partition) => (
             <tr key={`${partition.stream} ${partition.number}`}>
               <td>
@@ -174,7 +179,15 @@ function Partitions({ group, reload }) {
                 {partition.records > 0 ? <a href={partitionPath(partition.stream, partition.number, partition.offset ?? 0)}>{count(partition.records)}</a> : (partition.records ?? '–')}
               </td>
               <td class="number">{partition.millis === undefined ? '–' : <Behind millis={partition.millis} />}</td>
-              <td class="mono extra">{partition.worker}</td>
+              {isShare ? (
+                Object.entries(SHARE_COUNTS).map(([field, head]) => (
+                  <td key={field} class={head.startsWith('-') ? 'number extra' : 'number'}>
+                    {partition[field] === undefined ? '–' : count(partition[field])}
+                  </td>
+                ))
+              ) : (
+                <td class="mono extra">{partition.worker}</td>
+              )}
             </tr>
           ))}
         </Table>
@@ -242,7 +255,7 @@ export function Group({ name }) {
           <b>
             <GroupState group={group} />
           </b>
-          {group.kafkaProtocol && <span>Kafka consumer group, {group.kafkaProtocol} protocol</span>}
+          {group.kafkaProtocol && <span>{group.kafkaProtocol === 'share' ? 'Kafka share group' : `Kafka consumer group, ${group.kafkaProtocol} protocol`}</span>}
           <small>created {time(group.createdMillis)}</small>
         </div>
         {lag && (

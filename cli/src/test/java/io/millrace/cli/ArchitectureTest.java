@@ -63,6 +63,7 @@ class ArchitectureTest {
         "io.millrace.node.comparison..",
         "io.millrace.node.queuestate..",
         "io.millrace.node.shard..",
+        "io.millrace.node.sharestate..",
         "io.millrace.node.tierstate..",
         "io.millrace.node.load.sketch..",
         "io.millrace.controller.autoscale..",

@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param drain how long a worker may keep a revoked lease; zero in listings
  * @param workers the workers, sorted by ID; empty in listings
  * @param leases the leases, sorted by stream and shard; empty in listings
- * @param kafkaProtocol {@code classic} or {@code consumer} for a Kafka group, whose members appear as workers; empty for
+ * @param kafkaProtocol {@code classic}, {@code consumer} or {@code share} for a Kafka group, whose members appear as workers; empty for
  *     other groups
  */
 public record GroupDescription(

@@ -14,6 +14,7 @@ import java.util.OptionalLong;
  * @param committedOffset the next offset that the group reads. If it is empty, all records count as unread.
  * @param committed the time of that commit
  * @param lag the lag, or empty if it was not requested or could not be measured
+ * @param share present with the lag of a share group, whose committed offset is that of its first unfinished record
  */
 public record GroupPartition(
         String stream,
@@ -21,7 +22,38 @@ public record GroupPartition(
         Optional<String> worker,
         OptionalLong committedOffset,
         Optional<Instant> committed,
-        Optional<Lag> lag) {
+        Optional<Lag> lag,
+        Optional<Share> share) {
+    /**
+     * Creates the position of a group that is not a share group.
+     *
+     * @param stream the name of the stream
+     * @param partition the number of the partition
+     * @param worker the member to which the partition is assigned, or empty if there is none
+     * @param committedOffset the next offset that the group reads
+     * @param committed the time of that commit
+     * @param lag the lag, or empty if it was not requested or could not be measured
+     */
+    public GroupPartition(
+            String stream,
+            int partition,
+            Optional<String> worker,
+            OptionalLong committedOffset,
+            Optional<Instant> committed,
+            Optional<Lag> lag) {
+        this(stream, partition, worker, committedOffset, committed, lag, Optional.empty());
+    }
+
+    /**
+     * The records of a share group in a partition. Discarded records are counted since its start was last set.
+     *
+     * @param locked the records that consumers hold now
+     * @param rejected the records that consumers have rejected
+     * @param exhausted the records that have reached the delivery limit
+     * @param expired the offsets that were deleted before the group had finished them, which need not all have had a record
+     * @param pendingDeadLetters the rejected and exhausted records that are not in the dead-letter topic yet
+     */
+    public record Share(long locked, long rejected, long exhausted, long expired, long pendingDeadLetters) {}
 
     /**
      * What is unread in a partition.

@@ -42,6 +42,7 @@ import io.millrace.controller.coordination.api.GroupApi;
 import io.millrace.controller.coordination.api.GrpcShardMeter;
 import io.millrace.controller.coordination.api.KafkaGroupApi;
 import io.millrace.controller.coordination.api.NodeTransactionCalls;
+import io.millrace.controller.coordination.api.ShareGroupApi;
 import io.millrace.controller.coordination.api.TableApi;
 import io.millrace.controller.coordination.api.TransactionApi;
 import io.millrace.controller.encryption.DataKeyKeeper;
@@ -330,12 +331,14 @@ public final class Controller implements AutoCloseable {
         return new Services(
                 handlers.map(handler -> ServerInterceptors.intercept(handler, Forwarding.interceptor()))
                         .toList(),
-                List.of(new ControllerApi(
-                                face,
-                                new NodeTransactionCalls(coordination),
-                                config.members().keySet(),
-                                env.time())
-                        .bindService()));
+                List.of(
+                        new ControllerApi(
+                                        face,
+                                        new NodeTransactionCalls(coordination),
+                                        config.members().keySet(),
+                                        env.time())
+                                .bindService(),
+                        new ShareGroupApi(coordination, calls).bindService()));
     }
 
     /**

@@ -3,9 +3,11 @@ package io.millrace.controller;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.coordination.lag.GroupLag;
 import io.millrace.controller.coordination.session.GroupView;
+import io.millrace.proto.storage.v1.ShareProgress;
 import io.prometheus.client.Collector;
 import io.prometheus.client.GaugeMetricFamily;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -120,7 +122,47 @@ final class GroupMetrics extends Collector {
                 "uncommitted_topics",
                 "Topics of a Kafka group that have records, but in which the group has committed no offset.",
                 it -> it.lag().uncommittedTopics()));
+        samples.addAll(ofShareGroups(now));
         return samples;
+    }
+
+    /** A group is left out while a partition is not measured, because a sum that fell and rose again would look like new discards. */
+    private static List<MetricFamilySamples> ofShareGroups(Map<String, Measured> all) {
+        Map<String, Measured> now = new HashMap<>(all);
+        now.values().removeIf(it -> !it.view().isShare() || !it.lag().problems().isEmpty());
+        return List.of(
+                gauge(
+                        now,
+                        "locked_records",
+                        "Records that the consumers of a share group hold.",
+                        sum(ShareProgress::getLockedRecords)),
+                gauge(
+                        now,
+                        "rejected_records",
+                        "Records that a share group has rejected since its start was set.",
+                        sum(share -> share.getDiscards().getRejectedRecords())),
+                gauge(
+                        now,
+                        "exhausted_records",
+                        "Records that have reached the delivery limit of a share group since its start was set.",
+                        sum(share -> share.getDiscards().getExhaustedRecords())),
+                gauge(
+                        now,
+                        "expired_offsets",
+                        "Offsets that were deleted before a share group had finished them, since its start was set.",
+                        sum(share -> share.getDiscards().getExpiredOffsets())),
+                gauge(
+                        now,
+                        "pending_dead_letters",
+                        "Discarded records of a share group that are not in its dead-letter topic yet.",
+                        sum(ShareProgress::getPendingDeadLetters)));
+    }
+
+    private static ToDoubleFunction<Measured> sum(ToLongFunction<ShareProgress> count) {
+        return group -> group.lag().partitions().stream()
+                .flatMap(partition -> partition.share().stream())
+                .mapToLong(count)
+                .sum();
     }
 
     /** In seconds, as Prometheus has it, and in milliseconds, as released versions had it. */

@@ -21,6 +21,7 @@ import io.millrace.node.catalog.StreamCatalog;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.cluster.Listening;
 import io.millrace.node.cluster.MetadataFreshness;
+import io.millrace.node.cluster.ShareCoordinator;
 import io.millrace.node.cluster.TransactionCoordinator;
 import io.millrace.node.encryption.DataKeys;
 import io.millrace.node.encryption.EncryptionMetrics;
@@ -48,6 +49,7 @@ import io.millrace.node.load.LoadMeters;
 import io.millrace.node.load.LoadSnapshot;
 import io.millrace.node.metrics.TrafficMetrics;
 import io.millrace.node.partition.PartitionApi;
+import io.millrace.node.partition.SharePlane;
 import io.millrace.node.peer.OriginInterceptor;
 import io.millrace.node.peer.Peers;
 import io.millrace.node.peer.Tips;
@@ -92,6 +94,7 @@ public final class DataPlane implements AutoCloseable {
     private final ShardReader reader;
     private final QueueApi queueApi;
     private final PartitionApi partitions;
+    private final SharePlane shares;
     private final SubscriptionEngine subscriptions;
     private final JobRunner jobs;
     private final Timer transactionTimer;
@@ -119,6 +122,7 @@ public final class DataPlane implements AutoCloseable {
      * @param freshness refreshes the view when a lookup fails and before records are trimmed
      * @param reporter reports expired shards to the controller
      * @param coordinator confirms transactions, and hears of those that stay open
+     * @param shareCoordinator knows the configs of share groups, and where they start
      * @param remote has the records that are neither on the replicas' disks nor in objects
      * @param place the bucket of tiered storage
      * @param registry this server's metrics registry
@@ -132,6 +136,7 @@ public final class DataPlane implements AutoCloseable {
             MetadataFreshness freshness,
             ShardReporter reporter,
             TransactionCoordinator coordinator,
+            ShareCoordinator shareCoordinator,
             MasterKeys masterKeys,
             RemoteBlocks remote,
             TierPlace place,
@@ -203,17 +208,24 @@ public final class DataPlane implements AutoCloseable {
                 subscriptions,
                 freshness,
                 threads.readersAtTip());
-        partitions = new PartitionApi(
+        PartitionApi.Threads partitionThreads =
+                new PartitionApi.Threads(threads.retries(), threads.readersAtTip(), threads.readersBehind());
+        shares = new SharePlane(
                 context,
                 freshness,
-                writes.batches(),
+                shareCoordinator,
                 reader,
-                new PartitionApi.Threads(threads.retries(), threads.readersAtTip(), threads.readersBehind()),
+                partitionThreads,
+                threads.queues(),
                 settings.waitingPolls());
+        shares.start(jobs, threads.shares(), channels);
+        partitions = new PartitionApi(
+                context, freshness, writes.batches(), reader, shares, partitionThreads, settings.waitingPolls());
         queues = new QueuePlane(context, keys, writes, reader, channels, freshness, threads.queues(), registry);
         imports = new ImportApi(context, freshness, new ImportWriter(context, keys, disks), threads.retries());
         queueApi = new QueueApi(queues.router(), freshness);
-        nodes = new NodeApi(view, env, reader, new UsageReport(view, context.metrics(), env), threads.measurements());
+        nodes = new NodeApi(
+                view, env, reader, shares, new UsageReport(view, context.metrics(), env), threads.measurements());
         auditor = new Auditor(env, view, peers, settings.audits(), threads.audit(), threads.auditRequests(), registry);
         scrubber = new Scrubber(env.timers(), view, peers, threads.audit());
         ShardRewriter rewriter = new ShardRewriter(keys);
@@ -249,7 +261,7 @@ public final class DataPlane implements AutoCloseable {
         watching = view.onChange(new Coalesced(threads.notifications(), this::clusterChanged)::request);
     }
 
-    /** Creates and starts the data plane of a server that has no {@code tier.place}. */
+    /** Creates and starts the data plane of a server that has no {@code tier.place} and no share groups. */
     public DataPlane(
             DataPlaneSettings settings,
             Supplier<Limits> limits,
@@ -271,6 +283,7 @@ public final class DataPlane implements AutoCloseable {
                 freshness,
                 reporter,
                 coordinator,
+                ShareCoordinator.NONE,
                 masterKeys,
                 remote,
                 TierPlace.NONE,
@@ -383,6 +396,7 @@ public final class DataPlane implements AutoCloseable {
         scrubber.close();
         subscriptions.close();
         queues.close();
+        shares.close();
         writes.close();
         context.throttles().close();
         context.loads().close();

@@ -32,6 +32,7 @@ final class ServingThreads implements AutoCloseable {
     private final ExecutorService audit;
     private final ExecutorService cleaner;
     private final ExecutorService frozen;
+    private final ExecutorService shares;
     private final Counter overflows;
     private final BoundedExecutor responses;
     private final BoundedExecutor retries;
@@ -53,6 +54,7 @@ final class ServingThreads implements AutoCloseable {
         audit = Executors.newSingleThreadExecutor(DaemonThreads.named("millrace-audit"));
         cleaner = Executors.newSingleThreadExecutor(DaemonThreads.named("millrace-cleaner"));
         frozen = Executors.newFixedThreadPool(size, DaemonThreads.numbered("millrace-frozen-"));
+        shares = Executors.newSingleThreadExecutor(DaemonThreads.named("millrace-shares"));
         overflows = Counter.build(
                         "millrace_queue_overflows_total", "Tasks submitted while a task queue of this node was full.")
                 .labelNames("queue")
@@ -137,6 +139,11 @@ final class ServingThreads implements AutoCloseable {
         return tolerant(cleaner);
     }
 
+    /** Runs the background jobs of share groups, which wait for other servers. */
+    Executor shares() {
+        return tolerant(shares);
+    }
+
     /** Runs the steps of erasures on the cleaner's thread. Bounded. */
     Executor erasures() {
         return erasures;
@@ -145,7 +152,7 @@ final class ServingThreads implements AutoCloseable {
     @Override
     public void close() {
         for (ExecutorService executor :
-                new ExecutorService[] {replies, push, catchUp, queues, background, audit, cleaner, frozen}) {
+                new ExecutorService[] {replies, push, catchUp, queues, background, audit, cleaner, frozen, shares}) {
             executor.shutdown();
         }
         try {
@@ -162,6 +169,7 @@ final class ServingThreads implements AutoCloseable {
         audit.shutdownNow();
         cleaner.shutdownNow();
         frozen.shutdownNow();
+        shares.shutdownNow();
     }
 
     /** Drops tasks after shutdown, when their calls have already been closed, and logs tasks that fail. */

@@ -16,6 +16,7 @@ import io.millrace.node.cluster.ImageFollower;
 import io.millrace.node.cluster.Membership;
 import io.millrace.node.cluster.NodeCluster;
 import io.millrace.node.cluster.RaftReplicaHost;
+import io.millrace.node.cluster.ShareCoordinator;
 import io.millrace.node.job.retention.DrainedShards;
 import io.millrace.node.load.HotSpotMetrics;
 import io.millrace.node.replica.NodeStorage;
@@ -99,6 +100,7 @@ final class NodeRole implements AutoCloseable {
                 freshness,
                 new DrainedShards(config.node().id(), controllers),
                 new ControllerTransactions(controllers),
+                ShareCoordinator.of(controllers),
                 masterKeys,
                 context.remoteBlocks(),
                 tier.place(),

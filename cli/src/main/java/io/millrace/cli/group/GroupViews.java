@@ -53,7 +53,9 @@ final class GroupViews {
                     Human.count(group.unheldLeases()),
                     someOf(group.streams().keySet())));
             if (withKind) {
-                cells.add(group.kafkaProtocol().isPresent() ? "kafka" : "millrace");
+                cells.add(group.kafkaProtocol()
+                        .map(protocol -> protocol.equals("share") ? protocol : "kafka")
+                        .orElse("millrace"));
             }
             table.row(cells.toArray(String[]::new));
         }

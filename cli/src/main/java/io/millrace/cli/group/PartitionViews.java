@@ -8,6 +8,8 @@ import io.millrace.client.GroupPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
 
 /** Formats the partitions of a Kafka group as a table and as JSON. */
 final class PartitionViews {
@@ -15,6 +17,9 @@ final class PartitionViews {
     private PartitionViews() {}
 
     static List<String> table(List<GroupPartition> partitions) {
+        if (partitions.stream().anyMatch(partition -> partition.share().isPresent())) {
+            return shareTable(partitions);
+        }
         Table table =
                 Table.of("TOPIC", ">PARTITION", ">OFFSET", ">END OFFSET", ">LAG", ">BEHIND", "COMMITTED", "WORKER");
         for (GroupPartition partition : partitions) {
@@ -38,6 +43,50 @@ final class PartitionViews {
         return lines;
     }
 
+    private static List<String> shareTable(List<GroupPartition> partitions) {
+        Table table = Table.of(
+                "TOPIC",
+                ">PARTITION",
+                ">START OFFSET",
+                ">LAG",
+                ">BEHIND",
+                ">LOCKED",
+                ">REJECTED",
+                ">EXHAUSTED",
+                ">EXPIRED");
+        long pending = 0;
+        for (GroupPartition partition : partitions) {
+            Function<ToLongFunction<GroupPartition.Share>, String> count = field -> partition
+                    .share()
+                    .map(share -> Human.count(field.applyAsLong(share)))
+                    .orElse("?");
+            table.row(
+                    partition.stream(),
+                    Integer.toString(partition.partition()),
+                    partition.committedOffset().isPresent()
+                            ? Long.toString(partition.committedOffset().getAsLong())
+                            : partition.lag().map(lag -> "none").orElse("?"),
+                    partition.lag().map(lag -> Human.count(lag.records())).orElse("?"),
+                    partition.lag().map(lag -> Human.duration(lag.behind())).orElse("?"),
+                    count.apply(GroupPartition.Share::locked),
+                    count.apply(GroupPartition.Share::rejected),
+                    count.apply(GroupPartition.Share::exhausted),
+                    count.apply(GroupPartition.Share::expired));
+            pending += partition
+                    .share()
+                    .map(GroupPartition.Share::pendingDeadLetters)
+                    .orElse(0L);
+        }
+        List<String> lines = new ArrayList<>(table.lines());
+        if (pending > 0) {
+            lines.addAll(List.of(
+                    "",
+                    "The servers have yet to write " + Human.count(pending, "dead letter")
+                            + ". If that lasts, 'millrace cluster status' names the cause."));
+        }
+        return lines;
+    }
+
     /** Adds the partitions to the JSON of a group or of its lag, unless there are none. */
     static Map<String, Object> addTo(Map<String, Object> json, List<GroupPartition> partitions) {
         if (!partitions.isEmpty()) {
@@ -57,6 +106,13 @@ final class PartitionViews {
             json.put("endOffset", lag.endOffset());
             json.put("records", lag.records());
             json.put("behindMillis", lag.behind().toMillis());
+        });
+        partition.share().ifPresent(share -> {
+            json.put("locked", share.locked());
+            json.put("rejected", share.rejected());
+            json.put("exhausted", share.exhausted());
+            json.put("expired", share.expired());
+            json.put("pendingDeadLetters", share.pendingDeadLetters());
         });
         return json;
     }

@@ -16,6 +16,7 @@ import io.millrace.proto.api.v1.GroupWorker;
 import io.millrace.proto.api.v1.LeaseState;
 import io.millrace.proto.api.v1.ShardExplanation;
 import io.millrace.proto.api.v1.ShardLag;
+import io.millrace.proto.api.v1.ShareCounts;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -145,6 +146,14 @@ final class GroupPages {
                 .put("worker", partition.getWorkerId());
         if (partition.hasCommittedOffset()) {
             json.put("offset", Long.toString(partition.getCommittedOffset()));
+        }
+        if (partition.hasShare()) {
+            ShareCounts share = partition.getShare();
+            json.put("locked", share.getLockedRecords())
+                    .put("rejected", share.getRejectedRecords())
+                    .put("exhausted", share.getExhaustedRecords())
+                    .put("expired", share.getExpiredOffsets())
+                    .put("pendingDeadLetters", share.getPendingDeadLetters());
         }
         if (partition.hasLag()) {
             json.put("end", Long.toString(partition.getLag().getEndOffset()))

@@ -174,6 +174,7 @@ class BuiltInPolicyTest {
             "millrace:PutSchema",
             "millrace:RegisterSchema",
             "millrace:WriteTransaction",
+            "millrace:ConfigureGroup",
             "millrace:ConfigureSchema",
             "millrace:EraseRecords",
             "millrace:RemoveNode",

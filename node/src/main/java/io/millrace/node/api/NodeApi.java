@@ -10,6 +10,7 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.log.Committed;
 import io.millrace.node.catalog.Refusals;
 import io.millrace.node.cluster.ClusterView;
+import io.millrace.node.partition.SharePlane;
 import io.millrace.node.peer.Replies;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.GroupReplica;
@@ -38,13 +39,21 @@ public final class NodeApi extends NodeServiceGrpc.NodeServiceImplBase {
     private final Digests digests;
     private final Executor slow;
     private final UsageReport usage;
+    private final SharePlane shares;
 
     /**
      * Makes the service.
      *
      * @param slow runs what reads more than a block
      */
-    public NodeApi(ClusterView view, Environment env, ShardReader reader, UsageReport usage, Executor slow) {
+    public NodeApi(
+            ClusterView view,
+            Environment env,
+            ShardReader reader,
+            SharePlane shares,
+            UsageReport usage,
+            Executor slow) {
+        this.shares = shares;
         this.reader = reader;
         this.usage = usage;
         this.view = view;
@@ -99,6 +108,9 @@ public final class NodeApi extends NodeServiceGrpc.NodeServiceImplBase {
     }
 
     private CompletableFuture<MeasureShardsResponse> measures(GroupReplica replica, MeasureShardsRequest request) {
+        if (!request.getShareGroup().isEmpty()) {
+            return CompletableFuture.completedFuture(request).thenComposeAsync(shares::measure, slow);
+        }
         if (request.getOpenTransaction() != 0) {
             return CompletableFuture.completedFuture(
                     reader.positions().withTransaction(replica, request.getOpenTransaction()));

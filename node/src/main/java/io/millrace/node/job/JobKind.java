@@ -4,11 +4,12 @@ import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.common.job.JobFailures;
 import java.time.Duration;
 
-/** The background jobs of a node that remove records, and how each is retried. */
+/** The background jobs of a node that remove or copy records, and how each is retried. */
 public enum JobKind {
     RETENTION("Retention", Duration.ofSeconds(1), Duration.ofSeconds(5), 3, Duration.ofMinutes(1)),
     CLEANER("The cleaner", Duration.ofSeconds(5), Duration.ofMinutes(5), 2, Duration.ZERO),
     TIER("Tiered storage", Duration.ofSeconds(1), Duration.ofSeconds(30), 3, Duration.ZERO),
+    SHARES("The upkeep of share groups", Duration.ofSeconds(1), Duration.ofSeconds(5), 3, Duration.ofSeconds(10)),
     HOLDS("The expiry of backups' holds", Duration.ofSeconds(1), Duration.ofSeconds(5), 3, Duration.ofMinutes(1));
 
     private final String subject;

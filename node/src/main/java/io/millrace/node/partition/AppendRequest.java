@@ -58,6 +58,11 @@ final class AppendRequest {
                     PartitionError.PARTITION_ERROR_POLICY_VIOLATION,
                     "Kafka producers cannot write to stream " + batch.getStreamName() + NOT_FIXED);
         }
+        if (batch.getRequireEncryption() && !partition.stream().options().isEncrypted()) {
+            throw new PartitionException(
+                    PartitionError.PARTITION_ERROR_POLICY_VIOLATION,
+                    "stream " + batch.getStreamName() + " is not encrypted");
+        }
         return batch.hasStreamUid() ? partition.ofStream(batch.getStreamUid()) : partition;
     }
 

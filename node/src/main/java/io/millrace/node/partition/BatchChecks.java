@@ -105,17 +105,24 @@ final class BatchChecks {
                 request.getTransactionalId(), batch.producerId(), batch.producerEpoch(), request.getAddsPartitions());
     }
 
-    private static void checkSize(StreamInfo stream, int bytes) {
-        int ofStream = TopicConfigs.maxMessageBytes(stream.maxRecordKib());
-        int ofTopic = stream.topic().has(TopicConfigs.MAX_MESSAGE_BYTES)
+    /** Returns the size of the largest batch that a stream accepts. */
+    static int maxBytes(StreamInfo stream) {
+        return Math.min(TopicConfigs.maxMessageBytes(stream.maxRecordKib()), configuredBytes(stream));
+    }
+
+    private static int configuredBytes(StreamInfo stream) {
+        return stream.topic().has(TopicConfigs.MAX_MESSAGE_BYTES)
                 ? Integer.parseInt(stream.topic().value(TopicConfigs.MAX_MESSAGE_BYTES))
-                : ofStream;
-        int limit = Math.min(ofStream, ofTopic);
+                : TopicConfigs.maxMessageBytes(stream.maxRecordKib());
+    }
+
+    private static void checkSize(StreamInfo stream, int bytes) {
+        int limit = maxBytes(stream);
         if (bytes > limit) {
             throw new PartitionException(
                     PartitionError.PARTITION_ERROR_MESSAGE_TOO_LARGE,
                     "the batch has " + bytes + " bytes, but stream " + stream.name() + " accepts at most " + limit
-                            + (ofTopic > ofStream
+                            + (configuredBytes(stream) > limit
                                     ? " despite its max.message.bytes, because that is its largest record size; send smaller batches"
                                     : "; send smaller batches or raise the topic's max.message.bytes"));
         }

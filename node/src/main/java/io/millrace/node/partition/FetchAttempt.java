@@ -42,6 +42,7 @@ final class FetchAttempt {
     private final long overrun;
     private @Nullable DownloadWindow window;
     private long room;
+    private int recordRoom = Integer.MAX_VALUE;
     private boolean any;
     private boolean full;
     private boolean redirected;
@@ -58,6 +59,12 @@ final class FetchAttempt {
         reads = new ArrayList<>(lookups.size());
         room = Math.min(request.getMaxBytes(), MAX_BYTES);
         overrun = Math.max(0, Math.min(request.getOverrunBytes(), MAX_BYTES - room));
+    }
+
+    /** Makes the attempt stop after some records, which may be within a block. It must be called before {@link #run}. */
+    FetchAttempt limitedTo(int records) {
+        recordRoom = records;
+        return this;
     }
 
     /** Returns the window, which is planned only when a read needs evicted blocks. */
@@ -121,7 +128,7 @@ final class FetchAttempt {
         if (!debt.isZero()) {
             return CompletableFuture.completedFuture(PartitionRead.nothing(partition, debt));
         }
-        if (any && room <= 0) {
+        if (any && (room <= 0 || recordRoom <= 0)) {
             full = true;
             return CompletableFuture.completedFuture(PartitionRead.nothing(partition, Duration.ZERO));
         }
@@ -167,7 +174,7 @@ final class FetchAttempt {
     }
 
     private ReadLimit limit(int bytes, boolean evicted) {
-        return new ReadLimit(Integer.MAX_VALUE, bytes, request.getReadUncommitted(), evicted && window().readsAhead());
+        return new ReadLimit(recordRoom, bytes, request.getReadUncommitted(), evicted && window().readsAhead());
     }
 
     private PartitionRead fitted(PartitionRead read) {
@@ -177,6 +184,7 @@ final class FetchAttempt {
         }
         any = true;
         room -= read.responseBytes();
+        recordRoom -= (int) read.page().records();
         return read;
     }
 
@@ -185,6 +193,7 @@ final class FetchAttempt {
         long size = PartitionRead.responseBytes(page);
         if (reads == 0
                 || size >= limit / 2
+                || page.records() >= recordRoom
                 || page.slices().isEmpty()
                 || replica.shard(shardUid)
                         .filter(view -> page.next()
@@ -234,6 +243,11 @@ final class FetchAttempt {
     /** Returns whether the result is empty only because a download is running, which ends within a few seconds. */
     boolean awaitsDownload() {
         return downloading && !any;
+    }
+
+    /** Returns what a partition of the request has yielded, or throws its failure. */
+    PartitionRead result(int index) {
+        return reads.get(index).join();
     }
 
     List<LedPartition> partitions() {

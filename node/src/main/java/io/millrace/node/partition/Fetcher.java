@@ -4,10 +4,8 @@ import io.millrace.common.concurrent.Signals;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
-import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.node.cluster.Listening;
 import io.millrace.node.reader.ShardReader;
-import io.millrace.node.replica.ShardView;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.proto.api.v1.FetchBatchesRequest;
 import io.millrace.proto.api.v1.FetchBatchesResponse;
@@ -129,17 +127,7 @@ final class Fetcher {
             boolean arrived = false;
             for (int i = 0; i < partitions.size(); i++) {
                 LedPartition partition = partitions.get(i);
-                for (PartitionInfo.Link link : partition.info().links()) {
-                    long uid = partition.shard(link).uid();
-                    // A closed shard still changes when a transaction ends in it.
-                    if (partition
-                            .replica()
-                            .shard(uid)
-                            .filter(ShardView::isComplete)
-                            .isEmpty()) {
-                        listeners.add(reader.await(partition.replica(), uid, this::signal));
-                    }
-                }
+                listeners.addAll(partition.listen(reader, this::signal));
                 arrived |= hasChanged(partition, request.getPartitions(i).getOffset());
             }
             var unused = response.whenComplete((done, failure) -> {

@@ -10,10 +10,13 @@ import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.node.cluster.ClusterView;
+import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.ShardView;
 import io.millrace.node.shard.ShardOffsets;
 import io.millrace.proto.api.v1.PartitionError;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -92,6 +95,15 @@ record LedPartition(
         return new LedPartition(stream, info, replica.get(), leadership.term(), epoch, followed);
     }
 
+    /** Looks up a partition by the UID of its stream, or returns empty if this node does not serve it. */
+    static Optional<LedPartition> ifLed(ClusterView view, long streamUid, int number) {
+        return view.image()
+                .visibleStream(streamUid)
+                .flatMap(stream -> Lookup.of(
+                                () -> find(view, stream.name(), number, -1).ofStream(streamUid))
+                        .found());
+    }
+
     private static PartitionException unknown(String message) {
         return new PartitionException(PartitionError.PARTITION_ERROR_UNKNOWN_TOPIC_OR_PARTITION, message);
     }
@@ -113,6 +125,11 @@ record LedPartition(
 
     ShardInfo shard(PartitionInfo.Link link) {
         return stream.shard(link.shard()).orElseThrow();
+    }
+
+    /** Returns the newest shard, unless all have expired. */
+    Optional<ShardInfo> lastShard() {
+        return info.lastLink().map(this::shard);
     }
 
     /** Returns the shard that takes the partition's records, unless the partition is idle. */
@@ -171,6 +188,19 @@ record LedPartition(
             }
         }
         return start;
+    }
+
+    /** Runs a short task after each change of the partition's shards, until the results are closed. */
+    List<AutoCloseable> listen(ShardReader reader, Runnable changed) {
+        List<AutoCloseable> listeners = new ArrayList<>(1);
+        for (PartitionInfo.Link link : info.links()) {
+            long uid = shard(link).uid();
+            // A closed shard still changes when a transaction ends in it.
+            if (replica.shard(uid).filter(ShardView::isComplete).isEmpty()) {
+                listeners.add(reader.await(replica, uid, changed));
+            }
+        }
+        return listeners;
     }
 
     /** A consumer resets its position after this error, so a follower, which may be behind, leaves it to the leader. */

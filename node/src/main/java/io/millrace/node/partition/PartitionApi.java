@@ -16,6 +16,8 @@ import io.millrace.proto.api.v1.ListPartitionOffsetsResponse;
 import io.millrace.proto.api.v1.ListPartitionProducersRequest;
 import io.millrace.proto.api.v1.ListPartitionProducersResponse;
 import io.millrace.proto.api.v1.PartitionServiceGrpc;
+import io.millrace.proto.api.v1.ShareRecordsRequest;
+import io.millrace.proto.api.v1.ShareRecordsResponse;
 import io.millrace.proto.api.v1.TrimPartitionsRequest;
 import io.millrace.proto.api.v1.TrimPartitionsResponse;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +33,7 @@ public final class PartitionApi extends PartitionServiceGrpc.PartitionServiceImp
     private final Lookups lookups;
     private final Executor searches;
     private final Fetcher fetcher;
+    private final SharePlane shares;
     private final PartitionOffsets offsets;
 
     /**
@@ -48,8 +51,10 @@ public final class PartitionApi extends PartitionServiceGrpc.PartitionServiceImp
             MetadataFreshness freshness,
             BatchWriter writer,
             ShardReader reader,
+            SharePlane shares,
             Threads threads,
             int maxWaiting) {
+        this.shares = shares;
         this.context = context;
         this.writer = writer;
         retries = threads.retries();
@@ -76,6 +81,17 @@ public final class PartitionApi extends PartitionServiceGrpc.PartitionServiceImp
             CompletableFuture<FetchBatchesResponse> fetch = fetcher.fetch(request);
             call.setOnCancelHandler(() -> fetch.complete(FetchBatchesResponse.getDefaultInstance()));
             return fetch;
+        });
+    }
+
+    @Override
+    public void shareRecords(ShareRecordsRequest request, StreamObserver<ShareRecordsResponse> observer) {
+        ServerCallStreamObserver<ShareRecordsResponse> call = (ServerCallStreamObserver<ShareRecordsResponse>) observer;
+        Replies.send(call, () -> {
+            Lookups.checkCount(request.getPartitionsCount());
+            CompletableFuture<ShareRecordsResponse> response = shares.serve(request);
+            call.setOnCancelHandler(() -> response.complete(ShareRecordsResponse.getDefaultInstance()));
+            return response;
         });
     }
 

@@ -55,6 +55,7 @@ public final class CheckpointIndex {
                 long uid = shard.spec().uid();
                 ShardDigest digest = new ShardDigest();
                 digest.begin(shard, store.hiddenRanges(uid, new OffsetRange(0, Long.MAX_VALUE), Integer.MAX_VALUE));
+                digest.addShares(state.shares().of(uid));
                 if (digests.isEmpty()) {
                     digest.add(state.queues());
                 }

@@ -18,10 +18,12 @@ import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.ProducerRetention;
 import io.millrace.node.shard.Shard;
 import io.millrace.node.store.MoveRows;
+import io.millrace.node.store.ShareRows;
 import io.millrace.node.tierstate.TierState;
 import io.millrace.proto.storage.v1.MoveShards;
 import io.millrace.proto.storage.v1.ShardBackfill;
 import io.millrace.proto.storage.v1.ShardHandover;
+import io.millrace.proto.storage.v1.ShareRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,11 +36,15 @@ final class GroupMoves {
 
     private static final GroupResult DONE = new GroupResult.Done();
 
+    /** The rows of share groups are handed over in one log entry, together with the producers. */
+    private static final int MAX_SHARE_BYTES = 2 << 20;
+
     private final Map<Long, Shard> shards;
     private final GroupTransactions transactions;
     private final TierState tier;
     private final GroupRemovals removals;
     private final MoveRows rows;
+    private final ShareRows shares;
 
     GroupMoves(
             Map<Long, Shard> shards,
@@ -51,6 +57,7 @@ final class GroupMoves {
         this.transactions = transactions;
         this.tier = tier;
         this.rows = new MoveRows(rows);
+        shares = new ShareRows(rows);
     }
 
     /** Returns whether a shard is frozen here or has left, so that another group may have its end. */
@@ -130,22 +137,32 @@ final class GroupMoves {
             }
             frozen.add(shard);
         }
+        long shareBytes = frozen.stream()
+                .flatMap(shard -> shares.of(shard.spec().uid()).stream())
+                .mapToLong(ShareRow::getSerializedSize)
+                .sum();
+        if (shareBytes > MAX_SHARE_BYTES) {
+            return new GroupResult.Refused(
+                    ErrorCode.RESOURCE_IN_USE,
+                    "The progress of the partition's share groups has " + shareBytes + " bytes, but at most "
+                            + MAX_SHARE_BYTES + " can move. Delete unused share groups.");
+        }
         // A late repetition must not reopen a shard whose objects may have been handed over.
         frozen.stream()
                 .filter(shard -> !shard.move().isMoving())
                 .forEach(shard ->
                         set(shard, MoveState.leaving(id, command.getSourceGroup(), command.getKeepTiering()), changes));
-        return new GroupResult.Frozen(frozen.stream().map(GroupMoves::handover).toList());
+        return new GroupResult.Frozen(frozen.stream().map(this::handover).toList());
     }
 
-    private static ShardHandover handover(Shard shard) {
+    private ShardHandover handover(Shard shard) {
         ShardHandover.Builder handover = ShardHandover.newBuilder().setRow(ByteString.copyFrom(RowCodec.shard(shard)));
         new TreeMap<>(ProducerRetention.moving(shard))
                 .forEach((id, memory) -> handover.addProducersBuilder()
                         .setHigh(id.high())
                         .setLow(id.low())
                         .setRow(ByteString.copyFrom(RowCodec.producer(memory))));
-        return handover.build();
+        return handover.addAllShares(shares.of(shard.spec().uid())).build();
     }
 
     private static Shard adopted(ShardHandover handover) {
@@ -175,8 +192,13 @@ final class GroupMoves {
                 return outOfDate(id, uid);
             }
         }
-        for (Shard shard : adopted) {
+        for (int i = 0; i < adopted.size(); i++) {
+            Shard shard = adopted.get(i);
             if (shards.putIfAbsent(shard.spec().uid(), shard) == null) {
+                command.getHandovers(i)
+                        .getSharesList()
+                        .forEach(row -> changes.edit(
+                                batch -> ShareRows.put(batch, shard.spec().uid(), row)));
                 changes.shard(shard);
                 shard.producerMemories().keySet().forEach(producer -> changes.producer(shard, producer));
             }

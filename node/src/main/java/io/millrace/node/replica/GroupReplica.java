@@ -4,6 +4,7 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.log.CommandLog;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.shard.BlockOffer;
+import io.millrace.node.store.ShareRows;
 import io.millrace.node.tierstate.TierRows;
 import java.util.Collection;
 import java.util.Optional;
@@ -41,6 +42,11 @@ public interface GroupReplica {
     /** Returns the rows of the objects that hold tiered records. Their methods read from disk. */
     default TierRows tier() {
         return TierRows.NONE;
+    }
+
+    /** Returns the progress of share groups. */
+    default ShareRows shares() {
+        return ShareRows.NONE;
     }
 
     /** Returns the holds that stop removals in this group now. */

@@ -20,6 +20,9 @@ public sealed interface GroupResult {
     /** To the step that freezes shards: the state with which they continue in another group. */
     record Frozen(List<ShardHandover> shards) implements GroupResult {}
 
+    /** To the writes of share groups: whether each was applied, in order. */
+    record SharesWritten(List<Boolean> applied) implements GroupResult {}
+
     /** To any other command that was carried out. */
     record Done() implements GroupResult {}
 

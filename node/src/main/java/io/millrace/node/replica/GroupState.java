@@ -20,6 +20,7 @@ import io.millrace.node.shard.Shard;
 import io.millrace.node.shard.ShardSpec;
 import io.millrace.node.shard.TransactionId;
 import io.millrace.node.store.GroupStore;
+import io.millrace.node.store.ShareRows;
 import io.millrace.node.tierstate.TierState;
 import io.millrace.proto.storage.v1.Append;
 import io.millrace.proto.storage.v1.BlockAppend;
@@ -56,6 +57,7 @@ final class GroupState {
     private final TierState tier;
     private final GroupMoves moves;
     private final GroupRemovals removals;
+    private final ShareRows shares;
 
     /** Creates the state of a group that has no queues yet. */
     GroupState() {
@@ -65,6 +67,7 @@ final class GroupState {
     GroupState(Rows queueRows, RemovalRules rules) {
         queues = new QueueStates(queueRows);
         tier = new TierState(queueRows);
+        shares = new ShareRows(queueRows);
         removals = new GroupRemovals(rules, shards, tier, queueRows);
         moves = new GroupMoves(shards, transactions, tier, removals, queueRows);
     }
@@ -75,6 +78,10 @@ final class GroupState {
 
     GroupMoves moves() {
         return moves;
+    }
+
+    ShareRows shares() {
+        return shares;
     }
 
     TierState tier() {
@@ -149,6 +156,7 @@ final class GroupState {
                 yield DONE;
             }
             case MOVE_SHARDS -> moves.apply(command.getMoveShards(), changes);
+            case SHARE_WRITES -> GroupShares.apply(command.getShareWrites(), shards, shares, changes);
             case NOTHING -> DONE;
             case COMMAND_NOT_SET -> new GroupResult.Refused(ErrorCode.UNSUPPORTED, "unknown command");
         };

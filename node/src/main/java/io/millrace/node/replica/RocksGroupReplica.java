@@ -20,6 +20,7 @@ import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.shard.BlockOffer;
 import io.millrace.node.store.AppendLayout;
 import io.millrace.node.store.GroupStore;
+import io.millrace.node.store.ShareRows;
 import io.millrace.node.store.SpaceReclaimer;
 import io.millrace.node.store.StorageFailedException;
 import io.millrace.node.store.StoreBatch;
@@ -361,6 +362,11 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
     @Override
     public TierRows tier() {
         return new TierRows(store.queueRows());
+    }
+
+    @Override
+    public ShareRows shares() {
+        return new ShareRows(store.queueRows());
     }
 
     // ---- internals ----

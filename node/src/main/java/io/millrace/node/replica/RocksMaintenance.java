@@ -116,6 +116,7 @@ final class RocksMaintenance implements ReplicaMaintenance {
             digest.begin(
                     state.get().shard(shardUid).orElseThrow(() -> PublishedShards.absent(shardUid)),
                     readable.records().hidden(shardUid, new OffsetRange(0, Long.MAX_VALUE), Integer.MAX_VALUE));
+            digest.addShares(state.get().shares().of(shardUid));
             // Queues belong to the group, so their rows count as part of its first shard.
             if (state.get().shards().stream().noneMatch(shard -> shard.spec().uid() < shardUid)) {
                 digest.add(state.get().queues());

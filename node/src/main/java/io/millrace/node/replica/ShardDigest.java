@@ -9,6 +9,7 @@ import io.millrace.node.shard.ProducerMemory;
 import io.millrace.node.shard.Shard;
 import io.millrace.node.shard.ShardLayout;
 import io.millrace.node.shard.ShardTransactions;
+import io.millrace.proto.storage.v1.ShareRow;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
@@ -62,6 +63,11 @@ public final class ShardDigest {
     /** Takes in the rows of the group's queues; no entry may be applied meanwhile. */
     void add(QueueStates queues) {
         queues.digest(sha);
+    }
+
+    /** Takes in the progress of the shard's share groups; no entry may be applied meanwhile. */
+    void addShares(List<ShareRow> rows) {
+        rows.forEach(row -> sha.update(row.toByteArray()));
     }
 
     /** Takes in the blocks up to where the shard ended at {@link #begin}. */

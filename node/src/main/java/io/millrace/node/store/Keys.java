@@ -16,6 +16,7 @@ final class Keys {
     static final byte UNSETTLED_PACK = 'U';
     static final byte APPLIED = 'a';
     static final byte ENDED = 'e';
+    static final byte SHARE = 'g';
     static final byte HIDDEN = 'h';
     static final byte BACKUP_HOLD = 'k';
     static final byte LOG_FILE = 'l';

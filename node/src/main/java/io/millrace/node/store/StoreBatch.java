@@ -121,7 +121,7 @@ public final class StoreBatch implements AutoCloseable {
                 database.state(), Keys.hiddenRange(shardUid, 0), Keys.hiddenRange(shardUid, belowOffset + 1)));
     }
 
-    /** Forgets a shard's row and all its blocks; producers are deleted one by one. */
+    /** Forgets a shard's row, its share groups and all its blocks; producers are deleted one by one. */
     public void deleteShard(long shardUid) {
         cut(shardUid, 0, Long.MAX_VALUE);
         afterWrite.add(() -> {
@@ -130,6 +130,7 @@ public final class StoreBatch implements AutoCloseable {
         });
         edit(() -> {
             batch.delete(database.state(), Keys.shard(shardUid));
+            batch.deleteRange(database.state(), ShareRows.key(shardUid, ""), ShareRows.end(shardUid));
             batch.deleteRange(database.records(), Keys.block(shardUid, 0), Keys.blocksEnd(shardUid));
         });
     }

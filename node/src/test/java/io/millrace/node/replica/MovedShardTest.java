@@ -15,6 +15,7 @@ import io.millrace.proto.storage.v1.MoveShards.Step;
 import io.millrace.proto.storage.v1.ShardBackfill;
 import io.millrace.testkit.Await;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -137,6 +138,39 @@ class MovedShardTest {
         }
         apply(rig, step(Step.ACTIVATE).setMoveId(MOVE - 1));
         apply(rig, step(Step.BACKFILL).setMoveId(MOVE - 1).setBackfill(all));
+    }
+
+    @Test
+    void theProgressOfShareGroupsMovesAndRejectsLateWrites() {
+        try (ReplicaRig source = new ReplicaRig(directory.resolve("source"));
+                ReplicaRig target = new ReplicaRig(directory.resolve("target"))) {
+            source.apply(Commands.open(UID));
+            ShardDigestResult without = source.replica.maintenance().digest(UID);
+            assertThat(writeShares(source, 1, 1)).containsExactly(true, false);
+            assertThat(writeShares(source, 1, 3, 2)).containsExactly(false, false, true);
+            assertThat(source.replica.maintenance().digest(UID).sha256()).isNotEqualTo(without.sha256());
+
+            handOver(source, target);
+            assertThat(writeShares(source, 3)).containsExactly(false);
+            assertThat(writeShares(target, 3)).containsExactly(true);
+
+            apply(source, step(Step.RELEASE));
+            assertThat(source.replica.shares().shards()).isEmpty();
+            assertThat(target.replica.shares().shards()).containsExactly(UID);
+        }
+    }
+
+    private static List<Boolean> writeShares(ReplicaRig rig, int... versions) {
+        GroupCommand.Builder command = GroupCommand.newBuilder();
+        for (int version : versions) {
+            command.getShareWritesBuilder()
+                    .addWritesBuilder()
+                    .setShardUid(UID)
+                    .getRowBuilder()
+                    .setGroup("workers")
+                    .setVersion(version);
+        }
+        return ((GroupResult.SharesWritten) rig.apply(command.build())).applied();
     }
 
     private static BlockAppend firstBlock(int producer) {

@@ -23,6 +23,7 @@ enum Direction {
             Map.entry(StreamServiceGrpc.getGetRecordsMethod().getFullMethodName(), READ),
             Map.entry(StreamServiceGrpc.getSubscribeMethod().getFullMethodName(), READ),
             Map.entry(PartitionServiceGrpc.getFetchBatchesMethod().getFullMethodName(), READ),
+            Map.entry(PartitionServiceGrpc.getShareRecordsMethod().getFullMethodName(), READ),
             Map.entry(QueueServiceGrpc.getReceiveMessagesMethod().getFullMethodName(), READ),
             Map.entry(QueueServiceGrpc.getPeekMessagesMethod().getFullMethodName(), READ));
 

@@ -4,6 +4,8 @@ import io.millrace.proto.api.v1.AppendBatchesResponse;
 import io.millrace.proto.api.v1.FetchBatchesRequest;
 import io.millrace.proto.api.v1.FetchBatchesResponse;
 import io.millrace.proto.api.v1.GetRecordsRequest;
+import io.millrace.proto.api.v1.ShareRecordsRequest;
+import io.millrace.proto.api.v1.ShareRecordsResponse;
 import java.time.Duration;
 
 /** The changes that a quota makes to requests and responses. Other types of messages are returned as they are. */
@@ -28,6 +30,12 @@ final class QuotaMessages {
                     .setMinBytes(Math.min(fetch.getMinBytes(), limit))
                     .build();
         }
+        if (request instanceof ShareRecordsRequest share) {
+            return (Q) share.toBuilder()
+                    .setMaxBytes(Math.min(share.getMaxBytes(), limit))
+                    .setMinBytes(Math.min(share.getMinBytes(), limit))
+                    .build();
+        }
         if (request instanceof GetRecordsRequest poll && (poll.getMaxBytes() == 0 || poll.getMaxBytes() > limit)) {
             return (Q) poll.toBuilder().setMaxBytes(limit).build();
         }
@@ -44,6 +52,9 @@ final class QuotaMessages {
         }
         if (response instanceof FetchBatchesResponse fetched && fetched.getThrottleMillis() < millis) {
             return (A) fetched.toBuilder().setThrottleMillis(millis).build();
+        }
+        if (response instanceof ShareRecordsResponse shared) {
+            return (A) shared.toBuilder().setThrottleMillis(millis).build();
         }
         return response;
     }

@@ -28,6 +28,8 @@ class DifferentialIT {
     private static final Path KAFKA_TRANSACTIONS = Path.of("src/test/resources/differential/kafka-transactions.txt");
     private static final Path TRANSACTION_DIFFERENCES =
             Path.of("src/test/resources/differential/transaction-differences.txt");
+    private static final Path KAFKA_SHARES = Path.of("src/test/resources/differential/kafka-shares.txt");
+    private static final Path SHARE_DIFFERENCES = Path.of("src/test/resources/differential/share-differences.txt");
 
     @TempDir
     private Path directory;
@@ -97,6 +99,26 @@ class DifferentialIT {
     void theRecordedAclResultsAreThoseOfARealKafka() throws IOException {
         try (RealKafka kafka = RealKafka.startWithAcls(directory)) {
             compare(aclLines(kafka.saslPort(), "alice", "secret"), KAFKA_ACLS);
+        }
+    }
+
+    /** The differences are the ones that docs/build/share-groups.md lists. */
+    @Test
+    void shareGroupsWorkLikeKafkasExceptForTheKnownDifferences() throws IOException {
+        try (TestCluster cluster = TestCluster.builder(directory).start()) {
+            List<String> lines = lines(ShareScript.run(cluster.config(0).kafka().port()));
+            List<String> kafka = Files.readAllLines(KAFKA_SHARES);
+
+            assertThat(lines).hasSameSizeAs(kafka);
+            compare(lines.stream().filter(line -> !kafka.contains(line)).toList(), SHARE_DIFFERENCES);
+        }
+    }
+
+    @Test
+    @Tag("external-tools")
+    void theRecordedShareResultsAreThoseOfARealKafka() throws IOException {
+        try (RealKafka kafka = RealKafka.start(directory)) {
+            compare(lines(ShareScript.run(kafka.port())), KAFKA_SHARES);
         }
     }
 

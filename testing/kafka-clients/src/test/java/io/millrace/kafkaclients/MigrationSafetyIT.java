@@ -47,6 +47,7 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -155,6 +156,30 @@ class MigrationSafetyIT {
                 .startsWith("0:")
                 .containsIgnoringCase("verified");
         changes.assertCopied(kafka.bootstrap(), cluster.bootstrap(), copy);
+    }
+
+    @Test
+    void aShareGroupKeepsItsConfigsAndItsStartOffset() throws Exception {
+        create("jobs", Map.of());
+        write("jobs", 10);
+        ShareRequests.setConfigs(
+                kafka.port(), "workers", "share.record.lock.duration.ms=50000", "consumer.session.timeout.ms=50000");
+        source.alterShareGroupOffsets("workers", Map.of(new TopicPartition("jobs", 0), 7L))
+                .all()
+                .get();
+
+        assertThat(promote("jobs"))
+                .startsWith("0:")
+                .contains("even those that they have acknowledged: workers", "consumer.session.timeout.ms");
+
+        try (var consumer = cluster.kafka().shareConsumer("workers", List.of("jobs"), Map.of())) {
+            assertThat(ShareGroupsIT.poll(consumer, 3))
+                    .extracting(ConsumerRecord::offset)
+                    .containsExactly(7L, 8L, 9L);
+            assertThat(consumer.acquisitionLockTimeoutMs()).hasValue(50_000);
+        } finally {
+            source.deleteShareGroups(List.of("workers")).all().get();
+        }
     }
 
     @Test

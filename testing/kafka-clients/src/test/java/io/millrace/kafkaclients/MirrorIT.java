@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -141,6 +142,28 @@ class MirrorIT {
                 .doesNotContain("diverged");
         assertThat(toWest("run", "topic", "--once")).startsWith("0:");
         assertThat(TopicContents.read(west.bootstrap(), "topic")).hasSize(21_998);
+    }
+
+    @Test
+    void aShareGroupContinuesAtItsFirstUnfinishedRecord() {
+        east.streams().create("jobs");
+        east.streams().put("jobs", "key", "a", "b", "c");
+        int port = east.config(0).kafka().port();
+        ShareRequests.setConfigs(
+                port, "workers", "share.auto.offset.reset=earliest", "share.record.lock.duration.ms=500000");
+        try (RawShareConsumer consumer = new RawShareConsumer(new RawClient(port), "workers", "jobs")) {
+            consumer.join();
+            consumer.acknowledge(consumer.take(1), RawShareConsumer.ACCEPT);
+        }
+
+        assertThat(toWest("run", "jobs", "--once")).startsWith("0:").contains("Share group workers is copied");
+
+        try (var consumer = west.kafka().shareConsumer("workers", List.of("jobs"), Map.of())) {
+            assertThat(ShareGroupsIT.poll(consumer, 2))
+                    .extracting(ConsumerRecord::value)
+                    .containsExactly("b", "c");
+            assertThat(consumer.acquisitionLockTimeoutMs()).hasValue(500_000);
+        }
     }
 
     @Test

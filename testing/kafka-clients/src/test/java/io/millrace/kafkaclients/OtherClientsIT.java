@@ -126,6 +126,38 @@ class OtherClientsIT {
 
     @Test
     @Tag("external-tools")
+    void springsShareListenerAndKafkasToolsForShareGroups() {
+        cluster.streams().create("spring-jobs");
+        cluster.streams().put("spring-jobs", "key", "first", "bad", "last");
+        String entity = "--entity-type groups --entity-name spring-workers";
+        tool("ConfigCommand", entity + " --alter --add-config share.auto.offset.reset=earliest");
+        assertThat(tool("ConfigCommand", entity + " --describe")).contains("share.auto.offset.reset=earliest");
+
+        assertThat(run(MavenLibraries.compile("spring-share", "ShareListener", directory, cluster.bootstrap())))
+                .contains("received first", "received last");
+
+        String command = "consumer.group.ShareGroupCommand";
+        assertThat(tool(command, "--list --state")).containsPattern("spring-workers +Empty");
+        assertThat(tool(command, "--describe --group spring-workers")).containsPattern("spring-jobs +0 +3 +0");
+        assertThat(cluster.client()
+                        .groups()
+                        .groupPartitions("spring-workers")
+                        .get(0)
+                        .share()
+                        .orElseThrow()
+                        .rejected())
+                .isEqualTo(1);
+        assertThat(tool(command, "--group spring-workers --reset-offsets --to-earliest --topic spring-jobs --execute"))
+                .containsPattern("spring-jobs +0 +0");
+        assertThat(tool("consumer.ConsoleShareConsumer", "--group spring-workers --topic spring-jobs --max-messages 3"))
+                .contains("first", "bad", "last");
+        assertThat(tool(command, "--delete-offsets --group spring-workers --topic spring-jobs"))
+                .contains("Successful");
+        assertThat(tool(command, "--delete --group spring-workers")).contains("successful");
+    }
+
+    @Test
+    @Tag("external-tools")
     void kafkasToolsForReplicasAndLeaders() {
         tool("TopicCommand", "--create --topic assigned --replica-assignment 0:1,1:2");
 

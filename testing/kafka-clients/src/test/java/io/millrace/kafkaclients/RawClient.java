@@ -31,15 +31,20 @@ final class RawClient implements AutoCloseable {
     /** Connects, and authenticates with SASL PLAIN. */
     static RawClient authenticated(int port, String user, String password) {
         RawClient client = new RawClient(port);
-        client.send(new SaslHandshakeRequestData().setMechanism("PLAIN"), 1);
+        client.authenticate(user, password);
+        return client;
+    }
+
+    /** Authenticates with SASL PLAIN, which may be repeated. */
+    void authenticate(String user, String password) {
+        send(new SaslHandshakeRequestData().setMechanism("PLAIN"), 1);
         byte[] message = ("\0" + user + "\0" + password).getBytes(StandardCharsets.UTF_8);
-        var response = client.call(
-                new SaslAuthenticateRequestData().setAuthBytes(message), 2, SaslAuthenticateResponseData.class);
+        var response =
+                call(new SaslAuthenticateRequestData().setAuthBytes(message), 2, SaslAuthenticateResponseData.class);
         if (response.errorCode() != 0) {
-            client.close();
+            close();
             throw new AssertionError(user + " was not authenticated: " + response);
         }
-        return client;
     }
 
     /** Returns the response, or empty if the server closed the connection. The next request then opens a new one. */

@@ -128,6 +128,9 @@ record RealKafka(Program broker, int port) implements AutoCloseable {
                 log.initial.task.delay.ms=3600000
                 offsets.topic.replication.factor=1
                 offsets.topic.num.partitions=1
+                share.coordinator.state.topic.replication.factor=1
+                share.coordinator.state.topic.min.isr=1
+                share.coordinator.state.topic.num.partitions=1
                 transaction.state.log.replication.factor=1
                 transaction.state.log.min.isr=1
                 transaction.state.log.num.partitions=1

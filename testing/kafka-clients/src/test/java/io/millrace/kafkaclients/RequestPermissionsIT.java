@@ -34,6 +34,9 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -112,6 +115,21 @@ class RequestPermissionsIT {
             new Row(new DescribeGroupsRequestData().setGroups(List.of(GROUP)), 5, "millrace:DescribeGroup"),
             new Row(new ConsumerGroupDescribeRequestData().setGroupIds(List.of(GROUP)), 1, "millrace:DescribeGroup"),
             new Row(new ListGroupsRequestData(), 5, ""),
+            new Row(
+                    ShareRequests.heartbeat("workers", "unknown", 1, TOPIC),
+                    1,
+                    "millrace:JoinGroup kinesis:ListShards"),
+            new Row(new ShareFetchRequestData().setGroupId("workers").setMemberId("m"), 2, "millrace:JoinGroup"),
+            new Row(new ShareAcknowledgeRequestData().setGroupId("workers").setMemberId("m"), 2, "millrace:JoinGroup"),
+            new Row(new ShareGroupDescribeRequestData().setGroupIds(List.of("workers")), 1, "millrace:DescribeGroup"),
+            new Row(ShareRequests.alter("workers", TOPIC, 0, 0), 0, "millrace:Checkpoint kinesis:ListShards"),
+            new Row(ShareRequests.offsets("workers", TOPIC), 1, "millrace:DescribeGroup kinesis:ListShards"),
+            new Row(ShareRequests.delete("workers", TOPIC), 0, "millrace:ResetGroup kinesis:ListShards"),
+            new Row(ShareRequests.config("workers", "share.isolation.level"), 4, "millrace:DescribeGroupConfigs"),
+            new Row(
+                    ShareRequests.configure("workers", "errors.deadletterqueue.topic.name=failed"),
+                    1,
+                    "millrace:ConfigureGroup kinesis:PutRecords"),
             new Row(new DeleteGroupsRequestData().setGroupsNames(List.of(GROUP)), 2, "millrace:DeleteGroup"),
             new Row(AclRequests.create("ALLOW User:other READ TOPIC other"), 3, "millrace:CreateAcls"),
             new Row(AclRequests.describe(AclRequests.any()), 3, "millrace:DescribeAcls"),

@@ -152,7 +152,15 @@ final class GroupDescriptions {
                                 .map(lag -> new GroupPartition.Lag(
                                         lag.getEndOffset(),
                                         lag.getRecordsBehind(),
-                                        Duration.ofMillis(lag.getMillisBehind())))))
+                                        Duration.ofMillis(lag.getMillisBehind()))),
+                        Optional.of(partition.getShare())
+                                .filter(share -> partition.hasShare())
+                                .map(share -> new GroupPartition.Share(
+                                        share.getLockedRecords(),
+                                        share.getRejectedRecords(),
+                                        share.getExhaustedRecords(),
+                                        share.getExpiredOffsets(),
+                                        share.getPendingDeadLetters()))))
                 .toList();
     }
 

@@ -6,12 +6,14 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.function.Functions;
 import io.millrace.common.id.ShardId;
 import io.millrace.mirror.ClusterCalls;
+import io.millrace.mirror.ShareGroupConfigs;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.CreateTableRequest;
 import io.millrace.proto.api.v1.DescribeGroupRequest;
 import io.millrace.proto.api.v1.DescribeGroupResponse;
 import io.millrace.proto.api.v1.DescribeTableRequest;
 import io.millrace.proto.api.v1.FetchOffsetsRequest;
+import io.millrace.proto.api.v1.FetchOffsetsResponse;
 import io.millrace.proto.api.v1.GroupServiceGrpc;
 import io.millrace.proto.api.v1.GroupSummary;
 import io.millrace.proto.api.v1.ImportCheckpointsRequest;
@@ -89,8 +91,14 @@ final class Positions {
                 continue;
             }
             try {
-                if (kafka) {
-                    copyOffsets(name, read);
+                if (group.getKafkaProtocol().equals("share")) {
+                    ShareGroupConfigs.store(destination, name, ShareGroupConfigs.read(source, name));
+                    copyOffsets(name, true, read);
+                    notices.accept(
+                            "Share group " + name
+                                    + " is copied with its start offsets. After a promotion, it gets all later records, even those that it has acknowledged.");
+                } else if (kafka) {
+                    copyOffsets(name, false, read);
                 } else {
                     table(group)
                             .ifPresentOrElse(
@@ -140,13 +148,14 @@ final class Positions {
                 .map(TableDescription::getTable);
     }
 
-    private void copyOffsets(String group, List<StreamState> read) {
+    private void copyOffsets(String group, boolean share, List<StreamState> read) {
         Map<String, Map<Integer, Long>> ends =
                 read.stream().collect(Collectors.toMap(StreamState::name, StreamState::partitionEnds));
         FetchOffsetsRequest fetch = FetchOffsetsRequest.newBuilder()
                 .setGroupName(group)
                 .addAllTopicNames(ends.keySet())
                 .setEpoch(-1)
+                .setShare(share)
                 .build();
         Map<String, Long> stored = new HashMap<>();
         destination
@@ -154,8 +163,14 @@ final class Positions {
                 .getOffsetsList()
                 .forEach(offset -> stored.put(partition(offset), offset.getOffset()));
         List<KafkaOffset> changes = new ArrayList<>();
-        for (KafkaOffset offset : source.call(KafkaGroupServiceGrpc.getFetchOffsetsMethod(), fetch)
-                .getOffsetsList()) {
+        FetchOffsetsResponse original = source.call(KafkaGroupServiceGrpc.getFetchOffsetsMethod(), fetch);
+        if (original.getUnstableCount() > 0) {
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE,
+                    "The leader of " + partition(original.getUnstable(0))
+                            + " has not reported the progress of share group " + group + ".");
+        }
+        for (KafkaOffset offset : original.getOffsetsList()) {
             Long end = ends.getOrDefault(offset.getTopicName(), Map.of()).get(offset.getPartition());
             long present = stored.getOrDefault(partition(offset), -1L);
             // An offset moves back only if the source's has, and not because another copier has come further.
@@ -172,6 +187,7 @@ final class Positions {
                     CommitOffsetsRequest.newBuilder()
                             .setGroupName(group)
                             .setGeneration(-1)
+                            .setShare(share)
                             .addAllOffsets(changes.subList(from, Math.min(changes.size(), from + MAX_OFFSETS)))
                             .build());
             Optional<String> rejection = response.hasError()

@@ -1,7 +1,10 @@
 package io.millrace.mirror.kafka;
 
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.Parallel;
+import io.millrace.mirror.ShareGroupConfigs;
 import io.millrace.mirror.migration.Finding;
 import io.millrace.mirror.migration.Names;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
@@ -26,10 +29,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** Gives consumer groups the offsets that they have in Kafka, whether that moves them forward or back. One thread. */
+/** Gives consumer groups and share groups the offsets that they have in Kafka, whether that moves them forward or back. One thread. */
 final class GroupOffsets {
     private static final String FIX =
-            " Allow Describe on Kafka's cluster and on all groups, or add --visible-groups-only to leave the others behind.";
+            " Allow Describe on Kafka's cluster and on all groups, and DescribeConfigs on share groups, or add --visible-groups-only to leave the others behind.";
 
     private record Position(long offset, String metadata) {}
 
@@ -70,8 +73,8 @@ final class GroupOffsets {
                 copies.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet())::contains);
         written.keySet()
                 .retainAll(thorough ? Set.<String>of() : groups.offsets().keySet());
-        List<String> obstacles = new ArrayList<>(Parallel.map(
-                groups.offsets().entrySet(), executor, group -> store(group.getKey(), group.getValue(), copies)));
+        List<String> obstacles = new ArrayList<>(
+                Parallel.map(groups.offsets().entrySet(), executor, group -> store(group.getKey(), groups, copies)));
         if (!groups.active().isEmpty()) {
             obstacles.add(0, "Kafka still has members of " + Names.some("group", groups.active()));
         }
@@ -86,11 +89,12 @@ final class GroupOffsets {
                             ListKafkaGroupsRequest.getDefaultInstance())
                     .getGroupsList()) {
                 String name = own.getGroupName();
-                if (groups.offsets().containsKey(name) || stored(name, copies).isEmpty()) {
+                if (groups.offsets().containsKey(name)
+                        || stored(name, own.getShare(), copies).isEmpty()) {
                     continue;
                 }
                 if (own.getProtocolType().isEmpty() && !visibleOnly) {
-                    obstacles.add(store(name, Map.of(), copies));
+                    obstacles.add(store(name, false, Map.of(), copies));
                     lines.add("Kafka does not have group " + name + ", so its offsets in the copies were removed.");
                 } else {
                     lines.add("Kafka does not show group " + name + ", which keeps the offsets that it has here.");
@@ -116,13 +120,50 @@ final class GroupOffsets {
                     + Names.all(groups.denied()) + ".");
         }
         if (!groups.shareGroups().isEmpty()) {
-            findings.add(Finding.warning("Share groups are not copied: " + Names.all(groups.shareGroups()) + "."));
+            findings.add(Finding.warning(
+                    "Kafka shows only the start offsets of share groups, so these get all later records here, even those that they have acknowledged: "
+                            + Names.all(groups.shareGroups().keySet()) + "."));
         }
+        groups.shareGroups()
+                .forEach((name, configs) -> supported(
+                        configs,
+                        reason -> findings.add(
+                                Finding.warning("A config of share group " + name + " is not copied. " + reason))));
         return findings;
     }
 
+    private static Map<String, String> supported(Map<String, String> configs, Consumer<String> rejections) {
+        Map<String, String> supported = new HashMap<>();
+        configs.forEach((name, value) -> {
+            try {
+                supported.put(name, GroupConfigs.checked(name, value));
+            } catch (MillraceException rejected) {
+                rejections.accept(String.valueOf(rejected.getMessage()));
+            }
+        });
+        return supported;
+    }
+
+    private String store(String group, SourceGroups groups, Map<TopicPartition, PartitionCopy> copies) {
+        Map<String, String> configs = groups.shareGroups().get(group);
+        try {
+            if (configs != null) {
+                ShareGroupConfigs.store(calls, group, supported(configs, reason -> {}));
+            }
+            return store(group, configs != null, groups.offsets().getOrDefault(group, Map.of()), copies);
+        } catch (MillraceException e) {
+            if (configs == null || ClusterCalls.isTransient(e)) {
+                throw e;
+            }
+            return "Millrace rejects share group " + group + ": " + e.getMessage();
+        }
+    }
+
     private String store(
-            String group, Map<TopicPartition, OffsetAndMetadata> committed, Map<TopicPartition, PartitionCopy> copies) {
+            String group,
+            boolean share,
+            Map<TopicPartition, OffsetAndMetadata> committed,
+            Map<TopicPartition, PartitionCopy> copies) {
         Map<TopicPartition, Position> wanted = new HashMap<>();
         committed.forEach((partition, offset) -> {
             PartitionCopy copy = copies.get(partition);
@@ -134,9 +175,11 @@ final class GroupOffsets {
             return "";
         }
         written.remove(group);
-        Map<TopicPartition, Position> stored = stored(group, copies);
-        CommitOffsetsRequest.Builder commit =
-                CommitOffsetsRequest.newBuilder().setGroupName(group).setGeneration(-1);
+        Map<TopicPartition, Position> stored = stored(group, share, copies);
+        CommitOffsetsRequest.Builder commit = CommitOffsetsRequest.newBuilder()
+                .setGroupName(group)
+                .setGeneration(-1)
+                .setShare(share);
         wanted.forEach((partition, position) -> {
             if (!position.equals(stored.remove(partition))) {
                 commit.addOffsetsBuilder()
@@ -156,7 +199,8 @@ final class GroupOffsets {
         if (commit.getOffsetsCount() > 0) {
             responses.add(calls.call(KafkaGroupServiceGrpc.getCommitOffsetsMethod(), commit.build()));
         }
-        if (delete.getOffsetsCount() > 0) {
+        // A share group has a start in every partition of its topics.
+        if (!share && delete.getOffsetsCount() > 0) {
             responses.add(calls.call(KafkaGroupServiceGrpc.getDeleteOffsetsMethod(), delete.build()));
         }
         Optional<String> error = responses.stream()
@@ -173,7 +217,8 @@ final class GroupOffsets {
         return "";
     }
 
-    private Map<TopicPartition, Position> stored(String group, Map<TopicPartition, PartitionCopy> copies) {
+    private Map<TopicPartition, Position> stored(
+            String group, boolean share, Map<TopicPartition, PartitionCopy> copies) {
         Map<TopicPartition, Position> stored = new HashMap<>();
         calls.call(
                         KafkaGroupServiceGrpc.getFetchOffsetsMethod(),
@@ -181,6 +226,7 @@ final class GroupOffsets {
                                 .setGroupName(group)
                                 .setAll(true)
                                 .setEpoch(-1)
+                                .setShare(share)
                                 .build())
                 .getOffsetsList()
                 .forEach(offset -> stored.put(

@@ -1,5 +1,6 @@
 package io.millrace.mirror.kafka;
 
+import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.mirror.migration.MigrationException;
 import java.util.Collection;
 import java.util.HashMap;
@@ -11,17 +12,22 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.MemberDescription;
+import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -29,16 +35,16 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 /**
  * Kafka's groups at one moment.
  *
- * @param offsets the committed offsets of each readable group in the selected topics, which may be none
+ * @param offsets the committed offsets or start offsets of each readable group in the selected topics, which may be none
  * @param active the groups whose members use those topics
  * @param denied the groups that the user may list but not read
- * @param shareGroups the share groups, whose state cannot be copied
+ * @param shareGroups the configs that are set for each share group that has used those topics
  */
 record SourceGroups(
         Map<String, Map<TopicPartition, OffsetAndMetadata>> offsets,
         Set<String> active,
         Set<String> denied,
-        Set<String> shareGroups) {
+        Map<String, Map<String, String>> shareGroups) {
 
     /** Returns whether Kafka lists all groups for this user, or empty if it does not say. */
     static Optional<Boolean> areAllListed(Admin admin) {
@@ -57,14 +63,14 @@ record SourceGroups(
 
     /** Reads the members before the offsets, so that the last commit of a group without members is included. */
     static SourceGroups read(Admin admin, Collection<GroupListing> listed, Predicate<String> topics) {
-        SourceGroups groups = new SourceGroups(new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
+        SourceGroups groups = new SourceGroups(new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), new TreeMap<>());
         Map<String, ListConsumerGroupOffsetsSpec> wanted = new HashMap<>();
         Set<String> withMembers = new HashSet<>();
         Set<String> uncertain = new HashSet<>();
         Set<String> custom = new HashSet<>();
         for (GroupListing group : listed) {
             if (group.protocol().equals("share")) {
-                groups.shareGroups.add(group.groupId());
+                groups.readShareGroup(admin, group, topics);
             } else {
                 wanted.put(group.groupId(), new ListConsumerGroupOffsetsSpec());
                 // Older brokers list no state.
@@ -112,6 +118,49 @@ record SourceGroups(
                     });
         }
         return groups;
+    }
+
+    private void readShareGroup(Admin admin, GroupListing group, Predicate<String> topics) {
+        String name = group.groupId();
+        Map<TopicPartition, SharePartitionOffsetInfo> used = new HashMap<>(await(
+                        name,
+                        admin.listShareGroupOffsets(Map.of(name, new ListShareGroupOffsetsSpec()))
+                                .partitionsToOffsetInfo(name))
+                .orElse(Map.of()));
+        used.keySet().removeIf(partition -> !topics.test(partition.topic()));
+        if (used.isEmpty()) {
+            return;
+        }
+        if (group.groupState().orElse(GroupState.UNKNOWN) != GroupState.EMPTY) {
+            active.add(name);
+        }
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.GROUP, name);
+        await(name, admin.describeConfigs(List.of(resource)).all())
+                .map(all -> all.get(resource))
+                .ifPresent(configs -> {
+                    shareGroups.put(
+                            name,
+                            configs.entries().stream()
+                                    .filter(SourceGroups::isChosen)
+                                    .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value)));
+                    offsets.put(
+                            name,
+                            used.entrySet().stream()
+                                    .filter(start -> start.getValue() != null)
+                                    .collect(Collectors.toMap(
+                                            Map.Entry::getKey,
+                                            start -> new OffsetAndMetadata(
+                                                    start.getValue().startOffset()))));
+                });
+    }
+
+    /** The settings of Kafka's brokers can change the defaults, which the group must then keep. */
+    private static boolean isChosen(ConfigEntry entry) {
+        return entry.value() != null
+                && (entry.source() == ConfigEntry.ConfigSource.DYNAMIC_GROUP_CONFIG
+                        || GroupConfigs.all().stream()
+                                .anyMatch(config -> config.name().equals(entry.name())
+                                        && !config.defaultValue().equals(entry.value())));
     }
 
     List<String> withOffsets() {

@@ -198,6 +198,14 @@ final class GroupMessages {
                             .setEndOffset(backlog.endOffset())
                             .setRecordsBehind(backlog.records())
                             .setMillisBehind(backlog.millis())));
+            partition
+                    .share()
+                    .ifPresent(share -> one.getShareBuilder()
+                            .setLockedRecords(share.getLockedRecords())
+                            .setRejectedRecords(share.getDiscards().getRejectedRecords())
+                            .setExhaustedRecords(share.getDiscards().getExhaustedRecords())
+                            .setExpiredOffsets(share.getDiscards().getExpiredOffsets())
+                            .setPendingDeadLetters(share.getPendingDeadLetters()));
             proto.addPartitions(one);
         }
         return proto.build();

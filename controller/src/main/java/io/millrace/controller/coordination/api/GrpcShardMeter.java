@@ -16,9 +16,11 @@ import io.millrace.proto.internal.v1.MeasureShardsResponse;
 import io.millrace.proto.internal.v1.NodeServiceGrpc;
 import io.millrace.proto.internal.v1.ShardMeasure;
 import io.millrace.proto.internal.v1.ShardPosition;
+import io.millrace.proto.storage.v1.KafkaOffsetState;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -57,6 +59,19 @@ public final class GrpcShardMeter implements ShardMeter {
         MeasureShardsRequest.Builder request = MeasureShardsRequest.newBuilder().setGroup(group.value());
         positions.forEach((shard, position) -> request.addPositions(position(shard, position)));
         new Call(request.build(), answer).askLeader(members.of(group));
+    }
+
+    @Override
+    public void measureShares(
+            GroupId group, String name, List<KafkaOffsetState> starts, Consumer<Map<Long, Measure>> answer) {
+        new Call(
+                        MeasureShardsRequest.newBuilder()
+                                .setGroup(group.value())
+                                .setShareGroup(name)
+                                .addAllShareStarts(starts)
+                                .build(),
+                        answer)
+                .askLeader(members.of(group));
     }
 
     /** Returns the UIDs of a group's shards in which a transaction is open, or none if the group has no leader. */
@@ -157,7 +172,8 @@ public final class GrpcShardMeter implements ShardMeter {
                             shard.getBytesPerRecord(),
                             shard.hasStableOffset() && shard.getOffset() == shard.getStableOffset()
                                     ? shard.getOldestTransaction().getNumber()
-                                    : 0));
+                                    : 0,
+                            shard.hasShare() ? Optional.of(shard.getShare()) : Optional.empty()));
         }
         return measures;
     }

@@ -9,16 +9,21 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.command.Creators;
+import io.millrace.controller.coordination.command.KafkaGroupHandler;
 import io.millrace.controller.coordination.kafka.ClassicGroup;
 import io.millrace.controller.coordination.kafka.ServerAssignedGroup;
 import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.kafkastate.GroupException;
+import io.millrace.controller.coordination.kafkastate.KafkaGroup;
 import io.millrace.controller.coordination.kafkastate.KafkaGroups;
+import io.millrace.controller.coordination.session.GroupView;
 import io.millrace.proto.api.v1.ClassicHeartbeatRequest;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
+import io.millrace.proto.api.v1.ConfigureKafkaGroupRequest;
 import io.millrace.proto.api.v1.ConsumerHeartbeatRequest;
 import io.millrace.proto.api.v1.ConsumerHeartbeatResponse;
 import io.millrace.proto.api.v1.DeleteOffsetsRequest;
+import io.millrace.proto.api.v1.DescribeGroupConfigsResponse;
 import io.millrace.proto.api.v1.DescribeKafkaGroupResponse;
 import io.millrace.proto.api.v1.FetchOffsetsRequest;
 import io.millrace.proto.api.v1.FetchOffsetsResponse;
@@ -167,6 +172,59 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
     }
 
     @Override
+    public void shareHeartbeat(ConsumerHeartbeatRequest request, StreamObserver<ConsumerHeartbeatResponse> caller) {
+        calls.later(
+                KafkaGroupServiceGrpc.getShareHeartbeatMethod(),
+                request,
+                caller,
+                it -> answer(
+                        () -> share(it),
+                        error -> ConsumerHeartbeatResponse.newBuilder()
+                                .setError(error)
+                                .build()));
+    }
+
+    private CompletableFuture<ConsumerHeartbeatResponse> share(ConsumerHeartbeatRequest request) {
+        requireShareGroups();
+        String group = groupName(request.getGroupName());
+        ServerAssignedGroup.Heartbeat heartbeat = KafkaGroupRequests.heartbeat(request, this::uniqueId);
+        String creator = creator();
+        return backend.askKafka(coordinator -> coordinator.shareHeartbeat(group, heartbeat, creator))
+                .thenApply(reply -> KafkaGroupResponses.reply(reply, backend.image()));
+    }
+
+    @Override
+    public void configureKafkaGroup(ConfigureKafkaGroupRequest request, StreamObserver<KafkaGroupResponse> caller) {
+        calls.later(
+                KafkaGroupServiceGrpc.getConfigureKafkaGroupMethod(),
+                request,
+                caller,
+                it -> answer(() -> configure(it), KafkaGroupResponses::rejected));
+    }
+
+    private CompletableFuture<KafkaGroupResponse> configure(ConfigureKafkaGroupRequest request) {
+        requireShareGroups();
+        KafkaGroupCommand command = KafkaGroupRequests.configuration(request);
+        if (!request.getValidateOnly()) {
+            return write(command);
+        }
+        var unused = KafkaGroupHandler.configured(groups(), command.getGroup(), command.getConfigure());
+        return CompletableFuture.completedFuture(KafkaGroupResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void describeGroupConfigs(KafkaGroupRequest request, StreamObserver<DescribeGroupConfigsResponse> caller) {
+        calls.read(
+                KafkaGroupServiceGrpc.getDescribeGroupConfigsMethod(),
+                request,
+                caller,
+                () -> DescribeGroupConfigsResponse.newBuilder()
+                        .putAllConfigs(
+                                groups().configsOf(request.getGroupName()).values())
+                        .build());
+    }
+
+    @Override
     public void updateMatchedTopics(UpdateMatchedTopicsRequest request, StreamObserver<KafkaGroupResponse> caller) {
         calls.later(
                 KafkaGroupServiceGrpc.getUpdateMatchedTopicsMethod(),
@@ -190,7 +248,17 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
                 request,
                 caller,
                 it -> answer(
-                        () -> write(KafkaGroupRequests.commit(it, backend.image())), KafkaGroupResponses::rejected));
+                        () -> write(KafkaGroupRequests.commit(withKind(it), backend.image())),
+                        KafkaGroupResponses::rejected));
+    }
+
+    private CommitOffsetsRequest withKind(CommitOffsetsRequest request) {
+        return !request.hasShare()
+                        && groups().group(request.getGroupName())
+                                .filter(KafkaGroup::isShare)
+                                .isPresent()
+                ? request.toBuilder().setShare(true).build()
+                : request;
     }
 
     @Override
@@ -218,6 +286,9 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
     }
 
     private CompletableFuture<KafkaGroupResponse> write(KafkaGroupCommand command) {
+        if (command.getCommit().getShare() || command.getDeleteOffsets().getShare()) {
+            requireShareGroups();
+        }
         String creator = creator();
         return backend.askKafka(coordinator -> coordinator.write(
                         groups().group(command.getGroup()).isPresent()
@@ -238,10 +309,28 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
                 request,
                 caller,
                 it -> answer(
-                        () -> backend.ask(() -> KafkaGroupResponses.offsets(backend.state(), it, backend.image())),
+                        () -> it.getShare()
+                                ? startOffsets(it)
+                                : backend.ask(() -> KafkaGroupResponses.offsets(backend.state(), it, backend.image())),
                         error -> FetchOffsetsResponse.newBuilder()
                                 .setError(error)
                                 .build()));
+    }
+
+    private CompletableFuture<FetchOffsetsResponse> startOffsets(FetchOffsetsRequest request) {
+        return backend.askKafka(coordinator -> {
+            CompletableFuture<FetchOffsetsResponse> response = new CompletableFuture<>();
+            backend.reports()
+                    .describe(request.getGroupName())
+                    .filter(GroupView::isShare)
+                    .ifPresentOrElse(
+                            view -> backend.lags()
+                                    .measure(
+                                            view,
+                                            lag -> response.complete(KafkaGroupResponses.startOffsets(lag, request))),
+                            () -> response.complete(FetchOffsetsResponse.getDefaultInstance()));
+            return response;
+        });
     }
 
     @Override
@@ -269,6 +358,7 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
     private ListKafkaGroupsResponse list() {
         requireLevel();
         return ListKafkaGroupsResponse.newBuilder()
+                .addAllConfiguredNames(groups().configs().keySet())
                 .addAllGroups(groups().byName().values().stream()
                         .map(KafkaGroupResponses::summary)
                         .toList())
@@ -281,6 +371,10 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
 
     private static String groupName(String name) {
         return KafkaGroupRequests.groupName(name);
+    }
+
+    private void requireShareGroups() {
+        backend.image().cluster().require(FeatureLevels.SHARE_GROUPS, "share groups");
     }
 
     private void requireLevel() {

@@ -1,5 +1,7 @@
 package io.millrace.controller.coordination.api;
 
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.TopicIds;
@@ -9,6 +11,7 @@ import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.kafkastate.KafkaGroupLimits;
 import io.millrace.controller.coordination.kafkastate.StreamPartition;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
+import io.millrace.proto.api.v1.ConfigureKafkaGroupRequest;
 import io.millrace.proto.api.v1.ConsumerHeartbeatRequest;
 import io.millrace.proto.api.v1.DeleteOffsetsRequest;
 import io.millrace.proto.api.v1.JoinKafkaGroupRequest;
@@ -18,6 +21,7 @@ import io.millrace.proto.api.v1.KafkaOffset;
 import io.millrace.proto.api.v1.KafkaTopicPartitions;
 import io.millrace.proto.api.v1.LeaveKafkaGroupRequest;
 import io.millrace.proto.api.v1.SyncKafkaGroupRequest;
+import io.millrace.proto.storage.v1.KafkaConfigChange;
 import io.millrace.proto.storage.v1.KafkaGroupCommand;
 import io.millrace.proto.storage.v1.KafkaMemberState;
 import io.millrace.proto.storage.v1.KafkaOffsetCommit;
@@ -162,6 +166,7 @@ final class KafkaGroupRequests {
                         .setMemberId(member.getId())
                         .setInstanceId(member.getInstanceId())
                         .setGeneration(request.getGeneration())
+                        .setShare(request.getShare())
                         .addAllOffsets(offsets(request.getOffsetsList(), request.getRetentionMillis(), image)))
                 .build();
         if (command.getSerializedSize() > KafkaGroupLimits.MAX_GROUP_BYTES) {
@@ -173,7 +178,7 @@ final class KafkaGroupRequests {
     }
 
     static KafkaGroupCommand deletion(DeleteOffsetsRequest request, MetadataImage image) {
-        KafkaOffsetDeletion.Builder deletion = KafkaOffsetDeletion.newBuilder();
+        KafkaOffsetDeletion.Builder deletion = KafkaOffsetDeletion.newBuilder().setShare(request.getShare());
         offsets(request.getOffsetsList(), 0, image)
                 .forEach(offset -> deletion.addOffsetsBuilder()
                         .setStreamUid(offset.getStreamUid())
@@ -181,6 +186,23 @@ final class KafkaGroupRequests {
         return KafkaGroupCommand.newBuilder()
                 .setGroup(groupName(request.getGroupName()))
                 .setDeleteOffsets(deletion)
+                .build();
+    }
+
+    static KafkaGroupCommand configuration(ConfigureKafkaGroupRequest request) {
+        KafkaConfigChange.Builder change = KafkaConfigChange.newBuilder();
+        try {
+            request.getSetMap().forEach((name, value) -> change.putSet(name, GroupConfigs.checked(name, value)));
+            (request.getReplace()
+                            ? GroupConfigs.all().stream()
+                            : request.getResetList().stream().distinct().map(GroupConfigs::named))
+                    .forEach(config -> change.addReset(config.name()));
+        } catch (MillraceException invalid) {
+            throw GroupError.INVALID_CONFIG.because(String.valueOf(invalid.getMessage()));
+        }
+        return KafkaGroupCommand.newBuilder()
+                .setGroup(groupName(request.getGroupName()))
+                .setConfigure(change)
                 .build();
     }
 

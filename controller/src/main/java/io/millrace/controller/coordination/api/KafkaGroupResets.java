@@ -47,7 +47,8 @@ final class KafkaGroupResets {
                         start))
                 .toList();
         return allOf(streams).thenCompose(done -> {
-            KafkaOffsetCommit.Builder commit = KafkaOffsetCommit.newBuilder().setGeneration(-1);
+            KafkaOffsetCommit.Builder commit =
+                    KafkaOffsetCommit.newBuilder().setGeneration(-1).setShare(group.isShare());
             streams.forEach(offsets -> commit.addAllOffsets(offsets.join()));
             KafkaGroupCommand command = KafkaGroupCommand.newBuilder()
                     .setGroup(group.name())

@@ -11,6 +11,8 @@ import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.kafkastate.GroupException;
 import io.millrace.controller.coordination.kafkastate.KafkaGroup;
 import io.millrace.controller.coordination.kafkastate.StreamPartition;
+import io.millrace.controller.coordination.lag.GroupLag;
+import io.millrace.controller.coordination.session.GroupView;
 import io.millrace.proto.api.v1.ConsumerHeartbeatResponse;
 import io.millrace.proto.api.v1.DescribeKafkaGroupResponse;
 import io.millrace.proto.api.v1.FetchOffsetsRequest;
@@ -88,7 +90,10 @@ final class KafkaGroupResponses {
 
     static FetchOffsetsResponse offsets(CoordinationState state, FetchOffsetsRequest request, MetadataImage image) {
         String name = request.getGroupName();
-        KafkaGroup group = state.kafkaGroups().group(name).orElseGet(() -> KafkaGroup.empty(name));
+        KafkaGroup group = state.kafkaGroups()
+                .group(name)
+                .filter(found -> !found.isShare())
+                .orElseGet(() -> KafkaGroup.empty(name));
         if (group.header().getServerAssigned() && !request.getMemberId().isEmpty() && request.getEpoch() >= 0) {
             group.checkEpoch(request.getMemberId(), request.getEpoch());
         }
@@ -116,10 +121,30 @@ final class KafkaGroupResponses {
         return response.build();
     }
 
+    static FetchOffsetsResponse startOffsets(GroupLag lag, FetchOffsetsRequest request) {
+        Set<String> wanted = new HashSet<>(request.getTopicNamesList());
+        FetchOffsetsResponse.Builder response = FetchOffsetsResponse.newBuilder();
+        for (GroupLag.PartitionLag measured : lag.partitions()) {
+            GroupView.PartitionView partition = measured.partition();
+            if (request.getAll() || wanted.contains(partition.stream())) {
+                (measured.backlog().isPresent() ? response.addOffsetsBuilder() : response.addUnstableBuilder())
+                        .setTopicName(partition.stream())
+                        .setPartition(partition.number())
+                        .setOffset(partition.committed().orElse(-1))
+                        .setLeaderEpoch(-1)
+                        .setLag(measured.backlog()
+                                .map(GroupLag.Backlog::records)
+                                .orElse(0L));
+            }
+        }
+        return response.build();
+    }
+
     static KafkaGroupSummary summary(KafkaGroup group) {
         return KafkaGroupSummary.newBuilder()
                 .setGroupName(group.name())
                 .setServerAssigned(group.header().getServerAssigned())
+                .setShare(group.isShare())
                 .setState(group.kafkaState())
                 .setProtocolType(group.header().getProtocolType())
                 .setProtocolName(group.header().getProtocolName())

@@ -46,6 +46,13 @@ public final class CoordinationHandlers {
 
     /** The level that a command needs: a controller that does not know of what is in it would decide otherwise. */
     public static int featureLevel(CoordinationEntry command) {
+        if (command.getKafkaGroups().getCommandsList().stream()
+                .anyMatch(it -> it.hasConfigure()
+                        || it.getMembership().getHeader().getShare()
+                        || it.getCommit().getShare()
+                        || it.getDeleteOffsets().getShare())) {
+            return FeatureLevels.SHARE_GROUPS;
+        }
         if (command.hasImportCheckpoints()) {
             return FeatureLevels.MIRROR_STREAMS;
         }

@@ -1,6 +1,8 @@
 package io.millrace.controller.coordination.command;
 
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.command.LimitUsage;
@@ -17,6 +19,7 @@ import io.millrace.controller.coordination.kafkastate.KafkaGroupLimits;
 import io.millrace.controller.coordination.kafkastate.KafkaGroups;
 import io.millrace.controller.coordination.kafkastate.StreamPartition;
 import io.millrace.proto.storage.v1.CoordinationRecord;
+import io.millrace.proto.storage.v1.KafkaConfigChange;
 import io.millrace.proto.storage.v1.KafkaGroupCommand;
 import io.millrace.proto.storage.v1.KafkaGroupCommands;
 import io.millrace.proto.storage.v1.KafkaGroupRecord;
@@ -25,10 +28,13 @@ import io.millrace.proto.storage.v1.KafkaMembershipChange;
 import io.millrace.proto.storage.v1.KafkaOffsetCommit;
 import io.millrace.proto.storage.v1.KafkaOffsetDeletion;
 import io.millrace.proto.storage.v1.KafkaOffsetState;
+import io.millrace.proto.storage.v1.KafkaPartitionSet;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -71,12 +77,18 @@ public final class KafkaGroupHandler {
         creator = command.getCreator();
         switch (command.getCommandCase()) {
             case COMMIT -> {
-                return commit(name, command.getCommit());
+                return command.getCommit().getShare()
+                        ? setStarts(name, command.getCommit())
+                        : commit(name, command.getCommit());
             }
             case DELETE_OFFSETS -> {
-                return deleteOffsets(existing(name), command.getDeleteOffsets());
+                KafkaOffsetDeletion deletion = command.getDeleteOffsets();
+                KafkaGroup group = existing(name).requireKind(deletion.getShare());
+                return group.isShare() ? deleteStarts(group, deletion) : deleteOffsets(group, deletion);
             }
             case MEMBERSHIP -> changeMembership(name, command.getMembership());
+            case CONFIGURE ->
+                write(KafkaGroups.recordOf(name, configured(state.kafkaGroups(), name, command.getConfigure())));
             case DELETE_GROUP -> delete(existing(name));
             case EXPIRE -> expired(existing(name), image, stamp.nowMillis()).forEach(this::write);
             case COMMAND_NOT_SET ->
@@ -135,18 +147,34 @@ public final class KafkaGroupHandler {
                         .isPresent();
     }
 
-    private KafkaGroup existingOrNew(String name) {
+    private KafkaGroup existingOrNew(String name, boolean share) {
         checkAvailable(name, creator, state, image, stamp.quotas());
         if (state.kafkaGroups().group(name).isEmpty()) {
             KafkaGroupRecord.Builder created = creation(name, stamp);
             created.getStateBuilder().setCreator(creator);
+            if (share) {
+                created.getStateBuilder().setHeader(KafkaGroup.SHARE_HEADER);
+            }
             write(created);
         }
-        return existing(name);
+        return existing(name).requireKind(share);
     }
 
     private void changeMembership(String name, KafkaMembershipChange change) {
-        KafkaGroup group = existingOrNew(name);
+        boolean share = change.getHeader().getShare();
+        List<CoordinationRecord> starts = share
+                ? ShareStarts.set(
+                        state,
+                        image,
+                        stamp,
+                        name,
+                        change.getMembersList().stream()
+                                .flatMap(member -> member.getAssignedList().stream())
+                                .map(KafkaPartitionSet::getStreamUid),
+                        Map.of())
+                : List.of();
+        KafkaGroup group = existingOrNew(name, share);
+        starts.forEach(this::write);
         write(KafkaGroups.recordOf(name)
                 .setState(
                         group.state().toBuilder().setHeader(change.getHeader()).setChangedMillis(stamp.nowMillis())));
@@ -190,7 +218,7 @@ public final class KafkaGroupHandler {
         if (commit.getGeneration() >= 0 && state.kafkaGroups().group(name).isEmpty()) {
             throw GroupError.ILLEGAL_GENERATION.because("The group '" + name + "' does not exist. Join it again.");
         }
-        existingOrNew(name).checkCommitter(commit.getMemberId(), commit.getInstanceId(), commit.getGeneration());
+        existingOrNew(name, false).checkCommitter(commit.getMemberId(), commit.getInstanceId(), commit.getGeneration());
         List<GroupError> results = new ArrayList<>();
         Set<StreamPartition> stored = new HashSet<>();
         for (KafkaOffsetState offset : commit.getOffsetsList()) {
@@ -257,6 +285,52 @@ public final class KafkaGroupHandler {
         return results;
     }
 
+    private List<GroupError> setStarts(String name, KafkaOffsetCommit commit) {
+        Map<StreamPartition, Long> chosen = new HashMap<>();
+        List<GroupError> results = new ArrayList<>();
+        for (KafkaOffsetState offset : commit.getOffsetsList()) {
+            boolean exists = StreamPartition.of(offset).exists(image);
+            results.add(exists ? GroupError.NONE : GroupError.UNKNOWN_TOPIC_OR_PARTITION);
+            if (exists) {
+                chosen.put(StreamPartition.of(offset), offset.getOffset());
+            }
+        }
+        List<CoordinationRecord> starts = ShareStarts.set(
+                state, image, stamp, name, chosen.keySet().stream().map(StreamPartition::streamUid), chosen);
+        requireEmpty(existingOrNew(name, true));
+        starts.forEach(this::write);
+        return results;
+    }
+
+    private List<GroupError> deleteStarts(KafkaGroup group, KafkaOffsetDeletion deletion) {
+        requireEmpty(group);
+        deletion.getOffsetsList().stream()
+                .map(KafkaOffsetState::getStreamUid)
+                .distinct()
+                .flatMap(uid -> ShareStarts.of(group, uid).stream())
+                .forEach(start -> write(KafkaGroups.recordOf(group.name()).setOffsetGone(start)));
+        return deletion.getOffsetsList().stream()
+                .map(topic -> ShareStarts.of(group, topic.getStreamUid()).isEmpty()
+                        ? GroupError.UNKNOWN_TOPIC_OR_PARTITION
+                        : GroupError.NONE)
+                .toList();
+    }
+
+    /** Returns the configs of a group after a change, or throws a {@link GroupException}. */
+    public static GroupConfigs configured(KafkaGroups groups, String name, KafkaConfigChange change) {
+        if (change.getSetCount() > 0
+                && !groups.configs().containsKey(name)
+                && groups.configs().size() >= KafkaGroupLimits.MAX_CONFIGURED_GROUPS) {
+            throw GroupError.POLICY_VIOLATION.because("At most " + KafkaGroupLimits.MAX_CONFIGURED_GROUPS
+                    + " groups can have configs. Delete the configs of unused groups.");
+        }
+        try {
+            return groups.configsOf(name).changed(change.getSetMap(), change.getResetList());
+        } catch (MillraceException invalid) {
+            throw GroupError.INVALID_CONFIG.because(String.valueOf(invalid.getMessage()));
+        }
+    }
+
     private void delete(KafkaGroup group) {
         requireEmpty(group);
         write(KafkaGroups.recordOf(group.name()).setGroupGone(true));
@@ -279,7 +353,9 @@ public final class KafkaGroupHandler {
             long idleMillis = nowMillis
                     - Math.max(offset.getCommittedMillis(), group.state().getChangedMillis());
             if (stream.isEmpty()
-                    || (group.members().isEmpty() && idleMillis >= retentionMillis(offset, stream.get()))) {
+                    || (group.members().isEmpty()
+                            && !group.isShare()
+                            && idleMillis >= retentionMillis(offset, stream.get()))) {
                 changes.add(KafkaGroups.recordOf(group.name()).setOffsetGone(offset));
             }
         }

@@ -48,7 +48,12 @@ final class TransactionOffsets {
             TransactionOffsetCommit command) {
         String name = command.getGroup();
         KafkaGroupHandler.checkAvailable(name, "", state, image, stamp.quotas());
-        checkCommitter(state.kafkaGroups().group(name).orElseGet(() -> KafkaGroup.empty(name)), command.getCommit());
+        checkCommitter(
+                state.kafkaGroups()
+                        .group(name)
+                        .orElseGet(() -> KafkaGroup.empty(name))
+                        .requireKind(false),
+                command.getCommit());
 
         List<PendingOffsets> pending = new ArrayList<>();
         Map<StreamPartition, KafkaOffsetState> offsets = new TreeMap<>();
@@ -114,6 +119,9 @@ final class TransactionOffsets {
         List<KafkaGroupRecord.Builder> changes = new ArrayList<>();
         for (PendingOffsets pending : transaction.getOffsetsList()) {
             String name = pending.getGroup();
+            if (state.kafkaGroups().group(name).filter(KafkaGroup::isShare).isPresent()) {
+                continue;
+            }
             if (state.kafkaGroups().group(name).isEmpty()) {
                 if (KafkaGroupHandler.isTaken(name, state, image)) {
                     continue;

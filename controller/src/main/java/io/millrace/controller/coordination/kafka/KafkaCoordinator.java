@@ -9,6 +9,7 @@ import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.kafkastate.GroupException;
 import io.millrace.controller.coordination.kafkastate.KafkaGroup;
 import io.millrace.controller.coordination.kafkastate.KafkaGroupLimits;
+import io.millrace.controller.coordination.kafkastate.KafkaGroups;
 import io.millrace.controller.coordination.kafkastate.SessionTimeouts;
 import io.millrace.controller.coordination.session.CoordinationLog;
 import io.millrace.controller.coordination.session.WriteQueue;
@@ -217,8 +218,10 @@ public final class KafkaCoordinator {
         try {
             if (membership instanceof ServerAssignedGroup assigned) {
                 assigned.leave(member.getId(), member.getInstanceId(), false, log.image(), now());
+            } else if (membership instanceof ClassicGroup classic) {
+                classic.leave(member.getId(), member.getInstanceId(), now());
             } else {
-                ((ClassicGroup) membership).leave(member.getId(), member.getInstanceId(), now());
+                return GroupError.UNKNOWN_MEMBER_ID;
             }
             return GroupError.NONE;
         } catch (GroupException rejection) {
@@ -235,6 +238,17 @@ public final class KafkaCoordinator {
             }
             return group.whenStored(group.asServerAssigned(
                     log.image(), now(), assigned -> assigned.heartbeat(request, log.image(), capacity(), now())));
+        });
+    }
+
+    /** Serves a heartbeat of a share group. A member of a group that is missing, as after a restore, is told to join again. */
+    public CompletableFuture<ServerAssignedGroup.Reply> shareHeartbeat(
+            String name, ServerAssignedGroup.Heartbeat request, String creator) {
+        return change(name, request.epoch() == 0 ? Optional.of(creator) : Optional.empty(), group -> {
+            KafkaGroups stored = log.state().kafkaGroups();
+            stored.group(name).ifPresent(known -> known.requireKind(true));
+            return group.whenStored(group.asShare(
+                    now(), share -> share.heartbeat(request, stored.configsOf(name), log.image(), capacity(), now())));
         });
     }
 

@@ -53,7 +53,11 @@ public final class KafkaGroupReports implements KafkaGroupViews {
             StreamPartition.topic(image, topic).ifPresent(stream -> {
                 for (PartitionInfo partition : Partitions.all(stream)) {
                     StreamPartition id = new StreamPartition(stream.uid(), partition.number());
-                    partitions.add(partition(group, stream, partition, owners.getOrDefault(id, "")));
+                    String owner = owners.getOrDefault(id, "");
+                    partitions.add(
+                            group.isShare()
+                                    ? shared(group, stream, partition, owner)
+                                    : partition(group, stream, partition, owner));
                 }
             });
         }
@@ -74,7 +78,9 @@ public final class KafkaGroupReports implements KafkaGroupViews {
                 .map(member -> new GroupView.WorkerView(
                         member.getId(),
                         member.getClientHost(),
-                        counts.getOrDefault(member.getId(), 0),
+                        group.isShare()
+                                ? ServerAssignedGroup.held(member).size()
+                                : counts.getOrDefault(member.getId(), 0),
                         coordinator.millisSinceHeard(group.name(), member),
                         member.getEpoch() != KafkaGroup.AWAY,
                         group.topicsOf(member)))
@@ -92,8 +98,50 @@ public final class KafkaGroupReports implements KafkaGroupViews {
                 unheld,
                 workers,
                 leases,
-                group.header().getServerAssigned() ? "consumer" : "classic",
+                protocol(group),
                 partitions);
+    }
+
+    private static String protocol(KafkaGroup group) {
+        if (group.isShare()) {
+            return GroupView.SHARE;
+        }
+        return group.header().getServerAssigned() ? "consumer" : "classic";
+    }
+
+    /** Only the partition's leader knows the progress of a share group, and the last shard stands for the whole partition. */
+    private static GroupView.PartitionView shared(
+            KafkaGroup group, StreamInfo stream, PartitionInfo partition, String owner) {
+        List<GroupView.LeaseView> last = partition.lastLink().flatMap(link -> stream.shard(link.shard())).stream()
+                .map(shard -> new GroupView.LeaseView(
+                        stream.name(),
+                        shard.id(),
+                        shard.uid(),
+                        owner,
+                        group.header().getGeneration(),
+                        LeasePosition.TRIM_HORIZON,
+                        0,
+                        Optional.empty()))
+                .toList();
+        // A partition that was added since the last heartbeat is going to start at its beginning.
+        KafkaOffsetState start = group.offsets()
+                .getOrDefault(
+                        new StreamPartition(stream.uid(), partition.number()),
+                        KafkaOffsetState.newBuilder()
+                                .setStreamUid(stream.uid())
+                                .setPartition(partition.number())
+                                .setShareEpoch(Long.MAX_VALUE)
+                                .build());
+        return new GroupView.PartitionView(
+                stream.name(),
+                partition.number(),
+                owner,
+                last.isEmpty() ? partition.endOffset() : OptionalLong.empty(),
+                0,
+                last,
+                0,
+                partition.endOffset(),
+                Optional.of(start));
     }
 
     private static Duration longest(KafkaGroup group, ToIntFunction<KafkaMemberState> millis) {
@@ -157,7 +205,8 @@ public final class KafkaGroupReports implements KafkaGroupViews {
                 committedMillis,
                 shards,
                 links.isEmpty() ? 0 : links.get(links.size() - 1).baseOffset(),
-                partition.endOffset());
+                partition.endOffset(),
+                Optional.empty());
     }
 
     private static LeasePosition position(long committed, ShardInfo shard, long base, OptionalLong end) {
@@ -190,12 +239,13 @@ public final class KafkaGroupReports implements KafkaGroupViews {
                         "the topic " + topic + " does not exist"));
             }
         }
-        view.leases().forEach(lease -> shards.add(explain(lease, view.state(), waitsFor)));
+        view.leases().forEach(lease -> shards.add(explain(lease, view, waitsFor)));
         shards.sort(Comparator.comparing(ShardExplanation::stream));
         return shards;
     }
 
-    private static ShardExplanation explain(GroupView.LeaseView lease, GroupView.State group, String waitsFor) {
+    private static ShardExplanation explain(GroupView.LeaseView lease, GroupView view, String waitsFor) {
+        GroupView.State group = view.state();
         ShardExplanation.State state;
         String reason;
         if (lease.position() instanceof LeasePosition.ShardEnd) {
@@ -214,8 +264,9 @@ public final class KafkaGroupReports implements KafkaGroupViews {
                     ? "the group has no members; consumers that assign partitions themselves are not members"
                     : "its partition is not assigned to any member";
         }
-        String offset =
-                lease.positionMillis() == 0 ? "; it has no committed offset, so all its records count as unread" : "";
+        String offset = lease.positionMillis() == 0 && !view.isShare()
+                ? "; it has no committed offset, so all its records count as unread"
+                : "";
         return new ShardExplanation(lease.stream(), lease.shard().toString(), state, lease.owner(), reason + offset);
     }
 }

@@ -54,9 +54,13 @@ final class LiveKafkaGroup {
         this.events = events;
         writtenHeader = stored.header();
         writtenMembers = stored.members();
-        membership = writtenHeader.getServerAssigned()
-                ? new ServerAssignedGroup(writtenHeader, writtenMembers, now, events)
-                : new ClassicGroup(writtenHeader, writtenMembers, now, events);
+        if (stored.isShare()) {
+            membership = new ShareGroup(writtenHeader, writtenMembers, now, events);
+        } else if (writtenHeader.getServerAssigned()) {
+            membership = new ServerAssignedGroup(writtenHeader, writtenMembers, now, events);
+        } else {
+            membership = new ClassicGroup(writtenHeader, writtenMembers, now, events);
+        }
     }
 
     Membership membership() {
@@ -65,6 +69,10 @@ final class LiveKafkaGroup {
 
     /** Returns the group for a member of the classic protocol. A group without members changes its protocol. */
     ClassicGroup asClassic(long now) {
+        if (membership instanceof ShareGroup) {
+            throw GroupError.INCONSISTENT_GROUP_PROTOCOL.because(
+                    "The group '" + name + "' is a share group. Choose another group.id.");
+        }
         if (!(membership instanceof ClassicGroup)) {
             requireEmpty(GroupError.INCONSISTENT_GROUP_PROTOCOL, "consumer");
             membership = new ClassicGroup(membership.header.build(), membership.members(), now, events);
@@ -76,6 +84,9 @@ final class LiveKafkaGroup {
     <A> A asServerAssigned(MetadataImage image, long now, Function<ServerAssignedGroup, A> request) {
         if (membership instanceof ServerAssignedGroup assigned) {
             return request.apply(assigned);
+        }
+        if (membership instanceof ShareGroup) {
+            throw GroupException.otherKind(name, true);
         }
         if (!image.cluster().allows(FeatureLevels.MIXED_GROUPS)) {
             requireEmpty(GroupError.GROUP_ID_NOT_FOUND, "classic");
@@ -91,6 +102,20 @@ final class LiveKafkaGroup {
         }
         membership = converted;
         abandon(GroupException.rebalancing());
+        return answer;
+    }
+
+    /** Serves a request of a share group. Only a group that has never been used becomes one, unless the request is rejected. */
+    <A> A asShare(long now, Function<ShareGroup, A> request) {
+        if (membership instanceof ShareGroup share) {
+            return request.apply(share);
+        }
+        if (!membership.isIdle() || !writtenHeader.equals(KafkaGroupHeader.getDefaultInstance())) {
+            throw GroupException.otherKind(name, false);
+        }
+        ShareGroup created = new ShareGroup(KafkaGroup.SHARE_HEADER, TreePMap.empty(), now, events);
+        A answer = request.apply(created);
+        membership = created;
         return answer;
     }
 

@@ -16,7 +16,7 @@ import org.pcollections.TreePMap;
  * The members of one group on the leading controller, and their sessions. Subclasses implement a protocol. Times are
  * the milliseconds of a monotonic clock. One thread.
  */
-abstract sealed class Membership permits ClassicGroup, ServerAssignedGroup {
+abstract sealed class Membership permits ClassicGroup, ServerAssignedGroup, ShareGroup {
 
     /** The part of the group's state that is stored besides its members. */
     final KafkaGroupHeader.Builder header;

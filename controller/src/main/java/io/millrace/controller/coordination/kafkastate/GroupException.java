@@ -37,4 +37,10 @@ public final class GroupException extends RuntimeException {
     public static GroupException notFound(String group) {
         return GroupError.GROUP_ID_NOT_FOUND.because("The Kafka group '" + group + "' does not exist.");
     }
+
+    /** Rejects a request for a share group that names another kind of group, or the reverse. */
+    public static GroupException otherKind(String group, boolean isShareGroup) {
+        return GroupError.GROUP_ID_NOT_FOUND.because("The group '" + group + "' is " + (isShareGroup ? "" : "not ")
+                + "a share group. Choose another group.id.");
+    }
 }

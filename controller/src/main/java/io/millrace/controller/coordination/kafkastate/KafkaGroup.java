@@ -28,12 +28,32 @@ public record KafkaGroup(
     /** The epoch of a static member that has stopped and intends to return. */
     public static final int AWAY = -2;
 
+    /** The header of a new share group. */
+    public static final KafkaGroupHeader SHARE_HEADER = KafkaGroupHeader.newBuilder()
+            .setShare(true)
+            .setProtocolType("share")
+            .setProtocolName("simple")
+            .build();
+
     public static KafkaGroup empty(String name) {
         return new KafkaGroup(name, KafkaGroupState.getDefaultInstance(), TreePMap.empty(), TreePMap.empty());
     }
 
     public KafkaGroupHeader header() {
         return state.getHeader();
+    }
+
+    /** Returns whether this is a share group, whose offsets only say where it starts. */
+    public boolean isShare() {
+        return header().getShare();
+    }
+
+    /** Returns this group, or throws a {@link GroupException} if it is of the other kind. */
+    public KafkaGroup requireKind(boolean share) {
+        if (isShare() != share) {
+            throw GroupException.otherKind(name, isShare());
+        }
+        return this;
     }
 
     /** Returns the time of the last commit or change of membership, in milliseconds since the epoch. */

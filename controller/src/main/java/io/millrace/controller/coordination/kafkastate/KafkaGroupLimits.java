@@ -38,5 +38,8 @@ public final class KafkaGroupLimits {
     /** The most topics without offsets that a group remembers after its members have left. */
     public static final int MAX_UNCOMMITTED_TOPICS = 100;
 
+    /** The most names for which group configs can be set. */
+    public static final int MAX_CONFIGURED_GROUPS = 20_000;
+
     private KafkaGroupLimits() {}
 }

@@ -1,13 +1,17 @@
 package io.millrace.controller.coordination.kafkastate;
 
+import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.proto.storage.v1.CoordinationRecord;
+import io.millrace.proto.storage.v1.KafkaGroupConfigs;
 import io.millrace.proto.storage.v1.KafkaGroupRecord;
 import io.millrace.proto.storage.v1.KafkaGroupState;
 import io.millrace.proto.storage.v1.KafkaMemberState;
 import io.millrace.proto.storage.v1.KafkaOffsetState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -15,15 +19,21 @@ import org.pcollections.TreePMap;
  * All Kafka groups. Immutable.
  *
  * @param offsetBytes the approximate memory that the offsets of all groups use
+ * @param configs the group configs by name, for which no group needs to exist
  */
-public record KafkaGroups(TreePMap<String, KafkaGroup> byName, long offsetBytes) {
+public record KafkaGroups(
+        TreePMap<String, KafkaGroup> byName, long offsetBytes, TreePMap<String, GroupConfigs> configs) {
 
-    public static final KafkaGroups EMPTY = new KafkaGroups(TreePMap.empty(), 0);
+    public static final KafkaGroups EMPTY = new KafkaGroups(TreePMap.empty(), 0, TreePMap.empty());
 
     private static final int BYTES_PER_OFFSET = 128;
 
     public Optional<KafkaGroup> group(String name) {
         return Optional.ofNullable(byName.get(name));
+    }
+
+    public GroupConfigs configsOf(String name) {
+        return configs.getOrDefault(name, GroupConfigs.DEFAULT);
     }
 
     /**
@@ -55,13 +65,21 @@ public record KafkaGroups(TreePMap<String, KafkaGroup> byName, long offsetBytes)
             case GROUP_GONE -> {
                 long freed =
                         offsets.values().stream().mapToLong(KafkaGroups::bytes).sum();
-                return new KafkaGroups(byName.minus(name), bytes - freed);
+                return new KafkaGroups(byName.minus(name), bytes - freed, configs);
+            }
+            case CONFIGS -> {
+                Map<String, String> values = change.getConfigs().getEntriesList().stream()
+                        .collect(Collectors.toMap(KafkaGroupConfigs.Entry::getName, KafkaGroupConfigs.Entry::getValue));
+                return new KafkaGroups(
+                        byName,
+                        bytes,
+                        values.isEmpty() ? configs.minus(name) : configs.plus(name, new GroupConfigs(values)));
             }
             case RECORD_NOT_SET ->
                 throw new IllegalArgumentException(
                         "a Kafka group record was written by a newer version; upgrade this server");
         }
-        return new KafkaGroups(byName.plus(name, new KafkaGroup(name, state, members, offsets)), bytes);
+        return new KafkaGroups(byName.plus(name, new KafkaGroup(name, state, members, offsets)), bytes, configs);
     }
 
     public static long bytes(@Nullable KafkaOffsetState offset) {
@@ -80,6 +98,7 @@ public record KafkaGroups(TreePMap<String, KafkaGroup> byName, long offsetBytes)
                     .values()
                     .forEach(offset -> records.add(recordOf(name).setOffset(offset)));
         });
+        configs.forEach((name, values) -> records.add(recordOf(name, values)));
         return records.stream()
                 .map(change ->
                         CoordinationRecord.newBuilder().setKafkaGroup(change).build())
@@ -88,5 +107,14 @@ public record KafkaGroups(TreePMap<String, KafkaGroup> byName, long offsetBytes)
 
     public static KafkaGroupRecord.Builder recordOf(String group) {
         return KafkaGroupRecord.newBuilder().setGroup(group);
+    }
+
+    /** Returns the record that replaces the configs of a group. */
+    public static KafkaGroupRecord.Builder recordOf(String group, GroupConfigs configs) {
+        KafkaGroupConfigs.Builder stored = KafkaGroupConfigs.newBuilder();
+        configs.values()
+                .forEach((name, value) ->
+                        stored.addEntriesBuilder().setName(name).setValue(value));
+        return recordOf(group).setConfigs(stored);
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.controller.coordination.lag;
 
 import io.millrace.controller.coordination.session.GroupView.PartitionView;
+import io.millrace.proto.storage.v1.ShareProgress;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -73,8 +74,9 @@ public record GroupLag(
      * How far a Kafka group is behind in a partition.
      *
      * @param backlog empty if one of its shards could not be measured
+     * @param share present for a share group that was measured
      */
-    public record PartitionLag(PartitionView partition, Optional<Backlog> backlog) {}
+    public record PartitionLag(PartitionView partition, Optional<Backlog> backlog, Optional<ShareProgress> share) {}
 
     /**
      * What is unread in a partition.

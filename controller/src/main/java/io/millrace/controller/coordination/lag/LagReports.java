@@ -6,6 +6,8 @@ import io.millrace.common.metadata.ShardInfo;
 import io.millrace.controller.coordination.LeasePosition;
 import io.millrace.controller.coordination.session.GroupView;
 import io.millrace.controller.coordination.session.GroupView.LeaseView;
+import io.millrace.proto.storage.v1.KafkaOffsetState;
+import io.millrace.proto.storage.v1.ShareProgress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -73,15 +75,27 @@ public final class LagReports {
             return;
         }
         int[] left = {byGroup.size()};
-        byGroup.forEach((group, positions) -> meter.measure(
-                group,
-                positions,
-                part -> thread.accept(() -> {
-                    measures.putAll(part);
-                    if (--left[0] == 0) {
-                        answer.accept(lag(view, leases, measures));
-                    }
-                })));
+        Consumer<Map<Long, ShardMeter.Measure>> measured = part -> thread.accept(() -> {
+            measures.putAll(part);
+            if (--left[0] == 0) {
+                answer.accept(lag(view, leases, measures));
+            }
+        });
+        byGroup.forEach((group, positions) -> {
+            if (view.isShare()) {
+                meter.measureShares(group, view.group().name(), starts(view, positions.keySet()), measured);
+            } else {
+                meter.measure(group, positions, measured);
+            }
+        });
+    }
+
+    private static List<KafkaOffsetState> starts(GroupView view, Set<Long> shardUids) {
+        return view.partitions().stream()
+                .filter(partition ->
+                        partition.shards().stream().anyMatch(shard -> shardUids.contains(shard.shardUid())))
+                .flatMap(partition -> partition.shareStart().stream())
+                .toList();
     }
 
     /** Forgets the pace of groups that nobody asks about. */
@@ -104,9 +118,23 @@ public final class LagReports {
             }
         }
         List<GroupLag.PartitionLag> partitions = view.partitions().stream()
-                .map(partition -> new GroupLag.PartitionLag(partition, backlog(partition, measures, now)))
+                .map(partition -> partition(partition, measures, now))
                 .toList();
         return new GroupLag(shards, rates.processed(), rates.incoming(), problems, partitions, now);
+    }
+
+    private GroupLag.PartitionLag partition(
+            GroupView.PartitionView partition, Map<Long, ShardMeter.Measure> measures, long nowMillis) {
+        Optional<ShardMeter.Measure> measure =
+                partition.shards().stream().findFirst().map(shard -> measures.get(shard.shardUid()));
+        Optional<ShareProgress> share = measure.flatMap(ShardMeter.Measure::share);
+        return new GroupLag.PartitionLag(
+                share.filter(ShareProgress::getStarted)
+                        .map(progress ->
+                                partition.committedAt(measure.orElseThrow().offset(), progress.getWrittenMillis()))
+                        .orElse(partition),
+                backlog(partition, measures, nowMillis),
+                share);
     }
 
     private Optional<GroupLag.Backlog> backlog(
@@ -132,9 +160,12 @@ public final class LagReports {
 
     private GroupLag.ShardLag shard(
             LeaseView lease, ShardMeter.@org.jspecify.annotations.Nullable Measure measure, long nowMillis) {
-        OptionalLong age = lease.positionMillis() == 0
-                ? OptionalLong.empty()
-                : OptionalLong.of(Math.max(0, nowMillis - lease.positionMillis()));
+        long storedMillis = Optional.ofNullable(measure)
+                .flatMap(ShardMeter.Measure::share)
+                .map(ShareProgress::getWrittenMillis)
+                .orElse(lease.positionMillis());
+        OptionalLong age =
+                storedMillis == 0 ? OptionalLong.empty() : OptionalLong.of(Math.max(0, nowMillis - storedMillis));
         String shardId = lease.shard().toString();
         if (measure == null) {
             return new GroupLag.ShardLag(lease.stream(), shardId, lease.owner(), 0, 0, 0, age, false);

@@ -2,7 +2,11 @@ package io.millrace.controller.coordination.lag;
 
 import io.millrace.common.id.GroupId;
 import io.millrace.controller.coordination.LeasePosition;
+import io.millrace.proto.storage.v1.KafkaOffsetState;
+import io.millrace.proto.storage.v1.ShareProgress;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Asks nodes how much of their shards lies after some positions. */
@@ -16,6 +20,15 @@ public interface ShardMeter {
     void measure(GroupId group, Map<Long, LeasePosition> positions, Consumer<Map<Long, Measure>> answer);
 
     /**
+     * Measures the progress of a share group in partitions of one replica group. A measure is found by the partition's last shard,
+     * has the offsets of the partition, and counts the finished records as hidden.
+     */
+    default void measureShares(
+            GroupId group, String name, List<KafkaOffsetState> starts, Consumer<Map<Long, Measure>> answer) {
+        answer.accept(Map.of());
+    }
+
+    /**
      * What lies after a position.
      *
      * @param offset offset that the position is at
@@ -24,6 +37,7 @@ public interface ShardMeter {
      * @param arrivalMillis arrival time of the record at the offset, 0 when there is none
      * @param bytesPerRecord average stored bytes of the records there
      * @param blockingTransaction the number of the open transaction that begins at the offset, or 0
+     * @param share present for a share group
      */
     record Measure(
             long offset,
@@ -31,7 +45,25 @@ public interface ShardMeter {
             long hiddenOffsets,
             long arrivalMillis,
             double bytesPerRecord,
-            long blockingTransaction) {
+            long blockingTransaction,
+            Optional<ShareProgress> share) {
+        /** Creates the measure of a checkpoint. */
+        public Measure(
+                long offset,
+                long nextOffset,
+                long hiddenOffsets,
+                long arrivalMillis,
+                double bytesPerRecord,
+                long blockingTransaction) {
+            this(
+                    offset,
+                    nextOffset,
+                    hiddenOffsets,
+                    arrivalMillis,
+                    bytesPerRecord,
+                    blockingTransaction,
+                    Optional.empty());
+        }
 
         /** Creates the measure of a position that no transaction blocks. */
         public Measure(long offset, long nextOffset, long hiddenOffsets, long arrivalMillis, double bytesPerRecord) {

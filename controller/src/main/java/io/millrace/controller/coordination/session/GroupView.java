@@ -3,6 +3,7 @@ package io.millrace.controller.coordination.session;
 import io.millrace.common.id.ShardId;
 import io.millrace.controller.coordination.ConsumerGroup;
 import io.millrace.controller.coordination.LeasePosition;
+import io.millrace.proto.storage.v1.KafkaOffsetState;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -17,7 +18,7 @@ import java.util.Set;
  * @param unheldLeases shards that could be read now and that nobody holds
  * @param workers workers by id
  * @param leases shards in order of stream and number
- * @param kafkaProtocol "classic" or "consumer" for a Kafka group; otherwise empty
+ * @param kafkaProtocol "classic", "consumer" or "share" for a Kafka group; otherwise empty
  * @param partitions the partitions of a Kafka group, in order of stream and number
  */
 public record GroupView(
@@ -29,6 +30,9 @@ public record GroupView(
         List<LeaseView> leases,
         String kafkaProtocol,
         List<PartitionView> partitions) {
+
+    /** The protocol of a share group. */
+    public static final String SHARE = "share";
 
     public GroupView {
         workers = List.copyOf(workers);
@@ -45,6 +49,10 @@ public record GroupView(
             List<WorkerView> workers,
             List<LeaseView> leases) {
         this(group, state, heldLeases, unheldLeases, workers, leases, "", List.of());
+    }
+
+    public boolean isShare() {
+        return kafkaProtocol.equals(SHARE);
     }
 
     /** Workers with a session. */
@@ -106,6 +114,7 @@ public record GroupView(
      * @param shards the entries of {@link GroupView#leases} that belong to it, oldest first
      * @param lastBaseOffset the Kafka offset at which its last shard begins
      * @param endOffset the offset after its last record; present only while it is idle
+     * @param shareStart present for a share group, whose committed offset is known only once it has been measured
      */
     public record PartitionView(
             String stream,
@@ -115,5 +124,19 @@ public record GroupView(
             long committedMillis,
             List<LeaseView> shards,
             long lastBaseOffset,
-            OptionalLong endOffset) {}
+            OptionalLong endOffset,
+            Optional<KafkaOffsetState> shareStart) {
+        public PartitionView committedAt(long offset, long millis) {
+            return new PartitionView(
+                    stream,
+                    number,
+                    owner,
+                    OptionalLong.of(offset),
+                    millis,
+                    shards,
+                    lastBaseOffset,
+                    endOffset,
+                    shareStart);
+        }
+    }
 }

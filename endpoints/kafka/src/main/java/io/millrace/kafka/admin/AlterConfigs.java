@@ -5,7 +5,10 @@ import io.millrace.common.metadata.TopicConfig;
 import io.millrace.common.metadata.TopicConfigs;
 import io.millrace.kafka.admin.AdminRequest.Distinct;
 import io.millrace.kafka.api.RequestContext;
+import io.millrace.kafka.api.Upgrade;
+import io.millrace.proto.api.v1.ConfigureKafkaGroupRequest;
 import io.millrace.proto.api.v1.ConfigureTopicRequest;
+import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
 import io.millrace.proto.api.v1.Topic;
 import io.millrace.proto.api.v1.TopicServiceGrpc;
 import java.util.ArrayList;
@@ -24,7 +27,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.jspecify.annotations.Nullable;
 
-/** Serves AlterConfigs, which replaces all configs of a topic, and IncrementalAlterConfigs, which changes some. */
+/** Serves AlterConfigs, which replaces all configs of a topic or a group, and IncrementalAlterConfigs, which changes some. */
 final class AlterConfigs {
     private static final Map<ErrorCode, Errors> ERRORS = Map.of(ErrorCode.VALIDATION, Errors.INVALID_CONFIG);
 
@@ -33,7 +36,11 @@ final class AlterConfigs {
     private record Operation(
             String name, byte type, @Nullable String value) {}
 
-    private record Change(byte resourceType, String name, List<Operation> operations) {}
+    private record Change(byte resourceType, String name, List<Operation> operations) {
+        boolean isOfGroup() {
+            return resourceType == ConfigResource.Type.GROUP.id();
+        }
+    }
 
     private record Result(Change change, ApiError error) {}
 
@@ -92,18 +99,56 @@ final class AlterConfigs {
                 all, change -> new ConfigResource(ConfigResource.Type.forId(change.resourceType()), change.name()));
         return request.each(
                 changes.items().values(),
-                change -> request.describe(topicName(changes.once(change)))
-                        .thenCompose(topic -> request.call(
-                                TopicServiceGrpc.getConfigureTopicMethod(), translate(topic, change, template)))
-                        .thenApply(topic -> new Result(change, ApiError.NONE)),
-                (change, failure) -> new Result(change, AdminRequest.error(failure, ERRORS)));
+                change -> (changes.once(change).isOfGroup()
+                                ? ofGroup(context, request, change, template)
+                                : ofTopic(request, change, template))
+                        .thenApply(error -> new Result(change, error)),
+                (change, failure) -> new Result(
+                        change,
+                        AdminRequest.error(failure, change.isOfGroup() ? DescribeConfigs.GROUP_ERRORS : ERRORS)));
+    }
+
+    private static CompletableFuture<ApiError> ofTopic(
+            AdminRequest request, Change change, ConfigureTopicRequest template) {
+        return request.describe(topicName(change))
+                .thenCompose(topic ->
+                        request.call(TopicServiceGrpc.getConfigureTopicMethod(), translate(topic, change, template)))
+                .thenApply(topic -> ApiError.NONE);
+    }
+
+    private static CompletableFuture<ApiError> ofGroup(
+            RequestContext context, AdminRequest request, Change change, ConfigureTopicRequest template) {
+        Upgrade.requireShareGroups(context);
+        ConfigureKafkaGroupRequest.Builder configure = ConfigureKafkaGroupRequest.newBuilder()
+                .setGroupName(DescribeConfigs.groupName(change.name()))
+                .setReplace(template.getReplace())
+                .setValidateOnly(template.getValidateOnly());
+        Distinct<String, Operation> operations = Distinct.of(change.operations(), Operation::name);
+        for (Operation operation : change.operations()) {
+            String name = operations.once(operation).name();
+            if (operation.type() == OpType.SET.id() && operation.value() != null) {
+                configure.putSet(name, operation.value());
+            } else if (operation.type() == OpType.DELETE.id()) {
+                configure.addReset(name);
+            } else {
+                throw new InvalidConfigurationException(
+                        "The group config " + name + " can only be set to a value or deleted.");
+            }
+        }
+        return request.call(KafkaGroupServiceGrpc.getConfigureKafkaGroupMethod(), configure.build())
+                .thenApply(response -> response.hasError()
+                        ? new ApiError(
+                                Errors.valueOf(response.getError().getCode()),
+                                response.getError().getMessage())
+                        : ApiError.NONE);
     }
 
     private static String topicName(Change change) {
         ConfigResource.Type type = ConfigResource.Type.forId(change.resourceType());
         if (type != ConfigResource.Type.TOPIC) {
-            throw new InvalidRequestException("Kafka clients can change the configs of topics, but not of " + type
-                    + " resources. To change the defaults of new topics, use the server setting kafka.topic-defaults.");
+            throw new InvalidRequestException(
+                    "Kafka clients can change the configs of topics and groups, but not of " + type
+                            + " resources. To change the defaults of new topics, use the server setting kafka.topic-defaults.");
         }
         return change.name();
     }

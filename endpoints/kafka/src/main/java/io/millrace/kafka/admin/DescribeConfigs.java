@@ -1,11 +1,16 @@
 package io.millrace.kafka.admin;
 
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.common.metadata.NodeInfo;
 import io.millrace.common.metadata.TopicConfig;
 import io.millrace.common.metadata.TopicConfig.ValueType;
 import io.millrace.common.metadata.TopicConfigs;
 import io.millrace.kafka.api.Backend;
 import io.millrace.kafka.api.RequestContext;
+import io.millrace.kafka.api.Upgrade;
+import io.millrace.proto.api.v1.KafkaGroupRequest;
+import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
 import io.millrace.proto.api.v1.Topic;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +24,16 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 
-/** Serves DescribeConfigs for topics and brokers. */
+/** Serves DescribeConfigs for topics, groups and brokers. */
 final class DescribeConfigs {
+    static final Map<ErrorCode, Errors> GROUP_ERRORS =
+            Map.of(ErrorCode.ACCESS_DENIED, Errors.GROUP_AUTHORIZATION_FAILED);
+
     private final Map<String, String> topicDefaults;
 
     DescribeConfigs(Map<String, String> topicDefaults) {
@@ -43,7 +52,13 @@ final class DescribeConfigs {
                         resource -> configs(context, request, data, resource)
                                 .thenApply(configs ->
                                         result(resource, ApiError.NONE).setConfigs(selected(resource, configs))),
-                        (resource, failure) -> result(resource, AdminRequest.error(failure, Map.of())))
+                        (resource, failure) -> result(
+                                resource,
+                                AdminRequest.error(
+                                        failure,
+                                        resource.resourceType() == ConfigResource.Type.GROUP.id()
+                                                ? GROUP_ERRORS
+                                                : Map.of())))
                 .thenApply(results -> new DescribeConfigsResponseData().setResults(results));
     }
 
@@ -61,10 +76,15 @@ final class DescribeConfigs {
                                 .map(config -> ofTopic(topic, config, data))
                                 .toList());
             }
+            case GROUP ->
+                ofGroup(context, request, resource.resourceName())
+                        .thenApply(set -> GroupConfigs.all().stream()
+                                .map(config -> ofGroup(set, config, data))
+                                .toList());
             case BROKER -> CompletableFuture.completedFuture(ofBroker(context.backend(), resource.resourceName()));
             default ->
                 throw new InvalidRequestException(
-                        "Millrace has configs for topics and brokers, not for " + type + " resources.");
+                        "Millrace has configs for topics, groups and brokers, not for " + type + " resources.");
         };
     }
 
@@ -94,6 +114,42 @@ final class DescribeConfigs {
                 result.synonyms()
                         .add(synonym(
                                 config, topic.getDefaultsOrThrow(config.name()), ConfigSource.STATIC_BROKER_CONFIG));
+            }
+            result.synonyms().add(synonym(config, config.defaultValue(), ConfigSource.DEFAULT_CONFIG));
+        }
+        return result;
+    }
+
+    /** Rejects the empty name, with which Kafka's tools ask for the defaults of all resources. */
+    static String groupName(String name) {
+        if (name.isEmpty()) {
+            throw new InvalidRequestException("Group configs need the name of a group.");
+        }
+        return name;
+    }
+
+    private static CompletableFuture<GroupConfigs> ofGroup(RequestContext context, AdminRequest request, String name) {
+        Upgrade.requireShareGroups(context);
+        return request.call(
+                        KafkaGroupServiceGrpc.getDescribeGroupConfigsMethod(),
+                        KafkaGroupRequest.newBuilder()
+                                .setGroupName(groupName(name))
+                                .build())
+                .thenApply(response -> new GroupConfigs(response.getConfigsMap()));
+    }
+
+    private static DescribeConfigsResourceResult ofGroup(
+            GroupConfigs group, TopicConfig config, DescribeConfigsRequestData data) {
+        boolean isSet = group.values().containsKey(config.name());
+        DescribeConfigsResourceResult result = entry(
+                        config.name(),
+                        config.type(),
+                        group.value(config),
+                        isSet ? ConfigSource.GROUP_CONFIG : ConfigSource.DEFAULT_CONFIG)
+                .setDocumentation(data.includeDocumentation() ? config.description() : null);
+        if (data.includeSynonyms()) {
+            if (isSet) {
+                result.synonyms().add(synonym(config, group.value(config), ConfigSource.GROUP_CONFIG));
             }
             result.synonyms().add(synonym(config, config.defaultValue(), ConfigSource.DEFAULT_CONFIG));
         }

@@ -59,6 +59,11 @@ public final class RequestContext {
                 clientId);
     }
 
+    /** Returns a context for the same caller whose calls are not canceled when the connection closes. */
+    public RequestContext detached() {
+        return new RequestContext(backend, client, caller, version, clientId);
+    }
+
     /** Returns the version of the request, which is also that of the response. */
     public short version() {
         return version;

@@ -55,11 +55,7 @@ final class ConsumerMembers {
         ConsumerHeartbeatRequest.Builder heartbeat = translate(context, request);
         // Without permission for the group, the call below is rejected, and no pattern is worth evaluating.
         if (context.allows(KafkaGroupServiceGrpc.getConsumerHeartbeatMethod(), heartbeat.build())) {
-            for (String topic : heartbeat.getTopics().getNamesList()) {
-                if (!GroupCalls.maySee(context, topic)) {
-                    throw new TopicAuthorizationException(Set.of(topic));
-                }
-            }
+            requireVisible(context, heartbeat.getTopics());
             heartbeat.addAllMatchedTopics(match(context, heartbeat.getRegex()));
         }
         return ControllerCalls.retrying(context, KafkaGroupServiceGrpc.getConsumerHeartbeatMethod(), heartbeat.build())
@@ -67,6 +63,14 @@ final class ConsumerMembers {
                         response ->
                                 refresh(context, request.groupId(), response).thenApply(done -> response),
                         context.client().executor());
+    }
+
+    static void requireVisible(RequestContext context, KafkaTopicNames subscription) {
+        for (String topic : subscription.getNamesList()) {
+            if (!GroupCalls.maySee(context, topic)) {
+                throw new TopicAuthorizationException(Set.of(topic));
+            }
+        }
     }
 
     private static ConsumerHeartbeatRequest.Builder translate(

@@ -40,8 +40,8 @@ public final class CoordinatorLookup {
             return CompletableFuture.completedFuture(respond(context, request, key -> upgradePending(context)));
         }
         if (!transactions && request.keyType() != FindCoordinatorRequest.CoordinatorType.GROUP.id()) {
-            KafkaGroupError unsupported = GroupCalls.error(
-                    Errors.INVALID_REQUEST, "Millrace does not support share groups. Use a consumer group.");
+            KafkaGroupError unsupported =
+                    GroupCalls.error(Errors.INVALID_REQUEST, "Only groups and transactional IDs have coordinators.");
             return CompletableFuture.completedFuture(respond(context, request, key -> failed(unsupported)));
         }
         return directory

@@ -54,7 +54,7 @@ final class GroupAdministration {
                         .setGroupId(group.getGroupName())
                         .setProtocolType(group.getProtocolType())
                         .setGroupState(group.getState())
-                        .setGroupType(group.getServerAssigned() ? "consumer" : "classic"))
+                        .setGroupType(GroupDescriptions.type(group)))
                 .filter(group -> states.test(group.groupState()) && types.test(group.groupType()))
                 .toList();
     }

@@ -16,9 +16,11 @@ import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Serves DescribeGroups and ConsumerGroupDescribe. Each describes the groups of one protocol, and clients try both. */
+/** Serves DescribeGroups, ConsumerGroupDescribe and ShareGroupDescribe. Each describes the groups of one type. */
 final class GroupDescriptions {
 
     private static final int FIRST_VERSION_WITH_NOT_FOUND = 6;
@@ -31,7 +33,7 @@ final class GroupDescriptions {
             RequestContext context, DescribeGroupsRequestData request) {
         return ControllerCalls.forEach(
                         request.groups().stream().distinct().toList(),
-                        name -> describe(context, name, false)
+                        name -> describe(context, name, "classic")
                                 .thenApply(response ->
                                         classic(context, name, response, request.includeAuthorizedOperations())))
                 .thenApply(groups -> new DescribeGroupsResponseData().setGroups(groups));
@@ -41,26 +43,42 @@ final class GroupDescriptions {
             RequestContext context, ConsumerGroupDescribeRequestData request) {
         return ControllerCalls.forEach(
                         request.groupIds().stream().distinct().toList(),
-                        name -> describe(context, name, true)
+                        name -> describe(context, name, "consumer")
                                 .thenApply(response ->
                                         consumer(context, name, response, request.includeAuthorizedOperations())))
                 .thenApply(groups -> new ConsumerGroupDescribeResponseData().setGroups(groups));
     }
 
+    static CompletableFuture<ShareGroupDescribeResponseData> describeShare(
+            RequestContext context, ShareGroupDescribeRequestData request) {
+        return ControllerCalls.forEach(
+                        request.groupIds().stream().distinct().toList(),
+                        name -> describe(context, name, "share")
+                                .thenApply(response -> share(
+                                        consumer(context, name, response, request.includeAuthorizedOperations()))))
+                .thenApply(groups -> new ShareGroupDescribeResponseData().setGroups(groups));
+    }
+
+    /** Returns Kafka's name for the type of a group. */
+    static String type(KafkaGroupSummary group) {
+        if (group.getShare()) {
+            return "share";
+        }
+        return group.getServerAssigned() ? "consumer" : "classic";
+    }
+
     private static CompletableFuture<DescribeKafkaGroupResponse> describe(
-            RequestContext context, String name, boolean serverAssigned) {
+            RequestContext context, String name, String type) {
         return GroupCalls.call(
                         context,
                         KafkaGroupServiceGrpc.getDescribeKafkaGroupMethod(),
                         KafkaGroupRequest.newBuilder().setGroupName(name).build(),
                         GroupDescriptions::failed)
-                .thenApply(
-                        response -> response.hasError() || response.getSummary().getServerAssigned() == serverAssigned
-                                ? response
-                                : failed(GroupCalls.error(
-                                        Errors.GROUP_ID_NOT_FOUND,
-                                        "The group '" + name + "' is not a " + (serverAssigned ? "consumer" : "classic")
-                                                + " group.")));
+                .thenApply(response -> response.hasError()
+                                || type(response.getSummary()).equals(type)
+                        ? response
+                        : failed(GroupCalls.error(
+                                Errors.GROUP_ID_NOT_FOUND, "The group '" + name + "' is not a " + type + " group.")));
     }
 
     private static DescribeKafkaGroupResponse failed(KafkaGroupError error) {
@@ -131,6 +149,39 @@ final class GroupDescriptions {
                             .setMemberType(member.getClassic() ? CLASSIC_MEMBER : CONSUMER_MEMBER));
         }
         return withOperations ? group.setAuthorizedOperations(operations(context, name)) : group;
+    }
+
+    /** The description of a share group has some of the fields of a consumer group's. */
+    private static ShareGroupDescribeResponseData.DescribedGroup share(
+            ConsumerGroupDescribeResponseData.DescribedGroup all) {
+        var group = new ShareGroupDescribeResponseData.DescribedGroup()
+                .setGroupId(all.groupId())
+                .setErrorCode(all.errorCode())
+                .setErrorMessage(all.errorMessage())
+                .setGroupState(all.groupState())
+                .setGroupEpoch(all.groupEpoch())
+                .setAssignmentEpoch(all.assignmentEpoch())
+                .setAssignorName(all.assignorName())
+                .setAuthorizedOperations(all.authorizedOperations());
+        for (ConsumerGroupDescribeResponseData.Member member : all.members()) {
+            var assignment = new ShareGroupDescribeResponseData.Assignment()
+                    .setTopicPartitions(member.assignment().topicPartitions().stream()
+                            .map(topic -> new ShareGroupDescribeResponseData.TopicPartitions()
+                                    .setTopicId(topic.topicId())
+                                    .setTopicName(topic.topicName())
+                                    .setPartitions(topic.partitions()))
+                            .toList());
+            group.members()
+                    .add(new ShareGroupDescribeResponseData.Member()
+                            .setMemberId(member.memberId())
+                            .setRackId(member.rackId())
+                            .setMemberEpoch(member.memberEpoch())
+                            .setClientId(member.clientId())
+                            .setClientHost(member.clientHost())
+                            .setSubscribedTopicNames(member.subscribedTopicNames())
+                            .setAssignment(assignment));
+        }
+        return group;
     }
 
     /** Kafka reports addresses as Java prints them. */

@@ -2,10 +2,13 @@ package io.millrace.kafka.group;
 
 import io.millrace.kafka.api.Handlers;
 import io.millrace.kafka.metadata.TopicDirectory;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -14,6 +17,8 @@ import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -49,6 +54,31 @@ public final class GroupHandlers {
                         1,
                         ConsumerGroupDescribeRequestData.class,
                         GroupDescriptions::describeConsumer)
+                .add(ApiKeys.SHARE_GROUP_HEARTBEAT, 1, 1, ShareGroupHeartbeatRequestData.class, ShareMembers::heartbeat)
+                .add(
+                        ApiKeys.SHARE_GROUP_DESCRIBE,
+                        1,
+                        1,
+                        ShareGroupDescribeRequestData.class,
+                        GroupDescriptions::describeShare)
+                .add(
+                        ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+                        0,
+                        1,
+                        DescribeShareGroupOffsetsRequestData.class,
+                        ShareOffsets::describe)
+                .add(
+                        ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+                        0,
+                        0,
+                        AlterShareGroupOffsetsRequestData.class,
+                        ShareOffsets::alter)
+                .add(
+                        ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
+                        0,
+                        0,
+                        DeleteShareGroupOffsetsRequestData.class,
+                        ShareOffsets::delete)
                 .add(ApiKeys.LIST_GROUPS, 0, 5, ListGroupsRequestData.class, GroupAdministration::list)
                 .add(ApiKeys.DELETE_GROUPS, 0, 3, DeleteGroupsRequestData.class, GroupAdministration::delete);
     }

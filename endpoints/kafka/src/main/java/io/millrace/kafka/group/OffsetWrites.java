@@ -34,6 +34,7 @@ final class OffsetWrites {
                 .setGroupName(request.groupId())
                 .setMember(GroupCalls.member(request.memberId(), request.groupInstanceId()))
                 .setGeneration(request.generationIdOrMemberEpoch())
+                .setShare(false)
                 .setRetentionMillis(request.retentionTimeMs());
         OffsetCommitResponseData data = new OffsetCommitResponseData();
         List<OffsetCommitResponseData.OffsetCommitResponsePartition> sent = new ArrayList<>();

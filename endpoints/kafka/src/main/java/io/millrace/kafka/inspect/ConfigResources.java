@@ -1,7 +1,12 @@
 package io.millrace.kafka.inspect;
 
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.kafka.api.ControllerCalls;
 import io.millrace.kafka.api.RequestContext;
+import io.millrace.proto.api.v1.KafkaGroupRequest;
+import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
+import io.millrace.proto.api.v1.ListKafkaGroupsRequest;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.apache.kafka.common.config.ConfigResource;
@@ -9,7 +14,7 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListConfigResourcesResponseData;
 
-/** Serves ListConfigResources. Topics and brokers have configs; groups, loggers and client metrics have none. */
+/** Serves ListConfigResources. Topics, groups and brokers have configs; loggers and client metrics have none. */
 final class ConfigResources {
 
     private ConfigResources() {}
@@ -28,8 +33,11 @@ final class ConfigResources {
         return context.backend()
                 .node()
                 .refreshImage()
-                .thenApplyAsync(
-                        confirmed -> {
+                .thenCombineAsync(
+                        wanted.test(ConfigResource.Type.GROUP)
+                                ? configuredGroups(context)
+                                : CompletableFuture.completedFuture(List.<String>of()),
+                        (confirmed, groups) -> {
                             MetadataImage image = context.backend().image().get();
                             ListConfigResourcesResponseData response = new ListConfigResourcesResponseData();
                             if (wanted.test(ConfigResource.Type.BROKER)) {
@@ -45,9 +53,24 @@ final class ConfigResources {
                                         .filter(stream -> Visibility.isListed(context, stream))
                                         .forEach(stream -> add(response, ConfigResource.Type.TOPIC, stream.name()));
                             }
+                            groups.forEach(name -> add(response, ConfigResource.Type.GROUP, name));
                             return response;
                         },
                         context.client().executor());
+    }
+
+    private static CompletableFuture<List<String>> configuredGroups(RequestContext context) {
+        return ControllerCalls.retrying(
+                        context.asServer(),
+                        KafkaGroupServiceGrpc.getListKafkaGroupsMethod(),
+                        ListKafkaGroupsRequest.getDefaultInstance())
+                .thenApply(all -> all.getConfiguredNamesList().stream()
+                        .filter(name -> context.allows(
+                                KafkaGroupServiceGrpc.getDescribeGroupConfigsMethod(),
+                                KafkaGroupRequest.newBuilder()
+                                        .setGroupName(name)
+                                        .build()))
+                        .toList());
     }
 
     private static void add(ListConfigResourcesResponseData response, ConfigResource.Type type, String name) {

@@ -473,7 +473,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
     }
 
     private void write(Request request, ApiMessage message) {
-        write(Response.encode(request, message), request.key() == ApiKeys.FETCH);
+        write(
+                Response.encode(request, message),
+                request.key() == ApiKeys.FETCH || request.key() == ApiKeys.SHARE_FETCH);
     }
 
     /** @param fetched whether the size was limited by the budget for responses */

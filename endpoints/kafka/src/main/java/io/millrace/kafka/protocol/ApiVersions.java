@@ -21,6 +21,10 @@ public final class ApiVersions {
     private static final int FEATURES_VERSION = 3;
     private static final String TRANSACTION_FEATURE = "transaction.version";
     private static final short TRANSACTION_VERSION = 2;
+    private static final String SHARE_FEATURE = "share.version";
+
+    /** Share groups with dead-letter topics. */
+    private static final short SHARE_VERSION = 2;
 
     private final Map<ApiKeys, Range> ranges = new EnumMap<>(ApiKeys.class);
 
@@ -53,26 +57,37 @@ public final class ApiVersions {
         }
         if (request.version() >= FEATURES_VERSION
                 && Upgrade.allowsTransactions(backend.image().get())) {
-            addTransactionVersion(response, request.version());
+            // This tells producers to take a new epoch for each transaction (KIP-890).
+            addFeature(
+                    response.setFinalizedFeaturesEpoch(FeatureLevels.TRANSACTIONS),
+                    request.version(),
+                    TRANSACTION_FEATURE,
+                    TRANSACTION_VERSION);
+        }
+        if (request.version() >= FEATURES_VERSION
+                && Upgrade.allowsShareGroups(backend.image().get())) {
+            addFeature(
+                    response.setFinalizedFeaturesEpoch(FeatureLevels.SHARE_GROUPS),
+                    request.version(),
+                    SHARE_FEATURE,
+                    SHARE_VERSION);
         }
         return response.setApiKeys(offered());
     }
 
-    /** Tells producers to take a new epoch for each transaction (KIP-890). */
-    private static void addTransactionVersion(ApiVersionsResponseData response, short version) {
+    private static void addFeature(ApiVersionsResponseData response, short version, String name, short level) {
         // Older clients reject a supported range that starts at 0.
         if (version > FEATURES_VERSION) {
             response.supportedFeatures()
                     .add(new ApiVersionsResponseData.SupportedFeatureKey()
-                            .setName(TRANSACTION_FEATURE)
-                            .setMaxVersion(TRANSACTION_VERSION));
+                            .setName(name)
+                            .setMaxVersion(level));
         }
-        response.setFinalizedFeaturesEpoch(FeatureLevels.TRANSACTIONS)
-                .finalizedFeatures()
+        response.finalizedFeatures()
                 .add(new ApiVersionsResponseData.FinalizedFeatureKey()
-                        .setName(TRANSACTION_FEATURE)
-                        .setMinVersionLevel(TRANSACTION_VERSION)
-                        .setMaxVersionLevel(TRANSACTION_VERSION));
+                        .setName(name)
+                        .setMinVersionLevel(level)
+                        .setMaxVersionLevel(level));
     }
 
     /** Returns the requests and versions that clients are told about. */

@@ -277,7 +277,7 @@ final class FetchReader {
         }
     }
 
-    private static Errors admit(RequestContext context, String topic) {
+    static Errors admit(RequestContext context, String topic) {
 
         FetchBatchesRequest probe = FetchBatchesRequest.newBuilder()
                 .addPartitions(PartitionFetch.newBuilder().setStreamName(topic))
@@ -308,7 +308,7 @@ final class FetchReader {
         return context.backend().environment().time().monotonicNanos();
     }
 
-    private static int clamp(int value, int max) {
+    static int clamp(int value, int max) {
         return Math.max(0, Math.min(value, max));
     }
 }

@@ -8,6 +8,8 @@ import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Registers the requests that write and read records. */
@@ -26,6 +28,9 @@ public final class RecordHandlers {
         handlers.add(ApiKeys.INIT_PRODUCER_ID, 0, 5, InitProducerIdRequestData.class, new ProducerIdHandler());
         handlers.add(ApiKeys.DESCRIBE_PRODUCERS, 0, 0, DescribeProducersRequestData.class, ActiveProducers::describe);
         handlers.add(ApiKeys.FETCH, 4, 18, FetchRequestData.class, new FetchHandler(responses, sessions));
+        ShareHandlers shares = new ShareHandlers(responses, sessions);
+        handlers.add(ApiKeys.SHARE_FETCH, 1, 2, ShareFetchRequestData.class, shares::fetch);
+        handlers.add(ApiKeys.SHARE_ACKNOWLEDGE, 1, 2, ShareAcknowledgeRequestData.class, shares::acknowledge);
         handlers.add(ApiKeys.LIST_OFFSETS, 1, 11, ListOffsetsRequestData.class, OffsetHandlers::listOffsets);
         handlers.add(
                 ApiKeys.OFFSET_FOR_LEADER_EPOCH,

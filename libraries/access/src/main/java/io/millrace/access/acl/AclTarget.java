@@ -69,9 +69,16 @@ record AclTarget(ResourceType type, String name, Operation operation) {
                     "kinesis:UpdateMaxRecordSize")));
 
     private static final Map<String, Operation> ON_GROUPS = byAction(Map.of(
-            DESCRIBE, List.of("millrace:DescribeGroup", "millrace:GroupLag", "millrace:ExplainGroup"),
-            READ, List.of("millrace:JoinGroup", "millrace:Checkpoint"),
-            DELETE, List.of("millrace:DeleteGroup", "millrace:ResetGroup")));
+            DESCRIBE,
+            List.of("millrace:DescribeGroup", "millrace:GroupLag", "millrace:ExplainGroup"),
+            READ,
+            List.of("millrace:JoinGroup", "millrace:Checkpoint"),
+            DESCRIBE_CONFIGS,
+            List.of("millrace:DescribeGroupConfigs"),
+            ALTER_CONFIGS,
+            List.of("millrace:ConfigureGroup"),
+            DELETE,
+            List.of("millrace:DeleteGroup", "millrace:ResetGroup")));
 
     private static final Map<String, Operation> ON_TRANSACTIONAL_IDS = byAction(Map.of(
             DESCRIBE, List.of("millrace:DescribeTransaction"),

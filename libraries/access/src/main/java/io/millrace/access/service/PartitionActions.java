@@ -12,6 +12,8 @@ import io.millrace.proto.api.v1.PartitionOffsetQuery;
 import io.millrace.proto.api.v1.PartitionProducersQuery;
 import io.millrace.proto.api.v1.PartitionServiceGrpc;
 import io.millrace.proto.api.v1.PartitionTrim;
+import io.millrace.proto.api.v1.SharePartitionRequest;
+import io.millrace.proto.api.v1.ShareRecordsRequest;
 import io.millrace.proto.api.v1.TrimPartitionsRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +40,17 @@ final class PartitionActions {
                     List.of(),
                     (FetchBatchesRequest request) ->
                             request.getPartitionsList().stream().map(PartitionFetch::getStreamName)),
+            ActionRules.<ShareRecordsRequest>rule(
+                            "ShareRecords",
+                            KafkaGroupActions.JOIN,
+                            (request, names) -> names.group(request.getGroupName()))
+                    .also(
+                            "kinesis:GetRecords",
+                            (request, names) -> request.getPartitionsList().stream()
+                                    .map(SharePartitionRequest::getStreamName)
+                                    .distinct()
+                                    .map(name -> new Permission("kinesis:GetRecords", names.stream(name)))
+                                    .toList()),
             streams(
                     "ListPartitionOffsets",
                     "kinesis:GetShardIterator",
@@ -62,7 +75,7 @@ final class PartitionActions {
             PartitionServiceGrpc.getServiceDescriptor(),
             PublicService.Handler.NODE,
             RULES,
-            Set.of("AppendBatches", "FetchBatches", "ListPartitionOffsets"));
+            Set.of("AppendBatches", "FetchBatches", "ShareRecords", "ListPartitionOffsets"));
 
     private PartitionActions() {}
 

@@ -37,7 +37,7 @@ class PermissionPageTest {
             entry("kinesis:CreateStream", "CreateTopics, Metadata that creates a topic"),
             entry("kinesis:DecreaseStreamRetentionPeriod", ALTER_CONFIGS + ", DeleteRecords (whose ACL is Delete)"),
             entry("kinesis:DeleteStream", "DeleteTopics"),
-            entry("kinesis:GetRecords", "Fetch, DescribeProducers"),
+            entry("kinesis:GetRecords", "Fetch, ShareFetch, ShareAcknowledge, DescribeProducers"),
             entry("kinesis:GetShardIterator", "ListOffsets, OffsetForLeaderEpoch"),
             entry("kinesis:IncreaseStreamRetentionPeriod", ALTER_CONFIGS),
             entry(
@@ -49,7 +49,8 @@ class PermissionPageTest {
             entry("kinesis:UpdateShardCount", "CreatePartitions"),
             entry("millrace:AbortTransaction", "WriteTxnMarkers (on all IDs)"),
             entry("millrace:AlterQuota", "AlterClientQuotas"),
-            entry("millrace:Checkpoint", "OffsetCommit, AddOffsetsToTxn, TxnOffsetCommit"),
+            entry("millrace:Checkpoint", "OffsetCommit, AddOffsetsToTxn, TxnOffsetCommit, AlterShareGroupOffsets"),
+            entry("millrace:ConfigureGroup", ALTER_CONFIGS),
             entry("millrace:ClusterStatus", "DescribeLogDirs, DescribeQuorum, ListConfigResources"),
             entry("millrace:CreateAccessKey", "AlterUserScramCredentials that sets a password"),
             entry("millrace:CreateAcls", "CreateAcls"),
@@ -57,13 +58,18 @@ class PermissionPageTest {
             entry("millrace:DeleteAcls", "DeleteAcls"),
             entry("millrace:DeleteGroup", "DeleteGroups"),
             entry("millrace:DescribeAcls", "DescribeAcls, DescribeUserScramCredentials"),
-            entry("millrace:DescribeGroup", "FindCoordinator, OffsetFetch, DescribeGroups, ConsumerGroupDescribe"),
+            entry(
+                    "millrace:DescribeGroup",
+                    "FindCoordinator, OffsetFetch, DescribeGroups, ConsumerGroupDescribe, ShareGroupDescribe, DescribeShareGroupOffsets"),
+            entry("millrace:DescribeGroupConfigs", "DescribeConfigs"),
             entry("millrace:DescribeQuotas", "DescribeClientQuotas"),
             entry("millrace:DescribeTransaction", "FindCoordinator, DescribeTransactions"),
-            entry("millrace:JoinGroup", "JoinGroup, SyncGroup, Heartbeat, LeaveGroup, ConsumerGroupHeartbeat"),
+            entry(
+                    "millrace:JoinGroup",
+                    "JoinGroup, SyncGroup, Heartbeat, LeaveGroup, ConsumerGroupHeartbeat, ShareGroupHeartbeat, ShareFetch, ShareAcknowledge"),
             entry("millrace:ListGroups", "ListGroups"),
             entry("millrace:ListTransactions", "ListTransactions, WriteTxnMarkers"),
-            entry("millrace:ResetGroup", "OffsetDelete"),
+            entry("millrace:ResetGroup", "OffsetDelete, DeleteShareGroupOffsets"),
             entry("millrace:WriteTransaction", "The requests of a transactional producer"));
 
     @Test

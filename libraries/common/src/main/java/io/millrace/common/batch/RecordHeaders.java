@@ -53,6 +53,16 @@ public final class RecordHeaders implements Iterable<RecordHeader> {
                         count, ByteBuffer.allocate(size()).put(encoded()).flip());
     }
 
+    /** Returns these headers followed by others. */
+    public RecordHeaders plus(RecordHeaders more) {
+        return new RecordHeaders(
+                count + more.count,
+                ByteBuffer.allocate(size() + more.size())
+                        .put(encoded())
+                        .put(more.encoded())
+                        .flip());
+    }
+
     /** Returns the headers as a batch stores them. The bytes must not be modified. */
     public ByteBuffer encoded() {
         return encoded.duplicate();

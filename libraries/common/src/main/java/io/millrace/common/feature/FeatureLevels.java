@@ -227,6 +227,9 @@ public final class FeatureLevels {
     /** The registry stores schemas of Protobuf's edition 2024. */
     public static final int PROTOBUF_2024 = 8;
 
+    /** The metadata log holds share groups and group configs, and replica groups hold the progress of share groups. */
+    public static final int SHARE_GROUPS = 8;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 8;
 

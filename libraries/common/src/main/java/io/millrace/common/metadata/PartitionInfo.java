@@ -42,6 +42,11 @@ public record PartitionInfo(int number, GroupId group, List<Link> links, Optiona
         return isIdle() ? Optional.empty() : Optional.of(links.get(links.size() - 1));
     }
 
+    /** Returns the newest link, whether or not it is open. */
+    public Optional<Link> lastLink() {
+        return links.isEmpty() ? Optional.empty() : Optional.of(links.get(links.size() - 1));
+    }
+
     /** Returns the last link that begins at or before a Kafka offset; empty if the offset is before all links. */
     public Optional<Link> linkAt(long offset) {
         for (int i = links.size() - 1; i >= 0; i--) {

@@ -43,12 +43,17 @@ public record TopicConfig(
      * @throws MillraceException VALIDATION if the value is not accepted
      */
     public String checked(String value) {
+        return checked("topic", value);
+    }
+
+    /** Checks the value for a kind of resource, because group configs have the same form. */
+    String checked(String resource, String value) {
         return normalized(value.strip())
                 .filter(accepts)
                 .orElseThrow(() -> new MillraceException(
                         ErrorCode.VALIDATION,
-                        "Invalid value '" + value.substring(0, Math.min(value.length(), MAX_QUOTED))
-                                + "' for the topic config " + name + ": it must be " + expected + "."));
+                        "Invalid value '" + value.substring(0, Math.min(value.length(), MAX_QUOTED)) + "' for the "
+                                + resource + " config " + name + ": it must be " + expected + "."));
     }
 
     /** Returns the elements of a value of the type {@link ValueType#LIST}, each once. */

@@ -23,6 +23,7 @@ public final class TopicConfigs {
     public static final String RETENTION_MS = "retention.ms";
     public static final String RETENTION_BYTES = "retention.bytes";
     public static final String MAX_MESSAGE_BYTES = "max.message.bytes";
+    public static final String DEAD_LETTERS_ENABLE = "errors.deadletterqueue.group.enable";
     public static final String MAX_DECOMPRESSED_BYTES = "max.decompressed.message.bytes";
     public static final String COMPRESSION_TYPE = "compression.type";
     public static final String TIMESTAMP_TYPE = "message.timestamp.type";
@@ -78,7 +79,7 @@ public final class TopicConfigs {
             MAX_DECOMPRESSED_BYTES,
             "remote.copy.lag.ms",
             "remote.copy.lag.bytes",
-            "errors.deadletterqueue.group.enable",
+            DEAD_LETTERS_ENABLE,
             "internal.segment.bytes",
             "message.format.version");
 
@@ -202,7 +203,7 @@ public final class TopicConfigs {
                     "The local size of a tiered partition above which its oldest records leave the disks; -1 and -2 mean no limit."),
             throttledReplicas("leader.replication.throttled.replicas"),
             throttledReplicas("follower.replication.throttled.replicas"),
-            flag("errors.deadletterqueue.group.enable", "Has no effect, because there are no share groups."),
+            flag(DEAD_LETTERS_ENABLE, "Whether share groups may write their dead letters to this topic."),
             atLeast(
                     "internal.segment.bytes",
                     ValueType.INT,

@@ -138,6 +138,9 @@ public final class MoveSteps {
     }
 
     private static int levelOf(MoveShards command) {
+        if (command.getHandoversList().stream().anyMatch(shard -> shard.getSharesCount() > 0)) {
+            return FeatureLevels.SHARE_GROUPS;
+        }
         boolean objectsInParts = command.getBackfill().getObjectsCount() > 0
                 && !command.getBackfill().getLast();
         return command.getKeepTiering() || command.getStep() == MoveShards.Step.SETTLE || objectsInParts

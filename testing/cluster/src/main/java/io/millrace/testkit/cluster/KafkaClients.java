@@ -1,9 +1,11 @@
 package io.millrace.testkit.cluster;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -12,7 +14,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 public final class KafkaClients {
     private final String bootstrap;
 
-    KafkaClients(String bootstrap) {
+    public KafkaClients(String bootstrap) {
         this.bootstrap = bootstrap;
     }
 
@@ -33,6 +35,17 @@ public final class KafkaClients {
                 with(Map.of("auto.offset.reset", "earliest", "default.api.timeout.ms", 30_000), settings),
                 new StringDeserializer(),
                 new StringDeserializer());
+    }
+
+    /** Returns a member of a share group that has subscribed to some topics. */
+    public KafkaShareConsumer<String, String> shareConsumer(
+            String group, List<String> topics, Map<String, ?> settings) {
+        KafkaShareConsumer<String, String> consumer = new KafkaShareConsumer<>(
+                with(Map.of("group.id", group, "default.api.timeout.ms", 30_000), settings),
+                new StringDeserializer(),
+                new StringDeserializer());
+        consumer.subscribe(topics);
+        return consumer;
     }
 
     private Map<String, Object> with(Map<String, ?> defaults, Map<String, ?> settings) {

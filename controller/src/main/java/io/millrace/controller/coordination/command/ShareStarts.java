@@ -1,0 +1,92 @@
+package io.millrace.controller.coordination.command;
+
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.Partitions;
+import io.millrace.common.metadata.StreamInfo;
+import io.millrace.controller.command.Stamp;
+import io.millrace.controller.coordination.CoordinationState;
+import io.millrace.controller.coordination.kafkastate.GroupError;
+import io.millrace.controller.coordination.kafkastate.KafkaGroup;
+import io.millrace.controller.coordination.kafkastate.KafkaGroupLimits;
+import io.millrace.controller.coordination.kafkastate.KafkaGroups;
+import io.millrace.controller.coordination.kafkastate.StreamPartition;
+import io.millrace.proto.storage.v1.CoordinationRecord;
+import io.millrace.proto.storage.v1.KafkaOffsetState;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Decides where share groups start. The metadata has one start for each partition of each topic that a group has used, and the
+ * partition keeps the progress from there. A start with a new epoch makes that progress obsolete, so a reset is one entry here,
+ * however many partitions it covers and whether or not they are available. Pure.
+ */
+final class ShareStarts {
+    /** The offset of a start that the partition's leader chooses by {@code share.auto.offset.reset}. */
+    private static final long BY_CONFIG = -1;
+
+    private ShareStarts() {}
+
+    /**
+     * Returns the records that set some starts, and that add the missing ones of some streams.
+     *
+     * @param streamUids includes the streams of {@code chosen}
+     * @throws GroupException if there is no room for them
+     */
+    static List<CoordinationRecord> set(
+            CoordinationState state,
+            MetadataImage image,
+            Stamp stamp,
+            String name,
+            Stream<Long> streamUids,
+            Map<StreamPartition, Long> chosen) {
+        KafkaGroup group = state.kafkaGroups().group(name).orElseGet(() -> KafkaGroup.empty(name));
+        List<CoordinationRecord> records = new ArrayList<>();
+        long growth = 0;
+        for (StreamInfo stream : streamUids
+                .distinct()
+                .sorted()
+                .flatMap(uid -> new StreamPartition(uid, 0).topic(image).stream())
+                .toList()) {
+            // All records of a partition that was added later are newer than the subscription.
+            long standard = of(group, stream.uid()).isEmpty() ? BY_CONFIG : 0;
+            for (int number = 0; number < Partitions.count(stream); number++) {
+                StreamPartition partition = new StreamPartition(stream.uid(), number);
+                boolean missing = !group.offsets().containsKey(partition);
+                if (missing || chosen.containsKey(partition)) {
+                    KafkaOffsetState start = KafkaOffsetState.newBuilder()
+                            .setStreamUid(stream.uid())
+                            .setPartition(number)
+                            .setOffset(Math.max(BY_CONFIG, chosen.getOrDefault(partition, standard)))
+                            .setCommittedMillis(stamp.nowMillis())
+                            .setShareEpoch(state.nextEpoch())
+                            .setNextShardNumber(stream.nextShardNumber())
+                            .build();
+                    growth += missing ? KafkaGroups.bytes(start) : 0;
+                    records.add(CoordinationRecord.newBuilder()
+                            .setKafkaGroup(KafkaGroups.recordOf(name).setOffset(start))
+                            .build());
+                }
+            }
+        }
+        if (growth > 0 && state.kafkaGroups().offsetBytes() + growth > KafkaGroupLimits.MAX_CLUSTER_BYTES) {
+            throw GroupError.POLICY_VIOLATION.because("The offsets of all Kafka groups have reached the limit of "
+                    + KafkaGroupLimits.MAX_CLUSTER_BYTES + " bytes. Delete unused groups.");
+        }
+        if (!records.isEmpty()) {
+            records.add(CoordinationRecord.newBuilder()
+                    .setNextEpoch(state.nextEpoch() + 1)
+                    .build());
+        }
+        return records;
+    }
+
+    /** Returns a group's starts in one stream. */
+    static Collection<KafkaOffsetState> of(KafkaGroup group, long streamUid) {
+        return group.offsets()
+                .subMap(new StreamPartition(streamUid, 0), new StreamPartition(streamUid, Integer.MAX_VALUE))
+                .values();
+    }
+}

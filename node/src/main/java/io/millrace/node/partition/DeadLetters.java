@@ -1,0 +1,184 @@
+package io.millrace.node.partition;
+
+import io.millrace.common.batch.BatchRecord;
+import io.millrace.common.batch.RecordBatch;
+import io.millrace.common.batch.RecordCursor;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.common.job.JobFailures;
+import io.millrace.common.metadata.PartitionInfo;
+import io.millrace.common.metadata.StreamInfo;
+import io.millrace.common.metadata.StreamOptions;
+import io.millrace.common.record.BatchBlocks;
+import io.millrace.node.reader.BlockSlice;
+import io.millrace.node.reader.Page;
+import io.millrace.node.reader.ReadLimit;
+import io.millrace.node.reader.ShardReader;
+import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.serving.ServingContext;
+import io.millrace.node.shard.OffsetRange;
+import io.millrace.node.sharestate.ShareWindow;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+/**
+ * Writes the dead letters of share groups. A record is first stored as discarded, then its letter is appended, and only then is it
+ * finished. A change of leader can therefore repeat a letter, but not lose one. It blocks. One thread.
+ */
+final class DeadLetters {
+    static final Duration IDLE_PAUSE = Duration.ofMillis(200);
+
+    private static final int READ_BYTES = 1 << 20;
+
+    private final ServingContext context;
+    private final ShareDefinitions definitions;
+    private final LedShares shares;
+    private final ShardReader reader;
+    private final DeadLetterTopics topics;
+    private final JobFailures<LedShare> failures;
+
+    /** The discarded records that still exist below an offset. */
+    private record Originals(Map<Long, BatchRecord> byOffset, long below) {}
+
+    DeadLetters(
+            ServingContext context,
+            ShareDefinitions definitions,
+            LedShares shares,
+            ShardReader reader,
+            DeadLetterTopics topics,
+            JobFailures<LedShare> failures) {
+        this.context = context;
+        this.definitions = definitions;
+        this.shares = shares;
+        this.reader = reader;
+        this.topics = topics;
+        this.failures = failures;
+    }
+
+    /** Writes one batch for each partition that has dead letters, and returns the pause before the next step. */
+    Duration step() {
+        Set<LedShare> pending = shares.all().stream()
+                .filter(share -> !share.discarded().isEmpty())
+                .collect(Collectors.toSet());
+        failures.retain(pending);
+        for (LedShare share : pending) {
+            failures.attempt(
+                    share,
+                    () -> "Writing the dead letters of share group " + share.group() + " for " + share.partition(),
+                    () -> {
+                        try {
+                            write(share);
+                        } catch (RuntimeException e) {
+                            throw GrpcErrors.unwrap(e) instanceof PartitionException moved
+                                    ? new MillraceException(ErrorCode.UNAVAILABLE, moved.text(), e)
+                                    : e;
+                        }
+                    });
+        }
+        return pending.stream().allMatch(failures::isFailing) ? IDLE_PAUSE : Duration.ZERO;
+    }
+
+    private void write(LedShare share) {
+        ShareDefinition group =
+                definitions.get(share.group(), failures.isFailing(share)).join();
+        ShareDefinition.Key key = ShareDefinition.Key.of(share.partition());
+        Optional<LedPartition> led = LedPartition.ifLed(context.view(), key.streamUid(), key.partition())
+                .filter(share::serves);
+        if (led.isEmpty()
+                || group.start(key)
+                        .filter(start -> start.getShareEpoch() <= share.epoch())
+                        .isEmpty()) {
+            share.retire();
+            return;
+        }
+        List<ShareWindow.Discarded> discarded = share.discarded();
+        share.whenStored().join();
+        // A group that reads its own dead letters would otherwise write them forever.
+        long below = group.configs()
+                .deadLetterTopic()
+                .filter(name -> !name.equals(led.get().stream().name()))
+                .map(name -> append(group, led.get(), discarded, topics.find(name)))
+                .orElse(Long.MAX_VALUE);
+        share.update(window -> discarded.forEach(range -> window.finishDiscarded(
+                new OffsetRange(range.offsets().from(), Math.min(range.offsets().to(), below)))));
+    }
+
+    /** Returns the offset below which the letters are written. */
+    private long append(
+            ShareDefinition group, LedPartition source, List<ShareWindow.Discarded> discarded, StreamInfo topic) {
+        boolean copies = group.configs().copiesRecords();
+        Originals originals = copies
+                ? read(source, discarded, group.configs().readsUncommitted())
+                : new Originals(Map.of(), Long.MAX_VALUE);
+        DeadLetterBatch batch = new DeadLetterBatch(
+                group.name(),
+                source.stream().name(),
+                source.info().number(),
+                BatchChecks.maxBytes(topic),
+                context.env().time().wallMillis());
+        long below = originals.below();
+        for (ShareWindow.Discarded range : discarded) {
+            for (long offset = range.offsets().from();
+                    offset < Math.min(range.offsets().to(), below);
+                    offset++) {
+                BatchRecord original = originals.byOffset().get(offset);
+                if (!batch.add(
+                        offset, range, original, copies && original == null ? " The record no longer exists." : "")) {
+                    below = offset;
+                }
+            }
+        }
+        StreamOptions options = source.stream().options();
+        topics.append(
+                topic,
+                source.info().number(),
+                batch.build(),
+                Optional.of(options.encryptionKeyId()).filter(key -> copies && options.isEncrypted()));
+        return below;
+    }
+
+    private Originals read(LedPartition source, List<ShareWindow.Discarded> discarded, boolean uncommitted) {
+        long from = discarded.get(0).offsets().from();
+        long start = source.startOffset();
+        if (from < start) {
+            return new Originals(Map.of(), start);
+        }
+        PartitionInfo.Link link = source.info().linkAt(from).orElseThrow();
+        int span = (int) Math.min(
+                Integer.MAX_VALUE, discarded.get(discarded.size() - 1).offsets().to() - from);
+        Page page = reader.read(
+                        source.replica(),
+                        source.shard(link).uid(),
+                        from - link.baseOffset(),
+                        new ReadLimit(span, READ_BYTES, uncommitted, false))
+                .join();
+        if (link.baseOffset() + page.next() <= from) {
+            throw PartitionException.retry("Offset " + from + " cannot be read until a transaction has ended.");
+        }
+        Set<Long> wanted = discarded.stream()
+                .flatMap(range -> LongStream.range(
+                                range.offsets().from(), range.offsets().to())
+                        .boxed())
+                .collect(Collectors.toSet());
+        Map<Long, BatchRecord> found = new HashMap<>();
+        for (BlockSlice slice : page.slices()) {
+            StoredBlock block = slice.block();
+            RecordCursor records = RecordBatch.of(BatchBlocks.asBatch(block.header(), block.bytes()))
+                    .records();
+            while (records.next()) {
+                long offset = link.baseOffset() + block.baseOffset() + records.index();
+                if (wanted.contains(offset)) {
+                    found.put(offset, records.record(records.timestampMillis()));
+                }
+            }
+        }
+        return new Originals(found, link.baseOffset() + page.next());
+    }
+}

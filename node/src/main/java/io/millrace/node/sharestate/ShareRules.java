@@ -1,0 +1,34 @@
+package io.millrace.node.sharestate;
+
+import io.millrace.common.metadata.GroupConfigs;
+
+/**
+ * The configs of a share group that decide about its records.
+ *
+ * @param maxUnfinished the most records of a partition that have been delivered and are not finished
+ * @param deadLetters whether a discarded record stays unfinished until its dead letter is written
+ */
+public record ShareRules(int lockMillis, int deliveryLimit, int maxUnfinished, boolean deadLetters) {
+    public static ShareRules of(GroupConfigs configs) {
+        return new ShareRules(
+                configs.lockMillis(),
+                configs.deliveryLimit(),
+                configs.maxLocks(),
+                configs.deadLetterTopic().isPresent());
+    }
+
+    /** Returns whether records that have failed this often are delivered without any others. */
+    boolean isolates(int attempts) {
+        return attempts >= (deliveryLimit + 1) / 2;
+    }
+
+    /**
+     * Returns how many isolated records are delivered at once. They come in halves, and singly on their last attempt, so that a record
+     * that crashes its consumer does not take its neighbors along.
+     *
+     * @param together the number that were delivered at once the last time
+     */
+    long isolatedRecords(int attempts, long together) {
+        return attempts + 1 >= deliveryLimit ? 1 : Math.max(1, together / 2);
+    }
+}
