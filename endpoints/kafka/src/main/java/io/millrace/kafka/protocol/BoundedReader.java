@@ -13,14 +13,22 @@ final class BoundedReader extends ByteBufferAccessor {
     static final int MAX_FIELDS = 400_000;
 
     private int fields;
+    private int singleBytes;
 
     BoundedReader(ByteBuffer buffer) {
         super(buffer);
     }
 
-    /** Returns the number of fields that were read. */
+    /** Returns the number of fields that were read, or that of single bytes if it is larger. */
     int fields() {
-        return fields;
+        return Math.max(fields, singleBytes);
+    }
+
+    /** These have a limit of their own, which only the types of a share consumer's acknowledgments can reach first. */
+    @Override
+    public byte readByte() {
+        check(++singleBytes);
+        return super.readByte();
     }
 
     @Override
@@ -48,7 +56,11 @@ final class BoundedReader extends ByteBufferAccessor {
     }
 
     private void count() {
-        if (++fields > MAX_FIELDS) {
+        check(++fields);
+    }
+
+    private static void check(int count) {
+        if (count > MAX_FIELDS) {
             throw new IllegalArgumentException("it has more than " + MAX_FIELDS + " fields");
         }
     }

@@ -32,6 +32,9 @@ final class ShareExchange {
     /** A fetch mostly waits, so its response is charged to the budget only when it exists. One batch may be larger. */
     private static final int MAX_BYTES = 1024 * 1024;
 
+    /** One request can acknowledge this many records with a type for each. */
+    private static final int MAX_RECORDS = 100_000;
+
     private static final int MAX_WAIT_MILLIS = 30_000;
 
     /** Share consumers repeat a failed fetch at once, so its error is delayed by this much unless there are records too. */
@@ -93,7 +96,7 @@ final class ShareExchange {
                 .setEnding(closes ? ShareRecordsRequest.Ending.ENDING_CLOSED : ShareRecordsRequest.Ending.ENDING_NONE);
         sent.forEach(part -> builder.addPartitions(part.query));
         if (fetches && !session.partitions().isEmpty()) {
-            builder.setMaxRecords(request.maxRecords())
+            builder.setMaxRecords(Math.min(request.maxRecords(), MAX_RECORDS))
                     .setWholeBatches(request.shareAcquireMode() == ShareMessages.WHOLE_BATCHES)
                     .setMaxBytes(FetchReader.clamp(request.maxBytes(), MAX_BYTES))
                     .setMinBytes(FetchReader.clamp(request.minBytes(), MAX_BYTES / 2))
