@@ -143,6 +143,7 @@ public final class MetadataStateMachine implements ReplicatedStateMachine<Metada
         CoordinationState coordination = entry.hasFinishRestore()
                 ? applied.coordination()
                         .withEpochsFrom(after.cluster().restore().firstSequence())
+                        .withRestoredShareStarts()
                 : applied.coordination();
         RegistryState registry = entry.hasFinishRestore()
                 ? applied.registry().skipIds(after.cluster().restore().skippedSchemaIds())

@@ -1,6 +1,7 @@
 package io.millrace.controller.coordination;
 
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.controller.coordination.kafkastate.KafkaGroup;
 import io.millrace.controller.coordination.kafkastate.KafkaGroups;
 import io.millrace.controller.coordination.table.LeaseTables;
 import io.millrace.controller.coordination.transactionstate.Transactions;
@@ -35,6 +36,22 @@ public record CoordinationState(
 
     public Optional<ConsumerGroup> group(String name) {
         return Optional.ofNullable(groups.get(name));
+    }
+
+    /**
+     * Returns a state in which a share group starts at the beginning of each partition that has come back without its progress, as from
+     * the bucket. The configs would choose a later offset than they did the first time. Epochs stay, so restored progress still counts.
+     */
+    public CoordinationState withRestoredShareStarts() {
+        return apply(kafkaGroups.byName().values().stream()
+                .filter(KafkaGroup::isShare)
+                .flatMap(group -> group.offsets().values().stream()
+                        .filter(start -> start.getOffset() < 0)
+                        .map(start -> KafkaGroups.recordOf(group.name())
+                                .setOffset(start.toBuilder().setOffset(0))))
+                .map(change ->
+                        CoordinationRecord.newBuilder().setKafkaGroup(change).build())
+                .toList());
     }
 
     /** Returns a state that gives out no epoch and no transaction number below {@code first}. */
