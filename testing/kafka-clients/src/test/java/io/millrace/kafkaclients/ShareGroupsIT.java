@@ -54,6 +54,7 @@ class ShareGroupsIT {
         cluster = TestCluster.builder(directory)
                 .unlimited()
                 .operatorKey()
+                .setting("retention.deleted-streams", "1h")
                 .setting("cluster.groups-per-three-nodes", "2")
                 .setting("cleaner.interval", "200ms")
                 .start();
@@ -403,6 +404,30 @@ class ShareGroupsIT {
         }
         awaitFinished("secret", new GroupPartition.Share(0, 2, 1, 0, 0));
         assertThat(FileSearch.filesWith(directory, "MARKER")).isEmpty();
+    }
+
+    /** See https://github.com/apache/kafka/pull/21265. */
+    @Test
+    void aRunningConsumerContinuesInAnUndeletedTopicAndStartsAgainInANewOne() throws Exception {
+        create("undone", Map.of(), "share.heartbeat.interval.ms=200");
+        write("undone", 0, 0, 3);
+        try (var consumer = consumer("undone", Map.of("allow.auto.create.topics", false));
+                var admin = cluster.kafka().admin(Map.of())) {
+            poll(consumer, 3);
+            assertThat(consumer.commitSync().values()).containsExactly(Optional.empty());
+            admin.deleteTopics(List.of("undone")).all().get();
+            assertThat(consumer.poll(Duration.ofMillis(500))).isEmpty();
+            assertThat(Commands.millrace(cluster, "stream", "undelete", "undone"))
+                    .startsWith("0:");
+            write("undone", 0, 0, 1);
+            assertThat(poll(consumer, 1)).extracting(ConsumerRecord::offset).containsExactly(3L);
+
+            admin.deleteTopics(List.of("undone")).all().get();
+            assertThat(consumer.commitSync().values()).singleElement().matches(Optional::isPresent);
+            create("undone", Map.of());
+            write("undone", 0, 0, 2);
+            assertThat(poll(consumer, 2)).extracting(ConsumerRecord::offset).containsExactly(0L, 1L);
+        }
     }
 
     private void create(String name, Map<String, String> topicConfigs, String... groupConfigs) {
