@@ -1,7 +1,5 @@
 package io.millrace.raft.checkpoint;
 
-import com.google.protobuf.ByteString;
-import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.ErrorCode;
@@ -13,31 +11,19 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.FileReuse;
-import io.millrace.common.log.LogPosition;
-import io.millrace.proto.internal.v1.CheckpointFile;
-import io.millrace.proto.internal.v1.CheckpointServiceGrpc;
-import io.millrace.proto.internal.v1.CheckpointServiceGrpc.CheckpointServiceBlockingStub;
-import io.millrace.proto.internal.v1.CloseCheckpointRequest;
-import io.millrace.proto.internal.v1.HashCheckpointFileRequest;
-import io.millrace.proto.internal.v1.OpenCheckpointRequest;
-import io.millrace.proto.internal.v1.OpenCheckpointResponse;
-import io.millrace.proto.internal.v1.ReadCheckpointRequest;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,9 +35,6 @@ final class CheckpointTransfer {
 
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointTransfer.class);
     private static final int MAX_FAILURES = 10;
-
-    /** The list of a million files fits. */
-    private static final int MAX_LIST_BYTES = 128 << 20;
 
     private final Shared shared;
     private final GroupId group;
@@ -136,51 +119,38 @@ final class CheckpointTransfer {
             throws IOException, SpaceBudget.NoSpaceException {
         String endpoint = source.endpoint()
                 .orElseThrow(() -> new MillraceException(ErrorCode.UNAVAILABLE, "no endpoint of the leader is known"));
-        CheckpointServiceBlockingStub stub =
-                CheckpointServiceGrpc.newBlockingStub(shared.channels().to(endpoint));
-        OpenCheckpointResponse opened = stub.withDeadlineAfter(5, TimeUnit.MINUTES)
-                .withMaxInboundMessageSize(MAX_LIST_BYTES)
-                .openCheckpoint(OpenCheckpointRequest.newBuilder()
-                        .setGroup(group.value())
-                        .setNodeId(shared.self().value())
-                        .setReplacesEarlier(true)
-                        .setMinIndex(Math.max(0, minIndex))
-                        .build());
-        try (space) {
-            List<Checkpoint.File> missing = missing(stub, opened, reuse);
+        RemoteCheckpoint opened = RemoteCheckpoint.forReplica(
+                shared.channels().to(endpoint), group, shared.self(), Math.max(0, minIndex));
+        try (opened;
+                space) {
+            List<Checkpoint.File> missing = missing(opened, reuse);
             totalBytes = missing.stream().mapToLong(Checkpoint.File::size).sum();
             receivedBytes = 0;
             space.add(totalBytes, SpaceBudget.Priority.LASTING);
             for (Checkpoint.File file : missing) {
                 space.confirm();
-                fetch(stub, opened.getCheckpointId(), file);
+                fetch(opened, file);
             }
-            reuse.complete(offered(opened), files.dir(), new Parts(stub, opened.getCheckpointId()));
-        } finally {
-            close(stub, opened.getCheckpointId());
+            reuse.complete(opened.files(), files.dir(), new Parts(opened));
         }
         StagedFiles complete = shared.staging().complete(group);
         LOG.info(
                 "{}: fetched a checkpoint at log index {} from {}, for which it downloaded {} of {} bytes",
                 group,
-                opened.getIndex(),
+                opened.position().index(),
                 endpoint,
                 totalBytes,
-                opened.getFilesList().stream()
-                        .mapToLong(CheckpointFile::getSize)
-                        .sum());
-        return new DirectoryCheckpoint(
-                complete.dir(), new LogPosition(opened.getTerm(), opened.getIndex()), complete::delete);
+                opened.files().stream().mapToLong(Checkpoint.File::size).sum());
+        return new DirectoryCheckpoint(complete.dir(), opened.position(), complete::delete);
     }
 
     /** Leaves only files of this checkpoint, or their substitutes, in the staging directory, and returns the others. */
-    private List<Checkpoint.File> missing(
-            CheckpointServiceBlockingStub stub, OpenCheckpointResponse opened, FileReuse reuse) throws IOException {
-        FileReuse.Plan plan = reuse.prepare(offered(opened), Files.createDirectories(files.dir()));
+    private List<Checkpoint.File> missing(RemoteCheckpoint opened, FileReuse reuse) throws IOException {
+        FileReuse.Plan plan = reuse.prepare(opened.files(), Files.createDirectories(files.dir()));
         Set<String> present = new HashSet<>(plan.reused());
         List<Checkpoint.File> missing = new ArrayList<>();
         for (Checkpoint.File file : plan.needed()) {
-            if (isStaged(stub, opened.getCheckpointId(), file)) {
+            if (isStaged(opened, file)) {
                 present.add(file.name());
             } else {
                 missing.add(file);
@@ -191,122 +161,49 @@ final class CheckpointTransfer {
     }
 
     /** Another checkpoint can have different contents under the same name and size. */
-    private boolean isStaged(CheckpointServiceBlockingStub stub, String id, Checkpoint.File file) throws IOException {
+    private boolean isStaged(RemoteCheckpoint opened, Checkpoint.File file) throws IOException {
         Optional<Path> staged = files.existing(file.name(), file.size());
-        if (staged.isEmpty()) {
-            return false;
-        }
-        ByteString theirs = stub.withDeadlineAfter(5, TimeUnit.MINUTES)
-                .hashCheckpointFile(HashCheckpointFileRequest.newBuilder()
-                        .setCheckpointId(id)
-                        .setFile(file.name())
-                        .build())
-                .getSha256();
-        return Arrays.equals(theirs.toByteArray(), FileHash.of(staged.get()));
+        return staged.isPresent() && opened.hash(file).equals(HexFormat.of().formatHex(FileHash.of(staged.get())));
     }
 
     /** Resumes after the last byte that arrived in order, as long as the other member holds the checkpoint. */
-    private void fetch(CheckpointServiceBlockingStub stub, String id, Checkpoint.File file) throws IOException {
+    private void fetch(RemoteCheckpoint opened, Checkpoint.File file) throws IOException {
         StagedFiles.Incoming incoming = files.create(file.name(), file.size());
         while (!incoming.complete()) {
-            ReadCheckpointRequest request = ReadCheckpointRequest.newBuilder()
-                    .setCheckpointId(id)
-                    .setFile(file.name())
-                    .setOffset(incoming.received())
-                    .build();
             try {
-                read(stub, request, incoming);
-                if (!incoming.complete()) {
-                    throw new MillraceException(ErrorCode.UNAVAILABLE, file.name() + " ended early");
-                }
+                opened.readRest(file, incoming, chunk -> {});
             } catch (StatusRuntimeException | MillraceException e) {
-                if (GrpcErrors.fromStatus(e).code() == ErrorCode.RESOURCE_NOT_FOUND) {
-                    throw e;
-                }
-                failed(e);
+                readFailed(e);
             }
         }
     }
 
-    /** Cancels the call if a chunk is rejected, because the sender would otherwise wait until its deadline. */
-    private void read(CheckpointServiceBlockingStub stub, ReadCheckpointRequest request, StagedFiles.Incoming incoming)
-            throws IOException {
-        try (Context.CancellableContext call = Context.current().withCancellation()) {
-            Context before = call.attach();
-            try {
-                incoming.append(stub.withDeadlineAfter(1, TimeUnit.HOURS).readCheckpoint(request));
-            } finally {
-                call.detach(before);
-            }
+    /** Waits for the next read, unless the sender has closed the checkpoint, which ends the attempt. */
+    private void readFailed(RuntimeException e) {
+        if (GrpcErrors.fromStatus(e).code() == ErrorCode.RESOURCE_NOT_FOUND) {
+            throw e;
         }
-    }
-
-    private void close(CheckpointServiceBlockingStub stub, String id) {
-        try {
-            var unused = stub.withDeadlineAfter(5, TimeUnit.SECONDS)
-                    .closeCheckpoint(CloseCheckpointRequest.newBuilder()
-                            .setCheckpointId(id)
-                            .build());
-            assert unused != null;
-        } catch (StatusRuntimeException e) {
-            LOG.debug("{}: the checkpoint will expire on the other server", group, e);
-        }
-    }
-
-    private static List<Checkpoint.File> offered(OpenCheckpointResponse opened) {
-        return opened.getFilesList().stream()
-                .map(file -> new Checkpoint.File(file.getName(), file.getSize()))
-                .toList();
+        failed(e);
     }
 
     /** Downloads the parts of files that the state machine asks for. */
     private final class Parts implements FileReuse.Sender {
 
-        private final CheckpointServiceBlockingStub stub;
-        private final String id;
+        private final RemoteCheckpoint opened;
 
-        Parts(CheckpointServiceBlockingStub stub, String id) {
-            this.stub = stub;
-            this.id = id;
+        Parts(RemoteCheckpoint opened) {
+            this.opened = opened;
         }
 
         @Override
         public byte[] read(String name, long offset, int length) {
-            ReadCheckpointRequest request = ReadCheckpointRequest.newBuilder()
-                    .setCheckpointId(id)
-                    .setFile(name)
-                    .setOffset(offset)
-                    .setLength(length)
-                    .build();
             while (true) {
                 try {
-                    return read(request);
+                    return opened.readPart(name, offset, length, shared.downloaded()::add);
                 } catch (StatusRuntimeException | MillraceException e) {
-                    if (GrpcErrors.fromStatus(e).code() == ErrorCode.RESOURCE_NOT_FOUND) {
-                        throw e;
-                    }
-                    failed(e);
+                    readFailed(e);
                 }
             }
-        }
-
-        private byte[] read(ReadCheckpointRequest request) {
-            ByteBuffer part = ByteBuffer.allocate(request.getLength());
-            stub.withDeadlineAfter(5, TimeUnit.MINUTES).readCheckpoint(request).forEachRemaining(chunk -> {
-                CRC32C crc = new CRC32C();
-                crc.update(chunk.getData().asReadOnlyByteBuffer());
-                shared.downloaded().add(chunk.getData().size());
-                if ((int) crc.getValue() == chunk.getCrc32C()
-                        && chunk.getOffset() == request.getOffset() + part.position()
-                        && chunk.getData().size() <= part.remaining()) {
-                    chunk.getData().copyTo(part);
-                }
-            });
-            if (part.hasRemaining()) {
-                throw new MillraceException(
-                        ErrorCode.CORRUPT, "a part of " + request.getFile() + " did not arrive intact");
-            }
-            return part.array();
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.hash.MessageDigests;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.id.NodeId;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.LogPosition;
 import io.millrace.proto.internal.v1.CheckpointChunk;
@@ -19,18 +20,21 @@ import io.millrace.proto.internal.v1.OpenCheckpointRequest;
 import io.millrace.proto.internal.v1.OpenCheckpointResponse;
 import io.millrace.proto.internal.v1.ReadCheckpointRequest;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.zip.CRC32C;
 
-/** A checkpoint that a server holds open for a backup. Failed calls throw a {@link MillraceException}. */
+/** A checkpoint that a server holds open for a backup or for another replica. Failed calls throw a {@link MillraceException}. */
 public final class RemoteCheckpoint implements CheckpointSource, AutoCloseable {
 
-    private static final String ASKER = "backup";
+    private static final String BACKUP = "backup";
     private static final int FAILURES_WITHOUT_PROGRESS = 5;
     private static final long MINUTES_TO_OPEN = 5;
     private static final long MINUTES_TO_HASH = 30;
@@ -49,8 +53,7 @@ public final class RemoteCheckpoint implements CheckpointSource, AutoCloseable {
         try {
             opened = stub.withDeadlineAfter(MINUTES_TO_OPEN, TimeUnit.MINUTES)
                     .withMaxInboundMessageSize(MAX_LIST_BYTES)
-                    .openCheckpoint(
-                            request.setGroup(group.value()).setNodeId(ASKER).build());
+                    .openCheckpoint(request.setGroup(group.value()).build());
         } catch (StatusRuntimeException e) {
             throw GrpcErrors.fromStatus(e);
         }
@@ -64,13 +67,28 @@ public final class RemoteCheckpoint implements CheckpointSource, AutoCloseable {
     /** Opens a checkpoint with everything that was acknowledged before the call. Other servers than the leader respond with NOT_LEADER. */
     public static RemoteCheckpoint ofLeader(Channel channel, GroupId group) {
         return new RemoteCheckpoint(
-                channel, group, OpenCheckpointRequest.newBuilder().setFromLeader(true));
+                channel,
+                group,
+                OpenCheckpointRequest.newBuilder().setNodeId(BACKUP).setFromLeader(true));
     }
 
     /** Opens a checkpoint of any replica, which responds with UNAVAILABLE until it has applied the log index. */
     public static RemoteCheckpoint reaching(Channel channel, GroupId group, long index) {
         return new RemoteCheckpoint(
-                channel, group, OpenCheckpointRequest.newBuilder().setMinIndex(index));
+                channel,
+                group,
+                OpenCheckpointRequest.newBuilder().setNodeId(BACKUP).setMinIndex(index));
+    }
+
+    /** Like {@link #reaching}, for a replica. The server closes the checkpoint that this replica has opened before. */
+    static RemoteCheckpoint forReplica(Channel channel, GroupId group, NodeId replica, long index) {
+        return new RemoteCheckpoint(
+                channel,
+                group,
+                OpenCheckpointRequest.newBuilder()
+                        .setNodeId(replica.value())
+                        .setReplacesEarlier(true)
+                        .setMinIndex(index));
     }
 
     @Override
@@ -119,11 +137,10 @@ public final class RemoteCheckpoint implements CheckpointSource, AutoCloseable {
         while (true) {
             long before = incoming.received();
             try {
-                byte[] received = read(request(file, before), incoming);
-                if (!incoming.complete()) {
-                    throw new MillraceException(ErrorCode.UNAVAILABLE, file.name() + " ended early");
-                }
-                return HexFormat.of().formatHex(before == 0 ? received : FileHash.of(directory.resolve(file.name())));
+                MessageDigest received = MessageDigests.sha256();
+                readRest(file, incoming, received::update);
+                return HexFormat.of()
+                        .formatHex(before == 0 ? received.digest() : FileHash.of(directory.resolve(file.name())));
             } catch (StatusRuntimeException | MillraceException e) {
                 failures = incoming.received() > before ? 1 : failures + 1;
                 if (failures >= FAILURES_WITHOUT_PROGRESS) {
@@ -143,9 +160,38 @@ public final class RemoteCheckpoint implements CheckpointSource, AutoCloseable {
                 .build();
     }
 
-    /** Returns the hash of what this call received. It cancels the call when a chunk is refused, or the server would wait for its deadline. */
-    private byte[] read(ReadCheckpointRequest request, StagedFiles.Incoming incoming) throws IOException {
-        MessageDigest sha = MessageDigests.sha256();
+    /** Reads a part of a file with one call, which may throw gRPC's exception too. */
+    byte[] readPart(String name, long offset, int length, LongConsumer onBytes) {
+        ByteBuffer part = ByteBuffer.allocate(length);
+        ReadCheckpointRequest request = ReadCheckpointRequest.newBuilder()
+                .setCheckpointId(id)
+                .setFile(name)
+                .setOffset(offset)
+                .setLength(length)
+                .build();
+        stub.withDeadlineAfter(5, TimeUnit.MINUTES).readCheckpoint(request).forEachRemaining(chunk -> {
+            CRC32C crc = new CRC32C();
+            crc.update(chunk.getData().asReadOnlyByteBuffer());
+            onBytes.accept(chunk.getData().size());
+            if ((int) crc.getValue() == chunk.getCrc32C()
+                    && chunk.getOffset() == offset + part.position()
+                    && chunk.getData().size() <= part.remaining()) {
+                chunk.getData().copyTo(part);
+            }
+        });
+        if (part.hasRemaining()) {
+            throw new MillraceException(ErrorCode.CORRUPT, "a part of " + name + " did not arrive intact");
+        }
+        return part.array();
+    }
+
+    /**
+     * Reads what is missing of a file with one call, which may throw gRPC's exception too. It cancels the call when a chunk is rejected,
+     * because the server would otherwise wait until its deadline.
+     */
+    void readRest(Checkpoint.File file, StagedFiles.Incoming incoming, Consumer<ByteBuffer> onChunk)
+            throws IOException {
+        ReadCheckpointRequest request = request(file, incoming.received());
         try (Context.CancellableContext call = Context.current().withCancellation()) {
             Context outer = call.attach();
             try {
@@ -160,7 +206,7 @@ public final class RemoteCheckpoint implements CheckpointSource, AutoCloseable {
                     @Override
                     public CheckpointChunk next() {
                         CheckpointChunk chunk = chunks.next();
-                        sha.update(chunk.getData().asReadOnlyByteBuffer());
+                        onChunk.accept(chunk.getData().asReadOnlyByteBuffer());
                         return chunk;
                     }
                 });
@@ -168,7 +214,9 @@ public final class RemoteCheckpoint implements CheckpointSource, AutoCloseable {
                 call.detach(outer);
             }
         }
-        return sha.digest();
+        if (!incoming.complete()) {
+            throw new MillraceException(ErrorCode.UNAVAILABLE, file.name() + " ended early");
+        }
     }
 
     @Override
