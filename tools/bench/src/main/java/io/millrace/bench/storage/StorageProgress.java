@@ -10,7 +10,7 @@ import java.util.Locale;
 /** Tells a person what a run is doing, and waits for the servers. For one thread. */
 final class StorageProgress {
     /** A wait ends if its value has not changed for this long. */
-    private static final Duration PATIENCE = Duration.ofMinutes(6);
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(6);
 
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(15);
 
@@ -56,7 +56,7 @@ final class StorageProgress {
                 last = now;
                 changedNanos = System.nanoTime();
             }
-            if (since(changedNanos).compareTo(now <= 0 ? steady : PATIENCE) >= 0) {
+            if (since(changedNanos).compareTo(now <= 0 ? steady : STALL_TIMEOUT) >= 0) {
                 return now <= 0;
             }
             left(job, now);
@@ -68,7 +68,7 @@ final class StorageProgress {
     void await(String job, Duration steady, Duration poll, Remainder remainder)
             throws IOException, InterruptedException {
         if (!settle(job, steady, poll, remainder)) {
-            throw CommandFailure.refused(job + " has made no progress for " + Human.duration(PATIENCE)
+            throw CommandFailure.refused(job + " has made no progress for " + Human.duration(STALL_TIMEOUT)
                     + "; use --keep to look at the logs of the servers");
         }
     }
