@@ -3,6 +3,7 @@ package io.millrace.kafkaclients;
 import static io.millrace.testkit.cluster.SharedCluster.Kind.REPLICATED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testkit.Await;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.NpmPackage;
 import io.millrace.testkit.Program;
@@ -121,6 +122,26 @@ class OtherClientsIT {
 
         try (var admin = cluster.kafka().admin(Map.of())) {
             TopicDefinitions.assertCreatedAsDeclared(admin);
+        }
+    }
+
+    @Test
+    void theShareConsumerOfTheManual() throws IOException {
+        String page = Files.readString(Path.of("../../docs/build/share-groups.md"));
+        Path source = Files.writeString(
+                directory.resolve("Resizer.java"),
+                page.split("```(java)?", 3)[1].replace("127.0.0.1:9092", cluster.bootstrap()));
+        cluster.streams().create("images");
+        cluster.streams().put("images", "key", "cat.png");
+        ShareRequests.setConfigs(cluster.config(0).kafka().port(), "resizers", "share.auto.offset.reset=earliest");
+
+        try (Program program = Program.start(
+                directory.resolve("resizer.log"), directory, MavenLibraries.java("kafka-4", source.toString()))) {
+            Await.until(
+                    "the job is accepted",
+                    () -> program.output().contains("Resizing cat.png")
+                            && cluster.client().groups().groupLag("resizers").records() == 0,
+                    program::logTail);
         }
     }
 

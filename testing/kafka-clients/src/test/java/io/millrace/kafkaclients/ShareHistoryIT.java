@@ -76,9 +76,11 @@ class ShareHistoryIT {
         Path tier = Files.createDirectory(directory.resolve("tier"));
         String backups = directory.resolve("backups").toString();
         cluster = ServerProcesses.builder("share-history")
+                .shortLived()
+                .readyTimeout(LIMIT)
+                .groups(2)
                 .kafka()
                 .profile("unlimited")
-                .setting("cluster.groups-per-three-nodes", "2")
                 .setting("tier.place", tier.toString())
                 .setting("cleaner.interval", "500ms")
                 .setting("retention.interval", "1s")
