@@ -38,9 +38,9 @@ public record PackRules(long packBytes, Duration delay, BooleanSupplier allowed,
         return Math.min(1 << 20, packBytes / 16);
     }
 
-    /** Blocks of this size are read about as fast as runs. */
+    /** Blocks of this size are read about as fast as runs. A producer that is tuned for batches of 128 KiB reaches it. */
     long largeBlockBytes() {
-        return runBytes() / 4;
+        return runBytes() * 3 / 32;
     }
 
     /** Returns whether a stream's records stay long enough to be worth a second write. */
