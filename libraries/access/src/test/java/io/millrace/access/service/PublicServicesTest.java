@@ -99,6 +99,8 @@ class PublicServicesTest {
                         "PutRecords",
                         "AppendBatches",
                         "FetchBatches",
+                        "ShareRecords",
+                        "ShareHeartbeat",
                         "ListPartitionOffsets",
                         "DescribeBrokers",
                         "DescribeTopics",
