@@ -24,8 +24,8 @@ record CapacityPlan(
         int groupsPerThreeServers,
         int shardsNeeded) {
 
-    /** CPU seconds of all three replicas per GB that is written in blocks of 8 KB and packed (bench storage, on busy cores: 54). */
-    static final double CPU_PER_GB_WRITTEN = 54;
+    /** CPU seconds of all three replicas per GB that is written in blocks of 8 KB and packed (bench storage, on warm JVMs: 39 to 40). */
+    static final double CPU_PER_GB_WRITTEN = 40;
 
     /** CPU seconds per GB pushed to a reader (bench subscribe: 0.9). */
     static final double CPU_PER_GB_READ = 0.9;
