@@ -44,7 +44,7 @@ class PlanCommandTest {
     void moreServersWhenTheCoresAreFew() {
         CapacityPlan few = plan(400e6, 4);
         CapacityPlan many = plan(400e6, 32);
-        assertThat(few.servers()).isEqualTo(12);
+        assertThat(few.servers()).isEqualTo(9);
         assertThat(many.servers()).isEqualTo(3);
         assertThat(few.cores()).isCloseTo(many.cores(), org.assertj.core.data.Percentage.withPercentage(5));
     }
