@@ -154,6 +154,7 @@ public final class MemoryReplica implements GroupReplica, ReplicaQueues, Replica
                     BACKUP_HOLD,
                     EVICT_SHARDS,
                     END_TRANSACTIONS,
+                    SHARE_WRITES,
                     TIER,
                     MOVE_SHARDS -> throw new IllegalArgumentException("a replica in memory only appends and trims");
             case APPEND -> {
