@@ -141,8 +141,8 @@ class ProcessUpgradeIT {
                 () -> packed.get() + " " + fills);
         System.out.println("Packed " + bytes + " bytes; the share of the disk in use: " + fills);
         assertThat(fills.getMax())
-                .as("packing stays below data.refuse-at-percent")
-                .isLessThan(0.92);
+                .as("packing stays below data.slow-at-percent")
+                .isLessThan(0.85);
     }
 
     /** The workload's reshards reject or cancel some attempts. */
