@@ -33,6 +33,7 @@ import io.millrace.proto.internal.v1.NodeServiceGrpc;
 import io.millrace.proto.internal.v1.PurgeServiceGrpc;
 import io.millrace.proto.internal.v1.QueueTransferServiceGrpc;
 import io.millrace.proto.internal.v1.SettingsServiceGrpc;
+import io.millrace.proto.internal.v1.ShareGroupServiceGrpc;
 import io.millrace.proto.internal.v1.TierServiceGrpc;
 import io.millrace.server.grpc.GrpcEndpoint;
 import java.io.IOException;
@@ -67,7 +68,8 @@ class PermissionTableTest {
             TierServiceGrpc.getServiceDescriptor(),
             QueueTransferServiceGrpc.getServiceDescriptor(),
             DiagnosticsServiceGrpc.getServiceDescriptor(),
-            SettingsServiceGrpc.getServiceDescriptor());
+            SettingsServiceGrpc.getServiceDescriptor(),
+            ShareGroupServiceGrpc.getServiceDescriptor());
 
     private static final String REACHED = "reached";
 

@@ -30,6 +30,7 @@ import io.millrace.proto.internal.v1.NodeServiceGrpc;
 import io.millrace.proto.internal.v1.PurgeServiceGrpc;
 import io.millrace.proto.internal.v1.QueueTransferServiceGrpc;
 import io.millrace.proto.internal.v1.SettingsServiceGrpc;
+import io.millrace.proto.internal.v1.ShareGroupServiceGrpc;
 import io.millrace.proto.internal.v1.TierServiceGrpc;
 import io.millrace.server.config.ListenConfig;
 import io.millrace.testkit.Await;
@@ -225,6 +226,7 @@ class PortCredentialsIT {
                         QueueTransferServiceGrpc.getServiceDescriptor(),
                         DiagnosticsServiceGrpc.getServiceDescriptor(),
                         SettingsServiceGrpc.getServiceDescriptor(),
+                        ShareGroupServiceGrpc.getServiceDescriptor(),
                         TierServiceGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
                 .map(MethodDescriptor::getFullMethodName);
