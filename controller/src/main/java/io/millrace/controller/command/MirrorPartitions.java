@@ -84,13 +84,8 @@ final class MirrorPartitions {
             }
             if (number < partitions.size()) {
                 PartitionInfo partition = partitions.get(number);
-                int last = partition.links().isEmpty()
-                        ? -1
-                        : partition
-                                .links()
-                                .get(partition.links().size() - 1)
-                                .shard()
-                                .number();
+                int last =
+                        partition.lastLink().map(link -> link.shard().number()).orElse(-1);
                 boolean isComplete = source.of(number).isEmpty()
                         || source.of(number).get(source.of(number).size() - 1).getNumber() == last;
                 if (isComplete && partition.isIdle() && partition.endOffset().orElseThrow() < end) {

@@ -5,7 +5,6 @@ import io.millrace.common.auth.Callers;
 import io.millrace.common.env.DaemonThreads;
 import io.millrace.common.env.Environment;
 import io.millrace.common.grpc.Channels;
-import io.millrace.proto.api.v1.Caller;
 import io.millrace.web.WebServer;
 import java.io.IOException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -47,8 +46,7 @@ public final class Console implements AutoCloseable {
                 new LinkedBlockingQueue<>(WAITING),
                 DaemonThreads.numbered("millrace-console-"));
         executor.allowCoreThreadTimeOut(true);
-        Viewer server =
-                Viewer.of(Caller.newBuilder().setPrincipal(Callers.SERVER).build(), services, guard);
+        Viewer server = Viewer.of(Callers.AS_SERVER, services, guard);
         Samples samples = new Samples(server, nodes, environment, executor);
         Site site = new Site(settings, services, guard, environment, executor, server, samples);
         try {

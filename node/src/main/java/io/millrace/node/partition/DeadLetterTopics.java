@@ -19,7 +19,6 @@ import io.millrace.node.cluster.ClusterView;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.AppendBatchesRequest;
 import io.millrace.proto.api.v1.AppendBatchesResponse;
-import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.api.v1.PartitionBatch;
 import io.millrace.proto.api.v1.PartitionError;
 import io.millrace.proto.api.v1.PartitionServiceGrpc;
@@ -34,8 +33,6 @@ import java.util.function.Consumer;
 
 /** Writes to dead-letter topics as a server, wherever their leaders are. Its methods block, and throw a {@link MillraceException}. */
 final class DeadLetterTopics {
-    private static final Caller SERVER =
-            Caller.newBuilder().setPrincipal(Callers.SERVER).build();
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private final ClusterView view;
@@ -105,7 +102,8 @@ final class DeadLetterTopics {
     }
 
     private Channel channel(NodeId node) {
-        return Callers.callFor(SERVER, channels.to(view.endpoint(node).orElseThrow()));
+        return Callers.callFor(
+                Callers.AS_SERVER, channels.to(view.endpoint(node).orElseThrow()));
     }
 
     private static <T> T call(Consumer<StreamObserver<T>> start) {

@@ -91,10 +91,7 @@ final class DeadLetters {
         ShareDefinition.Key key = ShareDefinition.Key.of(share.partition());
         Optional<LedPartition> led = LedPartition.ifLed(context.view(), key.streamUid(), key.partition())
                 .filter(share::serves);
-        if (led.isEmpty()
-                || group.start(key)
-                        .filter(start -> start.getShareEpoch() <= share.epoch())
-                        .isEmpty()) {
+        if (led.isEmpty() || group.isObsolete(key, share.epoch())) {
             share.retire();
             return;
         }

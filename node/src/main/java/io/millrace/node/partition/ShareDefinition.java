@@ -33,4 +33,9 @@ record ShareDefinition(String name, GroupConfigs configs, Map<Key, KafkaOffsetSt
     Optional<KafkaOffsetState> start(Key partition) {
         return Optional.ofNullable(starts.get(partition));
     }
+
+    /** Returns whether progress from an epoch is obsolete, because the start of its partition was deleted or set again. */
+    boolean isObsolete(Key partition, long epoch) {
+        return start(partition).filter(start -> start.getShareEpoch() <= epoch).isEmpty();
+    }
 }

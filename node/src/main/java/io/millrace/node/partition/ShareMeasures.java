@@ -65,31 +65,30 @@ final class ShareMeasures {
                         .sum())
                 .setDiscards(window.row().getDiscards())
                 .build();
-        return from(partition, window.startOffset())
-                .thenCombine(from(partition, window.nextOffset()), (all, undelivered) -> {
-                    long lag = window.unfinishedRecords()
-                            + undelivered.stream()
-                                    .mapToLong(ShareMeasures::records)
-                                    .sum();
-                    long end = partition.endOffset();
-                    ShardMeasure oldest = all.stream()
-                            .filter(shard -> records(shard) > 0)
-                            .findFirst()
-                            .orElse(ShardMeasure.getDefaultInstance());
-                    ShardMeasure.Builder measure = ShardMeasure.newBuilder()
-                            .setShardUid(lastUid)
-                            .setOffset(window.startOffset())
-                            .setNextOffset(end)
-                            .setHiddenOffsets(end - window.startOffset() - lag)
-                            .setArrivalMillis(oldest.getArrivalMillis())
-                            .setBytesPerRecord(oldest.getBytesPerRecord())
-                            .setShare(progress);
-                    if (oldest.hasOldestTransaction() && oldest.getOffset() == oldest.getStableOffset()) {
-                        measure.setStableOffset(window.startOffset())
-                                .setOldestTransaction(oldest.getOldestTransaction());
-                    }
-                    return measure.build();
-                });
+        CompletableFuture<List<ShardMeasure>> fromStart = from(partition, window.startOffset());
+        CompletableFuture<List<ShardMeasure>> fromNext =
+                window.nextOffset() == window.startOffset() ? fromStart : from(partition, window.nextOffset());
+        return fromStart.thenCombine(fromNext, (all, undelivered) -> {
+            long lag = window.unfinishedRecords()
+                    + undelivered.stream().mapToLong(ShareMeasures::records).sum();
+            long end = partition.endOffset();
+            ShardMeasure oldest = all.stream()
+                    .filter(shard -> records(shard) > 0)
+                    .findFirst()
+                    .orElse(ShardMeasure.getDefaultInstance());
+            ShardMeasure.Builder measure = ShardMeasure.newBuilder()
+                    .setShardUid(lastUid)
+                    .setOffset(window.startOffset())
+                    .setNextOffset(end)
+                    .setHiddenOffsets(end - window.startOffset() - lag)
+                    .setArrivalMillis(oldest.getArrivalMillis())
+                    .setBytesPerRecord(oldest.getBytesPerRecord())
+                    .setShare(progress);
+            if (oldest.hasOldestTransaction() && oldest.getOffset() == oldest.getStableOffset()) {
+                measure.setStableOffset(window.startOffset()).setOldestTransaction(oldest.getOldestTransaction());
+            }
+            return measure.build();
+        });
     }
 
     /** Measures each shard of a partition from one of the partition's offsets on. */

@@ -53,9 +53,8 @@ final class ShareSweeper {
             ShareDefinition group = definitions.confirmed(name).join();
             for (Found found : rows) {
                 ShareRow row = found.row();
-                if (group.start(new ShareDefinition.Key(found.shard().streamUid(), row.getPartition()))
-                        .filter(start -> start.getShareEpoch() <= row.getEpoch())
-                        .isEmpty()) {
+                if (group.isObsolete(
+                        new ShareDefinition.Key(found.shard().streamUid(), row.getPartition()), row.getEpoch())) {
                     deletions
                             .computeIfAbsent(found.replica(), replica -> new ArrayList<>())
                             .add(ShareWrite.newBuilder()

@@ -21,7 +21,6 @@ import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.node.write.WritePath;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
-import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.api.v1.UpdateStreamSettingsRequest;
 import io.millrace.proto.api.v1.UpdateStreamSettingsResponse;
 import io.millrace.proto.internal.v1.QueueTransferServiceGrpc;
@@ -38,8 +37,6 @@ public final class QueuePlane implements AutoCloseable {
 
     private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(5);
     private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(20);
-    private static final Caller SERVER =
-            Caller.newBuilder().setPrincipal(Callers.SERVER).build();
 
     private final NodeQueueHost.Node node;
     private final Executor pool;
@@ -119,7 +116,8 @@ public final class QueuePlane implements AutoCloseable {
     private static CompletableFuture<?> updateStream(
             Channels channels, ClusterView view, UpdateStreamSettingsRequest request) {
         return Reply.<UpdateStreamSettingsResponse>to(reply -> AdminServiceGrpc.newStub(Callers.callFor(
-                                SERVER, channels.to(view.endpoint(view.self()).orElseThrow())))
+                                Callers.AS_SERVER,
+                                channels.to(view.endpoint(view.self()).orElseThrow())))
                         .withDeadlineAfter(ADMIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                         .updateStreamSettings(request, reply))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(GrpcErrors.fromStatus(failure)));
@@ -128,7 +126,7 @@ public final class QueuePlane implements AutoCloseable {
     /** A move belongs to no caller, and must not be canceled with the call on whose thread it happens to start. */
     private CompletableFuture<TransferMessagesResponse> transfer(TransferMessagesRequest request, Origin origin) {
         Context previous = Context.ROOT.attach();
-        Context server = Callers.contextOf(SERVER);
+        Context server = Callers.contextOf(Callers.AS_SERVER);
         Context.ROOT.detach(previous);
         return router.route(
                 new QueueRouter.Call<>(

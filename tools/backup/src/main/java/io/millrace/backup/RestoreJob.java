@@ -11,6 +11,7 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.AccessKeyInfo;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.common.metadata.Partitions;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.common.metadata.ShardInfo;
@@ -270,9 +271,8 @@ public final class RestoreJob {
         Set<Long> idle = new HashSet<>();
         for (StreamInfo stream : image.streams().values()) {
             Partitions.all(stream).stream()
-                    .filter(partition ->
-                            partition.isIdle() && !partition.links().isEmpty())
-                    .map(partition -> partition.links().get(partition.links().size() - 1))
+                    .filter(PartitionInfo::isIdle)
+                    .flatMap(partition -> partition.lastLink().stream())
                     .flatMap(last -> stream.shard(last.shard()).stream())
                     .forEach(shard -> idle.add(shard.uid()));
         }

@@ -5,7 +5,6 @@ import io.millrace.common.auth.Callers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
-import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.api.v1.WriteItemsRequest;
 import io.millrace.proto.api.v1.WriteItemsResponse;
 import java.time.Duration;
@@ -27,8 +26,6 @@ final class GatheredWrites {
     static final Duration GATHER = Duration.ofMillis(10);
 
     private static final long MAX_BYTES = 1L << 20;
-    private static final Caller SERVER =
-            Caller.newBuilder().setPrincipal(Callers.SERVER).build();
 
     private final BiConsumer<WriteItemsRequest, StreamObserver<WriteItemsResponse>> leader;
     private final Consumer<Runnable> afterGathering;
@@ -74,7 +71,7 @@ final class GatheredWrites {
     /** They are of several callers, so this server makes the call. */
     private void sendGathered() {
         List<List<Call>> requests = takeGathered();
-        Callers.contextOf(SERVER).run(() -> requests.forEach(this::send));
+        Callers.contextOf(Callers.AS_SERVER).run(() -> requests.forEach(this::send));
     }
 
     /** Calls that fit into one request each: of one table, and no more than a request may have. */

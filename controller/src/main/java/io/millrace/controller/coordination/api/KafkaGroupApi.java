@@ -14,7 +14,6 @@ import io.millrace.controller.coordination.kafka.ClassicGroup;
 import io.millrace.controller.coordination.kafka.ServerAssignedGroup;
 import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.kafkastate.GroupException;
-import io.millrace.controller.coordination.kafkastate.KafkaGroup;
 import io.millrace.controller.coordination.kafkastate.KafkaGroups;
 import io.millrace.controller.coordination.session.GroupView;
 import io.millrace.proto.api.v1.ClassicHeartbeatRequest;
@@ -254,9 +253,7 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
 
     private CommitOffsetsRequest withKind(CommitOffsetsRequest request) {
         return !request.hasShare()
-                        && groups().group(request.getGroupName())
-                                .filter(KafkaGroup::isShare)
-                                .isPresent()
+                        && groups().shareGroup(request.getGroupName()).isPresent()
                 ? request.toBuilder().setShare(true).build()
                 : request;
     }

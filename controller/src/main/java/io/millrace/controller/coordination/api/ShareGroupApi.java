@@ -3,7 +3,6 @@ package io.millrace.controller.coordination.api;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.controller.calls.AdminCalls;
-import io.millrace.controller.coordination.kafkastate.KafkaGroup;
 import io.millrace.controller.coordination.kafkastate.KafkaGroups;
 import io.millrace.proto.internal.v1.GetShareGroupRequest;
 import io.millrace.proto.internal.v1.GetShareGroupResponse;
@@ -37,8 +36,7 @@ public final class ShareGroupApi extends ShareGroupServiceGrpc.ShareGroupService
         KafkaGroups groups = backend.state().kafkaGroups();
         GetShareGroupResponse.Builder response = GetShareGroupResponse.newBuilder()
                 .putAllConfigs(groups.configsOf(name).values());
-        groups.group(name)
-                .filter(KafkaGroup::isShare)
+        groups.shareGroup(name)
                 .ifPresent(group -> response.addAllStarts(group.offsets().values()));
         return response.build();
     }

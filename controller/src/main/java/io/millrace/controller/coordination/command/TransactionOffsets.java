@@ -119,7 +119,7 @@ final class TransactionOffsets {
         List<KafkaGroupRecord.Builder> changes = new ArrayList<>();
         for (PendingOffsets pending : transaction.getOffsetsList()) {
             String name = pending.getGroup();
-            if (state.kafkaGroups().group(name).filter(KafkaGroup::isShare).isPresent()) {
+            if (state.kafkaGroups().shareGroup(name).isPresent()) {
                 continue;
             }
             if (state.kafkaGroups().group(name).isEmpty()) {

@@ -204,7 +204,7 @@ public final class KafkaGroupReports implements KafkaGroupViews {
                 committed == null ? OptionalLong.empty() : OptionalLong.of(committed.getOffset()),
                 committedMillis,
                 shards,
-                links.isEmpty() ? 0 : links.get(links.size() - 1).baseOffset(),
+                partition.lastLink().map(PartitionInfo.Link::baseOffset).orElse(0L),
                 partition.endOffset(),
                 Optional.empty());
     }

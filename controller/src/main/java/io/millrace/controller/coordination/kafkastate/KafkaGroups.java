@@ -32,6 +32,10 @@ public record KafkaGroups(
         return Optional.ofNullable(byName.get(name));
     }
 
+    public Optional<KafkaGroup> shareGroup(String name) {
+        return group(name).filter(KafkaGroup::isShare);
+    }
+
     public GroupConfigs configsOf(String name) {
         return configs.getOrDefault(name, GroupConfigs.DEFAULT);
     }

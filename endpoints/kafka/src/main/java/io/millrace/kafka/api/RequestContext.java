@@ -51,12 +51,7 @@ public final class RequestContext {
 
     /** Returns a context whose calls need no permission. The handler must pass on only what the real caller may see. */
     public RequestContext asServer() {
-        return new RequestContext(
-                backend,
-                client,
-                Caller.newBuilder().setPrincipal(Callers.SERVER).build(),
-                version,
-                clientId);
+        return new RequestContext(backend, client, Callers.AS_SERVER, version, clientId);
     }
 
     /** Returns a context for the same caller whose calls are not canceled when the connection closes. */

@@ -41,6 +41,10 @@ public final class Callers {
     /** Principal of servers of the cluster. */
     public static final String SERVER = "server";
 
+    /** The caller of the calls that a server makes for itself. */
+    public static final Caller AS_SERVER =
+            Caller.newBuilder().setPrincipal(SERVER).build();
+
     /** The caller of a call that a server makes for somebody else. */
     public static final Metadata.Key<Caller> HEADER =
             Metadata.Key.of("millrace-caller-bin", ProtoUtils.metadataMarshaller(Caller.getDefaultInstance()));
