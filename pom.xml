@@ -220,8 +220,9 @@
     <test.jvm.extra />
     <!-- Huge pages save page faults. Only Linux has the option. -->
     <test.jvm.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.pages>
-    <!-- Most test JVMs end before the second compiler pays; simulations want it. -->
-    <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
+    <!-- Most test JVMs end before the second compiler pays; simulations want it. Without it, the default code cache has
+         48 MB, which system tests fill within minutes. Compilation then stops, and any thread can get a VirtualMachineError. -->
+    <test.jvm.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm.compiler>
     <!-- Where several JVMs run property tests, each remembers failures for itself. -->
     <test.jvm.jqwik>-Djqwik.database=target/jqwik-database-${surefire.forkNumber}</test.jvm.jqwik>
 

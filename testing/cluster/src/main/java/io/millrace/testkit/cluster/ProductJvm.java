@@ -48,7 +48,8 @@ public final class ProductJvm {
 
     private static List<String> options(String classPath) {
         List<String> options = new ArrayList<>(ARCHIVE_OPTIONS);
-        options.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classPath));
+        options.addAll(List.of(
+                "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m", "-cp", classPath));
         return options;
     }
 
