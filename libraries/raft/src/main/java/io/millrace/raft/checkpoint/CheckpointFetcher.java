@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -107,9 +108,16 @@ public final class CheckpointFetcher implements AutoCloseable {
                     deleteStaged(group);
                 }
                 outcome = failLater(e, PAUSES_WITHOUT_SPACE);
-            } catch (RuntimeException e) {
-                LOG.warn("{}: the copy has ended unfinished: {}", group, e.toString());
+            } catch (CancellationException e) {
                 outcome = CompletableFuture.failedFuture(e);
+            } catch (RuntimeException | Error e) {
+                // Ratis does not ask again before this transfer has an outcome, so even a lack of memory must give it
+                // one.
+                LOG.warn("{}: the copy has ended unfinished: {}", group, e.toString());
+                Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+                status.accept(new CopyStatus(
+                        "cannot copy what it has missed (" + cause + ")", transfer.remainingBytes(), true));
+                outcome = failLater(e, 1);
             }
             ended(group, result);
             var unused = outcome.whenComplete((checkpoint, failure) -> {
@@ -123,7 +131,7 @@ public final class CheckpointFetcher implements AutoCloseable {
         return result;
     }
 
-    private CompletableFuture<Checkpoint> failLater(Exception failure, int pauses) {
+    private CompletableFuture<Checkpoint> failLater(Throwable failure, int pauses) {
         CompletableFuture<Checkpoint> later = new CompletableFuture<>();
         shared.timers().after(shared.pause().multipliedBy(pauses), () -> later.completeExceptionally(failure));
         return later;

@@ -209,6 +209,10 @@ public final class CheckpointServer extends CheckpointServiceImplBase implements
         } catch (RuntimeException e) {
             observer.onError(GrpcErrors.toStatus(e));
             return;
+        } catch (Error e) {
+            // The caller would otherwise wait for minutes.
+            observer.onError(GrpcErrors.toStatus(e));
+            throw e;
         }
         observer.onNext(response);
         observer.onCompleted();

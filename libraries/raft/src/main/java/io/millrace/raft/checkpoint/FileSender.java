@@ -73,10 +73,18 @@ final class FileSender {
         try {
             send();
         } catch (IOException | RuntimeException e) {
-            finish();
-            if (!call.isCancelled()) {
-                call.onError(GrpcErrors.toStatus(e));
-            }
+            fail(e);
+        } catch (Error e) {
+            // The receiver would otherwise wait for an hour.
+            fail(e);
+            throw e;
+        }
+    }
+
+    private void fail(Throwable cause) {
+        finish();
+        if (!call.isCancelled()) {
+            call.onError(GrpcErrors.toStatus(cause));
         }
     }
 

@@ -238,6 +238,26 @@ class CheckpointTransferTest {
     }
 
     @Test
+    void reportsAnErrorOfTheJvmAndAllowsAnotherTransfer() throws IOException {
+        source.files = Map.of("data", bytes(100));
+        FileReuse failing = (offered, directory) -> {
+            throw new InternalError("out of space in the code cache");
+        };
+
+        assertThat(fetcher.fetch(GROUP, () -> Optional.of("there:1"), 0, failing, statuses::add))
+                .failsWithin(Await.LIMIT)
+                .withThrowableThat()
+                .withCauseInstanceOf(InternalError.class);
+
+        assertThat(statuses)
+                .last()
+                .matches(status -> status.stalled() && status.activity().contains("code cache"));
+        try (Checkpoint fetched = fetch()) {
+            assertSame(fetched);
+        }
+    }
+
+    @Test
     void givesUpWhenNothingGoodEverComes() {
         source.files = Map.of("data", bytes(100));
         trouble.change = CheckpointTransferTest::flipped;
