@@ -150,15 +150,15 @@ class MirrorIT {
         east.streams().put("jobs", "key", "a", "b", "c");
         int port = east.config(0).kafka().port();
         ShareRequests.setConfigs(
-                port, "workers", "share.auto.offset.reset=earliest", "share.record.lock.duration.ms=500000");
-        try (RawShareConsumer consumer = new RawShareConsumer(new RawClient(port), "workers", "jobs")) {
+                port, "sharers", "share.auto.offset.reset=earliest", "share.record.lock.duration.ms=500000");
+        try (RawShareConsumer consumer = new RawShareConsumer(new RawClient(port), "sharers", "jobs")) {
             consumer.join();
             consumer.acknowledge(consumer.take(1), RawShareConsumer.ACCEPT);
         }
 
-        assertThat(toWest("run", "jobs", "--once")).startsWith("0:").contains("Share group workers is copied");
+        assertThat(toWest("run", "jobs", "--once")).startsWith("0:").contains("Share group sharers is copied");
 
-        try (var consumer = west.kafka().shareConsumer("workers", List.of("jobs"), Map.of())) {
+        try (var consumer = west.kafka().shareConsumer("sharers", List.of("jobs"), Map.of())) {
             assertThat(ShareGroupsIT.poll(consumer, 2))
                     .extracting(ConsumerRecord::value)
                     .containsExactly("b", "c");
