@@ -11,6 +11,10 @@ tests:
         values: '1x240'
       - series: 'millrace_mirror_lag_seconds{mirror="dr",stream="orders",instance="a"}'
         values: '2x240'
+      - series: 'millrace_consumer_group_exhausted_records{group="jobs",instance="a"}'
+        values: '0x240'
+      - series: 'millrace_consumer_group_expired_offsets{group="jobs",instance="a"}'
+        values: '0x240'
       - series: 'millrace_mirror_stalled{mirror="dr",stream="orders",instance="a"}'
         values: '0x240'
       - series: 'millrace_transaction_oldest_age_seconds{instance="a"}'
@@ -149,6 +153,9 @@ tests:
         exp_alerts: []
       - eval_time: 20m
         alertname: MillraceMirrorBehind
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: MillraceShareGroupDiscardsRecords
         exp_alerts: []
       - eval_time: 20m
         alertname: MillraceTransactionOpen

@@ -102,6 +102,9 @@ class AlertCausesIT {
     /** It needs a second cluster: {@code MirrorIT} has a cause and reads the metrics. */
     private static final String MIRROR_BEHIND = "MillraceMirrorBehind";
 
+    /** The containers have no Kafka clients: {@code ShareGroupsIT} has the cause and reads the metric. */
+    private static final String SHARE_GROUP_DISCARDS = "MillraceShareGroupDiscardsRecords";
+
     private final List<String> table = new ArrayList<>();
 
     /** Also without Docker: who adds an alert adds its cause, or says here why not. */
@@ -126,6 +129,7 @@ class AlertCausesIT {
         caused.add(LIMIT_NEARLY_REACHED);
         caused.add(TRANSACTION_OPEN);
         caused.add(MIRROR_BEHIND);
+        caused.add(SHARE_GROUP_DISCARDS);
         EnumSet.allOf(AlertCause.class).forEach(cause -> caused.addAll(cause.alerts()));
         assertThat(caused).containsExactlyInAnyOrderElementsOf(ScaledRules.alerts(ScaledRules.original()));
     }

@@ -404,6 +404,11 @@ class ShareGroupsIT {
         }
         awaitFinished("secret", new GroupPartition.Share(0, 2, 1, 0, 0));
         assertThat(FileSearch.filesWith(directory, "MARKER")).isEmpty();
+        Await.until(
+                "the metric of the alert",
+                () -> cluster.metrics(0)
+                        .lines()
+                        .anyMatch(line -> line.matches("millrace_consumer_group_exhausted_records.*\"secret\".* 1.0")));
     }
 
     /** See https://github.com/apache/kafka/pull/21265. */
