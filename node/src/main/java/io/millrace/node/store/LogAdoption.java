@@ -54,23 +54,28 @@ final class LogAdoption {
         return true;
     }
 
-    /** Adopts the blocks, or leaves them to be rewritten. Raft must have given the file up, so that it cannot grow. */
-    void run() throws IOException, RocksDBException {
+    /**
+     * Adopts the blocks, or leaves them to be rewritten. Raft must have given the file up, so that it cannot grow. The rows become
+     * durable when the file is released, so that many files share one flush.
+     *
+     * @return whether nothing is left to rewrite
+     */
+    boolean run() throws IOException, RocksDBException {
         EntryFile entries;
         try {
             entries = context.db().entries().positions().of(file);
         } catch (IOException foundAgainByTheRewrite) {
-            return;
+            return false;
         }
         if (entries.first() != file.first() || entries.last() != file.last()) {
-            return;
+            return false;
         }
         List<Run> runs = new ArrayList<>();
         for (FileContents.Part part : contents.parts()) {
             for (RawBlock block : LogInput.places(context, file, part)) {
                 Place place = Objects.requireNonNull(block.place());
                 if (!entries.has(place.index())) {
-                    return;
+                    return false;
                 }
                 RunBuilder run = new RunBuilder(part.shardUid(), block.baseOffset());
                 run.add(block);
@@ -81,7 +86,7 @@ final class LogAdoption {
             }
         }
         if (runs.isEmpty() || !hasOnly(entries, runs.size())) {
-            return;
+            return false;
         }
         PackFiles packs = context.db().packFiles();
         long id = context.beginPack();
@@ -96,10 +101,10 @@ final class LogAdoption {
                             runs,
                             lifetimes().get(0).toMillis(),
                             0);
-            var unused = new NewPack(context, pack, runs).commit();
+            return new NewPack(context, pack, runs).install().isEmpty();
         } catch (DamagedStoreException foundAgainByTheRewrite) {
-            context.db().flush();
-            packs.settle(context.db().packs());
+            context.settle();
+            return false;
         }
     }
 

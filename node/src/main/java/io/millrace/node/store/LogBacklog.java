@@ -44,9 +44,11 @@ final class LogBacklog {
         }
     }
 
-    /** Returns files that fill a pack or have waited long enough, or one that it has just adopted and that only has to be released. */
+    /** Returns files that fill a pack or have waited long enough, or those that it has just adopted and that only have to be released. */
     Optional<PackInput> next() throws IOException, RocksDBException {
         Map<EntryFiles.Kept, FileContents> batch = new LinkedHashMap<>();
+        Map<EntryFiles.Kept, FileContents> adopted = new LinkedHashMap<>();
+        Set<EntryFiles.Kept> emptied = new HashSet<>();
         long bytes = 0;
         int parts = 0;
         for (EntryFiles.Kept file : context.db().entries().view()) {
@@ -76,14 +78,23 @@ final class LogBacklog {
                 if (priority != SpaceBudget.Priority.ESSENTIAL) {
                     continue;
                 }
-                adoption.run();
-                return Optional.of(new LogInput(context, Map.of(file, contents)));
+                if (adoption.run()) {
+                    emptied.add(file);
+                }
+                adopted.put(file, contents);
+                // A file that could not be adopted after all is rewritten, so the limits of a batch apply.
+                if (file.bytes() * (adopted.size() + 1)
+                        > Math.min(room(priority), context.rules().packBytes())) {
+                    break;
+                }
+                continue;
+            }
+            if (!adopted.isEmpty()) {
+                break;
             }
             bytes += Math.min(living, file.bytes());
             parts += contents.parts().size();
-            // A batch is on disk twice for a moment, which should not take a small disk to where writers are slowed
-            // down.
-            long room = context.space().available(priority) / (priority == SpaceBudget.Priority.SPARE ? 2 : 8);
+            long room = room(priority);
             if (!batch.isEmpty() && (bytes > Math.min(room, context.rules().packBytes()) || parts > MAX_PARTS)) {
                 return take(batch);
             }
@@ -91,6 +102,9 @@ final class LogBacklog {
                 break;
             }
             batch.put(file, contents);
+        }
+        if (!adopted.isEmpty()) {
+            return Optional.of(new LogInput(context, adopted, emptied));
         }
         long oldest = batch.keySet().stream()
                 .mapToLong(EntryFiles.Kept::first)
@@ -103,6 +117,11 @@ final class LogBacklog {
         return !batch.isEmpty() && context.hasWaited(waitingSinceNanos) ? take(batch) : Optional.empty();
     }
 
+    /** A batch is on disk twice for a moment, which should not take a small disk to where writers are slowed down. */
+    private long room(SpaceBudget.Priority priority) {
+        return context.space().available(priority) / (priority == SpaceBudget.Priority.SPARE ? 2 : 8);
+    }
+
     private long firstLasting(long shardUid) {
         return context.rules().lasts(context.shards().streamUid(shardUid))
                 ? context.shards().firstInLog(shardUid)
@@ -111,6 +130,6 @@ final class LogBacklog {
 
     private Optional<PackInput> take(Map<EntryFiles.Kept, FileContents> batch) {
         batch.keySet().forEach(file -> tried.add(file.first()));
-        return Optional.of(new LogInput(context, batch));
+        return Optional.of(new LogInput(context, batch, Set.of()));
     }
 }

@@ -4,34 +4,49 @@ import com.google.common.collect.Maps;
 import io.millrace.common.file.SpaceBudget;
 import io.millrace.node.store.BlockCursor.RawBlock;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.rocksdb.RocksDBException;
 
 /** The blocks of some log files. */
 final class LogInput implements PackInput {
 
+    private static final int PRELOAD_BYTES = 256 << 10;
+
     private final PackContext context;
     private final Map<EntryFiles.Kept, FileContents> files;
+    private final Set<EntryFiles.Kept> emptied;
 
     /** The parts of each shard, in the order of the log. */
     private final Map<Long, List<Piece>> pieces = new HashMap<>();
 
+    /** The first indexes of the files that were read in sequence. */
+    private final Set<Long> preloaded = new HashSet<>();
+
     private record Piece(EntryFiles.Kept file, FileContents.Part part) {}
 
-    /** @param files in the order of the log */
-    LogInput(PackContext context, Map<EntryFiles.Kept, FileContents> files) {
+    /**
+     * @param files in the order of the log
+     * @param emptied those of them that only have to be released, which needs no space
+     */
+    LogInput(PackContext context, Map<EntryFiles.Kept, FileContents> files, Set<EntryFiles.Kept> emptied) {
         this.context = context;
         this.files = files;
+        this.emptied = emptied;
         files.forEach((file, contents) -> contents.parts().stream()
-                .filter(part -> part.lives(context.shards()::firstInLog))
+                .filter(part -> !emptied.contains(file) && part.lives(context.shards()::firstInLog))
                 .forEach(part -> pieces.computeIfAbsent(part.shardUid(), uid -> new ArrayList<>(1))
                         .add(new Piece(file, part))));
     }
@@ -46,9 +61,10 @@ final class LogInput implements PackInput {
     @Override
     public SpaceBudget.Priority priority() {
         return files.keySet().stream()
+                .filter(file -> !emptied.contains(file))
                 .map(file -> RewriteSpace.priorityOf(file.path()))
                 .max(Comparator.naturalOrder())
-                .orElseThrow();
+                .orElse(SpaceBudget.Priority.ESSENTIAL);
     }
 
     @Override
@@ -63,6 +79,9 @@ final class LogInput implements PackInput {
                             if (pack.isFull()) {
                                 return next;
                             }
+                            if (preloaded.add(piece.file.first())) {
+                                preload(piece.file);
+                            }
                             pack.add(shardUid, whole(placed, block));
                             next = block.baseOffset() + 1;
                         }
@@ -73,6 +92,19 @@ final class LogInput implements PackInput {
             }
         }
         return DONE;
+    }
+
+    /**
+     * Brings a file into the operating system's cache. Its blocks are then read shard by shard, which would otherwise cost the disk one
+     * operation for each block.
+     */
+    private static void preload(EntryFiles.Kept file) {
+        ByteBuffer ignored = ByteBuffer.allocate(PRELOAD_BYTES);
+        try (FileChannel channel = FileChannel.open(file.path(), StandardOpenOption.READ)) {
+            while (channel.read(ignored.clear()) >= 0) {}
+        } catch (IOException foundAgainByTheReads) {
+            // The blocks in the readable parts are still packed.
+        }
     }
 
     /** A block whose entry is lost is returned without its body, so that it fails its checks. */
@@ -112,7 +144,7 @@ final class LogInput implements PackInput {
                                         places(context, file.getKey(), part).isEmpty()),
                         Collectors.mapping(Map.Entry::getKey, Collectors.toList())));
         // Whatever has emptied a file must be durable before the file is gone.
-        context.db().flush();
+        context.settle();
         for (EntryFiles.Kept file : byEmptiness.getOrDefault(true, List.of())) {
             context.db().entries().delete(file);
             FileContents.forget(context.db(), file);

@@ -23,8 +23,14 @@ record NewPack(PackContext context, Pack pack, List<Run> runs) {
      * @throws DamagedStoreException if the pack does not read back, in which case nothing has changed
      */
     List<Run> commit() throws IOException, RocksDBException {
-        RocksDatabase db = context.db();
-        DurableFiles.sync(db.packFiles().directory());
+        List<Run> rejected = install();
+        context.settle();
+        return rejected;
+    }
+
+    /** Like {@link #commit}, but the rows become durable only with the next {@link PackContext#settle}. */
+    List<Run> install() throws IOException, RocksDBException {
+        DurableFiles.sync(context.db().packFiles().directory());
         readBack();
         context.edit(edit -> edit.addPack(pack, Pack.partsOf(runs)));
         List<Run> rejected = new ArrayList<>();
@@ -35,8 +41,7 @@ record NewPack(PackContext context, Pack pack, List<Run> runs) {
                 }
             });
         }
-        db.flush();
-        db.packFiles().settle(db.packs());
+
         return rejected;
     }
 

@@ -32,6 +32,12 @@ record PackContext(
         return db.packFiles().begin(store.shared().packIds());
     }
 
+    /** Makes all rows durable, and deletes the packs that were begun and have none. No pack may be in the making. */
+    void settle() throws IOException, RocksDBException {
+        db.flush();
+        db.packFiles().settle(db.packs());
+    }
+
     /** Ends long work with a {@link CancellationException} if another thread waits to close or replace the store. */
     void checkOpen() {
         if (store.isAwaited()) {

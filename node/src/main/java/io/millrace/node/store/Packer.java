@@ -127,9 +127,8 @@ final class Packer {
     void abandonJob() throws RocksDBException {
         searched &= job == null || !(job.input() instanceof DatabaseInput);
         job = null;
-        context.db().flush();
         try {
-            context.db().packFiles().settle(context.db().packs());
+            context.settle();
         } catch (IOException e) {
             throw new UnreadableStoreException("cannot delete an unfinished pack: " + e, e);
         }

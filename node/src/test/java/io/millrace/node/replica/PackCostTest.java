@@ -93,6 +93,39 @@ class PackCostTest {
         }
     }
 
+    /** Each flush adds tables, whose compaction rewrites the index. RocksDB numbers its files consecutively. */
+    @Test
+    void logFilesThatBecomePacksShareTheirFlushes() throws IOException {
+        try (PackingReplica replica = replica("a", 8 * MIB)) {
+            for (int i = 0; i < 40; i++) {
+                replica.rig.append(i, Commands.block(FIRST, Commands.random(i, 1, 60_000)));
+                replica.rig.log.close(replica.rig.replica);
+            }
+            replica.settle();
+
+            assertThat(replica.metric("packed_bytes_total")).isZero();
+            assertThat(replica.files("."))
+                    .map(file -> file.getFileName().toString())
+                    .filteredOn(name -> name.endsWith(".sst"))
+                    .isNotEmpty()
+                    .allSatisfy(name -> assertThat(Integer.parseInt(name.replace(".sst", "")))
+                            .isLessThan(replica.files("packs").size()));
+        }
+    }
+
+    @Test
+    void logFilesBecomePacksWithoutSpareSpace() {
+        try (PackingReplica replica = replica("a", MIB)) {
+            replica.allowed = false;
+            fill(400, 20_000, replica);
+            replica.rig.diskBytes = replica.rig.usedBytes() * 100 / 84;
+            replica.allowed = true;
+            replica.settle();
+
+            assertThat(replica.metric("unpacked_bytes")).isZero();
+        }
+    }
+
     @Test
     void nothingIsPackedThatExpiresSoonOrBeforeTheUpgradeIsFinalized() throws IOException {
         try (PackingReplica brief =
