@@ -105,7 +105,10 @@ final class AuditReport {
         }
         for (UndecidedRange range : led.audit().getState().getUndecidedList()) {
             remarks.add("group " + group + ": replicas differ and nothing was replaced, shard " + range.getShardUid()
-                    + " offsets " + range.getFromOffset() + " to " + (range.getToOffset() - 1) + ": " + range.getWhy());
+                    + (range.getFromOffset() < range.getToOffset()
+                            ? " offsets " + range.getFromOffset() + " to " + (range.getToOffset() - 1)
+                            : "")
+                    + ": " + range.getWhy());
         }
         if (led.audit().getState().getUndecidedCount() > 0) {
             remarks.add("for the next steps, see MillraceAuditUndecided in docs/operate/alerts.md");

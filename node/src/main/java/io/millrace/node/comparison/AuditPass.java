@@ -145,6 +145,24 @@ public record AuditPass(
                 scope);
     }
 
+    /** Notes replicas whose rows could not be compared. A gap without records has that step repeated. */
+    AuditPass without(Map<NodeId, String> replicas) {
+        Map<NodeId, String> missing = new TreeMap<>(replicas);
+        missing.putAll(notCompared);
+        return new AuditPass(
+                id,
+                streamUid,
+                startedMillis,
+                endedMillis,
+                next,
+                shardEnd,
+                last,
+                gap == null && !replicas.isEmpty() ? new Gap(AuditPosition.START, AuditPosition.START) : gap,
+                missing,
+                totals,
+                scope);
+    }
+
     AuditPass ended(long nowMillis) {
         return new AuditPass(
                 id, streamUid, startedMillis, nowMillis, next, shardEnd, last, gap, notCompared, totals, scope);

@@ -1,10 +1,13 @@
 package io.millrace.node.comparison;
 
+import io.millrace.common.id.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,6 +126,21 @@ public record AuditState(
         });
         return new AuditState(
                 sinceMillis, wholeMillis, now.compared(range, outcome), left, coveredMillis, completedMillis);
+    }
+
+    /** Returns the state after the running pass has compared the rows of share groups. */
+    public AuditState comparedRows(List<UndecidedRange> differences, Map<NodeId, String> notCompared) {
+        AuditPass now = running().orElseThrow();
+        // Earlier differences of rows stay until all replicas were compared, and never displace those of records.
+        Stream<UndecidedRange> rows = Stream.concat(
+                        differences.stream(),
+                        undecided.stream().filter(former -> !former.hasRecords() && !notCompared.isEmpty()))
+                .map(found -> found.foundBy(now.id()))
+                .distinct();
+        List<UndecidedRange> all = Stream.concat(undecided.stream().filter(UndecidedRange::hasRecords), rows)
+                .limit(UNDECIDED_KEPT)
+                .toList();
+        return new AuditState(sinceMillis, wholeMillis, now.without(notCompared), all, coveredMillis, completedMillis);
     }
 
     /** After the running pass came to its end. */

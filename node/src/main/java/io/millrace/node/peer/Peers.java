@@ -33,6 +33,8 @@ import io.millrace.proto.internal.v1.AuditServiceGrpc;
 import io.millrace.proto.internal.v1.AuditServiceGrpc.AuditServiceStub;
 import io.millrace.proto.internal.v1.FetchBlocksRequest;
 import io.millrace.proto.internal.v1.FetchBlocksResponse;
+import io.millrace.proto.internal.v1.ListShareRowsRequest;
+import io.millrace.proto.internal.v1.ListShareRowsResponse;
 import io.millrace.proto.internal.v1.MeasureShardsRequest;
 import io.millrace.proto.internal.v1.MeasureShardsResponse;
 import io.millrace.proto.internal.v1.MoveServiceGrpc;
@@ -131,6 +133,11 @@ public final class Peers {
     public CompletableFuture<RepairBlocksResponse> repairBlocks(String endpoint, RepairBlocksRequest request) {
         return read(Reply.to(
                 call -> audits(endpoint, timeout.multipliedBy(REPAIR_TIMEOUT)).repairBlocks(request, call)));
+    }
+
+    /** Has another replica list the rows of its share groups for an audit. */
+    public CompletableFuture<ListShareRowsResponse> shareRows(String endpoint, ListShareRowsRequest request) {
+        return read(Reply.to(call -> audits(endpoint, timeout).listShareRows(request, call)));
     }
 
     private AuditServiceStub audits(String endpoint, Duration maxWait) {

@@ -34,6 +34,25 @@ class AuditStateTest {
     }
 
     @Test
+    void aDifferenceOfRowsStaysUntilAllReplicasWereComparedAgain() {
+        AuditState found = AuditState.unknown(0)
+                .requested(1, 0, 0)
+                .comparedRows(List.of(new UndecidedRange(5, 0, 0, "rows", 0)), Map.of())
+                .ended(1);
+
+        AuditState partly = found.requested(2, 0, 2)
+                .comparedRows(List.of(), Map.of(PEER, "is down"))
+                .ended(3);
+        assertThat(partly.undecided()).hasSize(1);
+        assertThat(partly.wholeMillis()).isOne();
+
+        AuditState repeated = partly.begun(DAY, 3, 3 * HOUR, () -> false);
+        assertThat(repeated.running().orElseThrow().remaining(SHARDS)).isEmpty();
+        assertThat(repeated.comparedRows(List.of(), Map.of()).ended(4 * HOUR).undecided())
+                .isEmpty();
+    }
+
+    @Test
     void withoutAPeriodNothingBeginsByItself() {
         assertThat(AuditState.unknown(0)
                         .begun(Duration.ZERO, 1, 1000 * HOUR, () -> false)

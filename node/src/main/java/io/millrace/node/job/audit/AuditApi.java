@@ -16,6 +16,8 @@ import io.millrace.proto.internal.v1.AuditServiceGrpc;
 import io.millrace.proto.internal.v1.DescribeAuditsRequest;
 import io.millrace.proto.internal.v1.DescribeAuditsResponse;
 import io.millrace.proto.internal.v1.GroupAuditStatus;
+import io.millrace.proto.internal.v1.ListShareRowsRequest;
+import io.millrace.proto.internal.v1.ListShareRowsResponse;
 import io.millrace.proto.internal.v1.ReadRangeRequest;
 import io.millrace.proto.internal.v1.ReadRangeResponse;
 import io.millrace.proto.internal.v1.RepairBlocksRequest;
@@ -69,6 +71,11 @@ public final class AuditApi extends AuditServiceGrpc.AuditServiceImplBase {
                         .thenApply(replaced -> RepairBlocksResponse.newBuilder()
                                 .setReplaced(replaced)
                                 .build()));
+    }
+
+    @Override
+    public void listShareRows(ListShareRowsRequest request, StreamObserver<ListShareRowsResponse> observer) {
+        Replies.send(observer, () -> auditor.shareRows(replica(request.getGroup()), request.getMinAppliedIndex()));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.millrace.common.concurrent.Coalesced;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.Timers.Timer;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.GroupInfo;
@@ -13,15 +14,18 @@ import io.millrace.node.comparison.AuditRange;
 import io.millrace.node.comparison.AuditState;
 import io.millrace.node.comparison.RangeOutcome;
 import io.millrace.node.comparison.ShardExtent;
+import io.millrace.node.comparison.UndecidedRange;
 import io.millrace.node.peer.Faults;
 import io.millrace.node.peer.Peers;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.ReplicaIntegrity;
+import io.millrace.proto.internal.v1.ListShareRowsResponse;
 import io.prometheus.client.CollectorRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +63,7 @@ public final class Auditor implements AutoCloseable {
     private final Executor requests;
     private final Supplier<AuditSettings> settings;
     private final AuditReplicas replicas;
+    private final ShareAudit shares;
     private final AuditStates states = new AuditStates();
     private final AuditMetrics metrics;
     private final RandomSource numbers;
@@ -68,6 +73,9 @@ public final class Auditor implements AutoCloseable {
     private volatile long comparing;
 
     private final Map<GroupId, ShardChanges> changes = new HashMap<>();
+    /** The groups whose pass has come to its last step, the comparison of share groups. */
+    private final Set<GroupId> ending = new HashSet<>();
+
     private long looks;
     private boolean busy;
     private GroupId last = GroupId.METADATA;
@@ -93,6 +101,7 @@ public final class Auditor implements AutoCloseable {
         this.requests = requests;
         this.settings = settings;
         replicas = new AuditReplicas(view, peers, env.time(), thread);
+        shares = new ShareAudit(view, peers, env.timers(), thread);
         metrics = new AuditMetrics(registry);
         registry.register(new AuditGauges(this::status, settings));
         numbers = env.random("audit");
@@ -154,6 +163,11 @@ public final class Auditor implements AutoCloseable {
     /** Returns this node's replica of a group, to serve the leader's requests. */
     AuditedReplica local(GroupReplica replica) {
         return replicas.local(replica, requests);
+    }
+
+    /** Lists the rows of a replica's share groups for its leader. */
+    CompletableFuture<ListShareRowsResponse> shareRows(GroupReplica replica, long minAppliedIndex) {
+        return CompletableFuture.supplyAsync(() -> ShareAudit.list(replica, minAppliedIndex), requests);
     }
 
     /** Stores the leader's audit state, in case this node becomes the leader. */
@@ -225,7 +239,7 @@ public final class Auditor implements AutoCloseable {
             states.put(group, state);
         }
         Optional<AuditPass> pass = state.running();
-        if (pass.isEmpty()) {
+        if (pass.isEmpty() || ending.contains(group)) {
             return Optional.empty();
         }
         for (AuditRange rest : pass.get().remaining(extents(replica))) {
@@ -234,10 +248,36 @@ public final class Auditor implements AutoCloseable {
                 return Optional.of(new Work(replica, members(group), pass.get().id(), part.get(), rest.to()));
             }
         }
-        AuditState ended = state.ended(now);
+        if (view.image().cluster().allows(FeatureLevels.SHARE_GROUPS)) {
+            compareShares(replica, pass.get());
+        } else {
+            end(group, state);
+        }
+        return Optional.empty();
+    }
+
+    private void compareShares(GroupReplica replica, AuditPass begun) {
+        GroupId group = replica.group();
+        ending.add(group);
+        var unused = shares.run(replica, members(group), begun.notCompared())
+                .thenAcceptAsync(
+                        outcome -> {
+                            ending.remove(group);
+                            logUndecided(group, outcome.differences());
+                            states.find(group)
+                                    .filter(state -> state.running()
+                                            .filter(pass -> pass.id() == begun.id())
+                                            .isPresent())
+                                    .ifPresent(state -> end(
+                                            group, state.comparedRows(outcome.differences(), outcome.notCompared())));
+                        },
+                        thread);
+    }
+
+    private void end(GroupId group, AuditState state) {
+        AuditState ended = state.ended(env.time().wallMillis());
         states.put(group, ended);
         tell(group, ended);
-        return Optional.empty();
     }
 
     private void compare(Work work, int attempt) {
@@ -276,12 +316,7 @@ public final class Auditor implements AutoCloseable {
 
     private void record(Work work, RangeOutcome outcome) {
         GroupId group = work.replica().group();
-        outcome.undecided()
-                .forEach(range -> LOG.error(
-                        "{}: replicas differ and nothing was replaced: {}. For the next steps, see docs/operate/alerts.md,"
-                                + " MillraceAuditUndecided",
-                        group,
-                        range));
+        logUndecided(group, outcome.undecided());
         if (!outcome.undecided().isEmpty()) {
             // Determine whether records are lost, so that the cluster status can report them.
             work.replica()
@@ -298,6 +333,14 @@ public final class Auditor implements AutoCloseable {
                     new AuditRange(work.range().shardUid(), work.range().from(), work.shardEnd());
             states.put(group, state.compared(rest, outcome));
         }
+    }
+
+    private static void logUndecided(GroupId group, List<UndecidedRange> ranges) {
+        ranges.forEach(range -> LOG.error(
+                "{}: replicas differ and nothing was replaced: {}. For the next steps, see docs/operate/alerts.md,"
+                        + " MillraceAuditUndecided",
+                group,
+                range));
     }
 
     private static void tell(GroupId group, AuditState state) {

@@ -14,12 +14,15 @@ import io.millrace.client.MillraceClient;
 import io.millrace.node.store.BlockCursor.RawBlock;
 import io.millrace.node.store.GroupStore;
 import io.millrace.node.store.RocksShared;
+import io.millrace.node.store.ShareRows;
+import io.millrace.node.store.StoreBatch;
 import io.millrace.node.store.StoreConfig;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.ListShardsRequest;
 import io.millrace.proto.api.v1.Shard;
 import io.millrace.proto.internal.v1.DigestShardsRequest;
 import io.millrace.proto.internal.v1.NodeServiceGrpc;
+import io.millrace.proto.storage.v1.ShareRow;
 import io.millrace.server.config.ControllerAddress;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.ForgedBlock;
@@ -127,6 +130,36 @@ class AuditIT {
         audit(1, "--status");
     }
 
+    @Test
+    void aRowOfAShareGroupThatOnlyOneReplicaHasIsReported() throws IOException {
+        Shard shard = shards().get(0);
+        cluster.stop(2);
+        try (RocksShared shared = new RocksShared(StoreConfig.DEFAULT, cluster.environment());
+                GroupStore group = new GroupStore(store(2, shard), shared)) {
+            group.open();
+            try (StoreBatch batch = group.batch(64)) {
+                ShareRows.put(
+                        batch,
+                        shard.getShardUid(),
+                        ShareRow.newBuilder()
+                                .setGroup("workers")
+                                .setEpoch(1)
+                                .setVersion(1)
+                                .build());
+                group.write(batch);
+            }
+            group.flush();
+        }
+        cluster.restart(2);
+        cluster.awaitReady();
+
+        assertThat(audit(1, "--wait").toString()).contains("the progress of share group workers");
+    }
+
+    private Path store(int server, Shard shard) {
+        return cluster.config(server).data().dir().resolve("groups").resolve("group-" + shard.getGroup());
+    }
+
     private static long records(JsonNode report) {
         long records = 0;
         for (JsonNode group : report.get("groups")) {
@@ -161,9 +194,9 @@ class AuditIT {
 
     /** Changes the first block of a shard on the disk of a server that is stopped. */
     private void forge(int server, Shard shard, int variant) {
-        Path store = cluster.config(server).data().dir().resolve("groups").resolve("group-" + shard.getGroup());
+
         try (RocksShared shared = new RocksShared(StoreConfig.DEFAULT, cluster.environment());
-                GroupStore group = new GroupStore(store, shared)) {
+                GroupStore group = new GroupStore(store(server, shard), shared)) {
             group.open();
             RawBlock block =
                     group.read(shard.getShardUid(), cursor -> cursor.seekFrom(0).orElseThrow());
