@@ -3,13 +3,10 @@ package io.millrace.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testkit.Needs;
-import io.millrace.testkit.Program;
 import io.millrace.testkit.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,14 +17,16 @@ class SickDiskIT {
     @TempDir
     Path directory;
 
+    private SlowSyncs syncs;
+
     @Test
     void aSlowLeaderHandsOver() throws IOException {
         try (OperatedCluster cluster = start("slow-leader")) {
             int sick = leader(cluster);
-            delaySyncs(cluster.server(sick).dataDir(), 3_000);
+            syncs.delay(cluster.server(sick).dataDir(), 3_000);
             writeUntilAnotherLeads(cluster, sick);
             cluster.awaitProblem(cluster.server(sick).id() + " is on a slow server: its disk takes");
-            delaySyncs(directory, 0);
+            syncs.delay(directory, 0);
             cluster.awaitHealthy();
             cluster.checkRecords(sick);
         }
@@ -38,10 +37,10 @@ class SickDiskIT {
     void aServerWithAHangingDiskHandsOverAndStops() throws IOException {
         try (OperatedCluster cluster = start("hanging-leader")) {
             int sick = leader(cluster);
-            delaySyncs(cluster.server(sick).dataDir(), 3_600_000);
+            syncs.delay(cluster.server(sick).dataDir(), 3_600_000);
             writeUntilAnotherLeads(cluster, sick);
             cluster.awaitFatal(sick, "has not finished a sync");
-            delaySyncs(directory, 0);
+            syncs.delay(directory, 0);
             cluster.start(sick);
             cluster.awaitHealthy();
             cluster.checkRecords(sick);
@@ -53,15 +52,15 @@ class SickDiskIT {
     void leadersStayWhenAllDisksAreSlowAndTheStatusSaysSo() throws IOException {
         try (OperatedCluster cluster = start("all-slow")) {
             Path all = cluster.server(0).dataDir().getParent().getParent();
-            delaySyncs(all, 3_000);
+            syncs.delay(all, 3_000);
             for (int i = 0; i < 5; i++) {
                 cluster.write(1);
             }
             cluster.awaitProblem("The server is slow: its disk takes");
-            delaySyncs(all, 3_600_000);
+            syncs.delay(all, 3_600_000);
             cluster.writer().start(1);
             cluster.awaitProblem("has been unable to commit a write");
-            delaySyncs(all, 0);
+            syncs.delay(all, 0);
             cluster.awaitHealthy();
             cluster.writer().finish();
             cluster.checkRecords(0);
@@ -70,17 +69,11 @@ class SickDiskIT {
     }
 
     private OperatedCluster start(String name) throws IOException {
-        Path shim = directory.resolve("libchaos.so");
-        try (Program gcc = Program.start(
-                directory.resolve("gcc.log"),
-                Path.of("."),
-                List.of("gcc", "-O2", "-fPIC", "-shared", "-o", shim.toString(), "src/test/docker/libchaos.c"))) {
-            assertThat(gcc.exitCode(Duration.ofMinutes(1))).as(gcc.logTail()).isZero();
-        }
+        syncs = new SlowSyncs(directory);
         Path java = Files.createDirectories(directory.resolve("bin")).resolve("java");
         Files.writeString(
                 java,
-                "#!/bin/sh\nCHAOS_DISK='" + directory.resolve("disk") + "' LD_PRELOAD='" + shim + "' exec '"
+                "#!/bin/sh\nexec env '" + String.join("' '", syncs.environment()) + "' '"
                         + System.getProperty("java.home") + "/bin/java' \"$@\"\n");
         assertThat(java.toFile().setExecutable(true)).isTrue();
         OperatedCluster cluster =
@@ -89,10 +82,6 @@ class SickDiskIT {
         cluster.write(1_000);
         cluster.awaitHealthy();
         return cluster;
-    }
-
-    private void delaySyncs(Path below, int millis) throws IOException {
-        Files.writeString(directory.resolve("disk"), below.toRealPath() + " " + millis + " 0 0 0");
     }
 
     private static int leader(OperatedCluster cluster) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.testkit.Program;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,14 +16,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Takes backups and restores the last one, with the command line. For one thread at a time. */
+/** Takes backups and restores them, with the command line. For one thread at a time. */
 final class Backups {
     private final Path directory;
     private final Path place;
     private final Cluster cluster;
     private final Journal journal;
-    private long began;
-    private long ended;
+    private final List<Taken> taken = new ArrayList<>();
+
+    private record Taken(Path folder, long began, long ended) {}
 
     Backups(Path directory, Cluster cluster, Journal journal) {
         this.directory = directory;
@@ -42,14 +44,46 @@ final class Backups {
                 return false;
             }
         }
-        began = start;
-        ended = journal.now();
+        taken.add(new Taken(newestIn(place), start, journal.now()));
         return true;
     }
 
-    /** Destroys the cluster, and starts a new one from the last backup. */
-    void restore() throws IOException {
-        cluster.replaceWith(holders());
+    /** Destroys the cluster, and starts a new one from the backup that a number selects. */
+    void restore(int choice) throws IOException {
+        Taken backup = taken.get(choice % taken.size());
+        restoreFiles(backup.folder);
+        journal.restored(backup.began, backup.ended);
+        cluster.members().forEach(Server::launch);
+        cluster.awaitHealthy();
+        journal.count("RESTORE", "of backup " + (taken.indexOf(backup) + 1) + " of " + taken.size() + ": " + backup);
+    }
+
+    /** Destroys the cluster, and starts a new one from the bucket alone. */
+    void restoreFromBucket() throws IOException {
+        String id = cluster.client().admin().clusterStatus().clusterId();
+        cluster.members().forEach(Server::kill);
+        Path rescue = place.resolveSibling("rescue");
+        try (Program backup = Jvm.millrace(
+                directory.resolve("rescue.log"),
+                "cluster",
+                "backup",
+                "--config",
+                cluster.controllers().get(0).config().toString(),
+                "--from-tier",
+                "--cluster-id",
+                id,
+                "--to",
+                rescue.toString())) {
+            assertThat(backup.exitCode(Waits.LIMIT)).as(backup::logTail).isZero();
+        }
+        restoreFiles(newestIn(rescue));
+        cluster.members().forEach(Server::launch);
+        cluster.awaitHealthy();
+        journal.count("RESTORE_FROM_BUCKET", "");
+    }
+
+    private void restoreFiles(Path backup) throws IOException {
+        cluster.replaceWith(holders(backup));
         try (Loops owner = new Loops(journal)) {
             List<Program> restores = new ArrayList<>();
             for (Server server : cluster.members()) {
@@ -61,29 +95,29 @@ final class Backups {
                         "--config",
                         server.config().toString(),
                         "--from",
-                        place.toString())));
+                        backup.toString())));
             }
             for (Program restore : restores) {
                 assertThat(restore.exitCode(Waits.LIMIT)).as(restore::logTail).isZero();
             }
         }
-        journal.restored(began, ended);
-        cluster.members().forEach(Server::launch);
-        cluster.awaitHealthy();
-        journal.count("RESTORE", "of the backup from " + began + " to " + ended);
     }
 
-    private Set<String> holders() throws IOException {
+    private static Path newestIn(Path place) {
         try (Stream<Path> folders = Files.list(place)) {
-            Path manifest = folders.map(folder -> folder.resolve("manifest.json"))
-                    .filter(Files::exists)
+            return folders.filter(folder -> Files.exists(folder.resolve("manifest.json")))
                     .max(Comparator.naturalOrder())
                     .orElseThrow();
-            return new ObjectMapper()
-                    .readTree(manifest.toFile()).findValues("replicas").stream()
-                            .flatMap(JsonNode::valueStream)
-                            .map(JsonNode::asText)
-                            .collect(Collectors.toSet());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
+    }
+
+    private static Set<String> holders(Path backup) throws IOException {
+        return new ObjectMapper()
+                .readTree(backup.resolve("manifest.json").toFile()).findValues("replicas").stream()
+                        .flatMap(JsonNode::valueStream)
+                        .map(JsonNode::asText)
+                        .collect(Collectors.toSet());
     }
 }

@@ -84,6 +84,9 @@ final class Cluster implements AutoCloseable {
             settings.put("roles", "[node, gateway, delivery]");
         }
         server.configure(settings);
+        if (services.disks().isPresent()) {
+            services.disks().get().equip(server);
+        }
     }
 
     void awaitHealthy() {

@@ -103,6 +103,7 @@ final class Destinations implements AutoCloseable {
     void startIceberg() {
         loops.own(Jvm.start(
                 services.directory().resolve("iceberg.log"),
+                List.of(),
                 List.of(
                         "@" + Path.of("target", "iceberg.args").toAbsolutePath(),
                         Path.of("src", "test", "iceberg", "RowServer.java")

@@ -43,7 +43,9 @@ final class Faults {
     /** Returns when the faults are over and the operations are done. */
     void play(Round round) throws IOException, InterruptedException, ExecutionException {
         List<Server> candidates = cluster.members().stream()
-                .filter(server -> round.fault() == Round.Fault.FREEZE || !server.equals(survivor))
+                .filter(server -> round.fault() == Round.Fault.FREEZE
+                        || round.fault() == Round.Fault.SICK_DISK
+                        || !server.equals(survivor))
                 .toList();
         Server victim = candidates.get(random.nextInt(candidates.size()));
         cluster.awaitDispensable(victim);
@@ -125,6 +127,17 @@ final class Faults {
                 victim.kill();
                 Thread.sleep(random.nextInt(20_000));
                 victim.launch();
+            }
+            case LONG_ABSENCE -> {
+                victim.kill();
+                Thread.sleep(random.nextInt(60_000, 90_000));
+                victim.launch();
+            }
+            case SICK_DISK -> {
+                Disks disks = services.disks().orElseThrow();
+                disks.delaySyncs(victim, 3000);
+                Thread.sleep(random.nextInt(20_000, 40_000));
+                disks.delaySyncs(victim, 0);
             }
             case RESTART -> {
                 victim.stop();

@@ -17,23 +17,23 @@ final class Jvm {
 
     /** Starts a command of this version. */
     static Program millrace(Path log, String... arguments) {
-        return millrace(log, ProductJvm.options(), arguments);
+        return millrace(log, List.of(), ProductJvm.options(), arguments);
     }
 
     /** Starts a command of the version whose class path is in the options. */
-    static Program millrace(Path log, List<String> version, String... arguments) {
+    static Program millrace(Path log, List<String> environment, List<String> version, String... arguments) {
         List<String> command = new ArrayList<>(version);
         S3Proxy.CREDENTIALS.forEach((name, value) -> command.add("-D" + name + "=" + value));
         command.add("io.millrace.server.MillraceMain");
         command.addAll(List.of(arguments));
-        return start(log, command);
+        return start(log, environment, command);
     }
 
-    /** The environment is empty, so that no settings or credentials of the user reach the program. */
-    static Program start(Path log, List<String> arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                "env",
-                "-i",
+    /** The environment has only the given variables, so that no settings or credentials of the user reach the program. */
+    static Program start(Path log, List<String> environment, List<String> arguments) {
+        List<String> command = new ArrayList<>(List.of("env", "-i"));
+        command.addAll(environment);
+        command.addAll(List.of(
                 tool("java"),
                 "-Xms256m",
                 "-XX:MetaspaceSize=192m",

@@ -16,11 +16,12 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Writes each batch to all partitions of both topics. It aborts some transactions, and abandons others as a crash does. */
 final class KafkaWriter implements BatchWriter {
-    private static final int RECORDS_PER_PARTITION = 6;
+    private static final int RECORDS_PER_KEY = 6;
     private static final int BATCHES_PER_BALANCE = 10;
     private static final Duration OPEN_TIME = Duration.ofMillis(700);
 
     private final String name;
+    private final int keysPerPartition;
     private final boolean transactional;
     private final Map<String, Object> settings;
     private final Journal journal;
@@ -29,8 +30,15 @@ final class KafkaWriter implements BatchWriter {
     private int batches;
 
     /** Without transactions, which a cluster lacks until its upgrade is finalized, the producer is only idempotent. */
-    KafkaWriter(String name, boolean transactional, Cluster cluster, Journal journal, SplittableRandom random) {
+    KafkaWriter(
+            String name,
+            Volume volume,
+            boolean transactional,
+            Cluster cluster,
+            Journal journal,
+            SplittableRandom random) {
         this.name = name;
+        keysPerPartition = volume.keysPerPartition;
         this.transactional = transactional;
         this.journal = journal;
         this.random = random;
@@ -96,9 +104,11 @@ final class KafkaWriter implements BatchWriter {
             // Keys of the compacted topic fall out of use, so that no later write hides the loss of a latest value.
             int generation = topic.equals(Streams.BALANCES) ? batches / BATCHES_PER_BALANCE : 0;
             int partitions = producer.partitionsFor(topic).size();
-            for (int i = 0; i < partitions * RECORDS_PER_PARTITION; i++) {
+            int keys = partitions * keysPerPartition;
+            for (int i = 0; i < keys * RECORDS_PER_KEY; i++) {
                 int partition = i % partitions;
-                Draft draft = journal.draft(topic, name + "-" + partition + "-" + generation);
+                Draft draft =
+                        journal.draft(topic, name + "-" + partition + "-" + (i % keys) / partitions + "-" + generation);
                 drafts.add(draft);
                 sends.add(producer.send(new ProducerRecord<>(topic, partition, draft.key(), draft.json())));
             }

@@ -12,14 +12,15 @@ import software.amazon.awssdk.services.kinesis.model.PutRecordsResultEntry;
 
 /** Calls PutRecords on each gateway in turn, with one record for each of its keys. */
 final class KinesisWriter implements BatchWriter {
-    private static final int KEYS = 24;
 
     private final String name;
+    private final int keys;
     private final Journal journal;
     private final List<KinesisClient> clients;
     private int calls;
 
-    KinesisWriter(String name, Cluster cluster, Journal journal) {
+    KinesisWriter(String name, int keys, Cluster cluster, Journal journal) {
+        this.keys = keys;
         this.name = name;
         this.journal = journal;
         clients = AwsClients.of(cluster, KinesisClient::builder);
@@ -27,12 +28,12 @@ final class KinesisWriter implements BatchWriter {
 
     @Override
     public boolean write() {
-        List<Draft> drafts = IntStream.range(0, KEYS)
+        List<Draft> drafts = IntStream.range(0, keys)
                 .mapToObj(key -> journal.draft(Streams.CLICKS, name + "-" + key))
                 .toList();
         List<PutRecordsResultEntry> results = put(drafts);
         boolean complete = true;
-        for (int i = 0; i < KEYS; i++) {
+        for (int i = 0; i < keys; i++) {
             boolean stored = i < results.size() && results.get(i).sequenceNumber() != null;
             Draft draft = drafts.get(i);
             journal.wrote(

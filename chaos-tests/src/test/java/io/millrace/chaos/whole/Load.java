@@ -1,25 +1,31 @@
 package io.millrace.chaos.whole;
 
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
 
 /** Runs two writers of each kind. */
 final class Load implements AutoCloseable {
-    private static final Duration PAUSE = Duration.ofSeconds(3);
 
     private final Loops loops;
     private final Map<String, BatchWriter> writers = new LinkedHashMap<>();
 
-    Load(Cluster cluster, Journal journal, Deletions deletions, boolean transactional, SplittableRandom random) {
+    Load(
+            Cluster cluster,
+            Journal journal,
+            Deletions deletions,
+            Volume volume,
+            boolean transactional,
+            SplittableRandom random) {
         loops = new Loops(journal);
         for (int i = 1; i <= 2; i++) {
-            writers.put("kafka-" + i, new KafkaWriter("kafka-" + i, transactional, cluster, journal, random.split()));
-            writers.put("kinesis-" + i, new KinesisWriter("kinesis-" + i, cluster, journal));
+            writers.put(
+                    "kafka-" + i,
+                    new KafkaWriter("kafka-" + i, volume, transactional, cluster, journal, random.split()));
+            writers.put("kinesis-" + i, new KinesisWriter("kinesis-" + i, volume.kinesisKeys, cluster, journal));
             writers.put("fifo-" + i, new FifoWriter("fifo-" + i, cluster, journal));
         }
-        writers.forEach((name, writer) -> loops.repeat(name, PAUSE, loops.own(writer)::write));
+        writers.forEach((name, writer) -> loops.repeat(name, volume.writePause, loops.own(writer)::write));
         deletions.write(loops);
     }
 

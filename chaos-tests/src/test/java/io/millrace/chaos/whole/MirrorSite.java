@@ -38,6 +38,8 @@ final class MirrorSite implements AutoCloseable {
                 "mirror",
                 "run",
                 "dr",
+                "--streams",
+                String.join("|", Streams.MOVED),
                 "--from",
                 source.endpoints(),
                 "--endpoint",

@@ -4,25 +4,31 @@ import io.millrace.client.BalanceDescription;
 import io.millrace.client.OperationsClient;
 import io.millrace.client.ShardDescription;
 import io.millrace.client.TopicDescription;
+import io.millrace.testkit.Program;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
-/** Reshards, moves and backs up streams. Faults reject some calls, so each is repeated until its effect shows. Thread-safe. */
+/** Does the work of operators. Faults reject some calls, so each is repeated until its effect shows. Thread-safe. */
 final class Operations {
     private static final int MAX_SHARDS = 4;
     private static final int MAX_MOVABLE_CHAIN = 64;
 
     private final Cluster cluster;
     private final Backups backups;
+    private final Archive archive;
+    private final DeniedWriter denied;
     private final Journal journal;
     private final Waits waits;
 
-    Operations(Cluster cluster, Backups backups, Journal journal, Waits waits) {
+    Operations(Cluster cluster, Backups backups, Archive archive, Journal journal, Waits waits) {
         this.cluster = cluster;
         this.backups = backups;
+        this.archive = archive;
+        denied = new DeniedWriter(cluster, journal, waits);
         this.journal = journal;
         this.waits = waits;
     }
@@ -50,6 +56,10 @@ final class Operations {
             case MERGE -> merge(rest);
             case ADD_PARTITION -> addPartition(Streams.TOPICS.get(rest % Streams.TOPICS.size()));
             case MOVE, KEEP_MOVING -> move(stream, rest);
+            case ERASE -> Optional.of(() -> archive.erase(choice));
+            case UNDELETE -> Optional.of(archive::deleteAndUndelete);
+            case DENY -> Optional.of(denied::denyAndAllow);
+            case AUDIT -> Optional.of(this::audit);
             case BACKUP -> Optional.of(backups::take);
             case REWRAP ->
                 Optional.of(() -> {
@@ -57,6 +67,16 @@ final class Operations {
                     return true;
                 });
         };
+    }
+
+    private boolean audit() {
+        Path config = cluster.controllers().get(0).config();
+        try (Program audit = Jvm.millrace(
+                config.resolveSibling("audit.log"), "cluster", "audit", "--wait", "--config", config.toString())) {
+            int status = audit.exitCode(Waits.LIMIT);
+            journal.note("The audit has ended with status " + status + ": " + audit.logTail());
+            return status == 0;
+        }
     }
 
     private Optional<BooleanSupplier> split(int choice) {

@@ -24,14 +24,21 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** Clients that read until they are closed. One thread starts and closes them. */
 final class Readers implements AutoCloseable {
-    private static final Duration PAUSE = Duration.ofSeconds(2);
+    private static final String SHARE_GROUP = "sharers";
     private static final Duration POLL = Duration.ofMillis(500);
 
     private final Cluster cluster;
@@ -46,12 +53,39 @@ final class Readers implements AutoCloseable {
     }
 
     /** Starts the readers whose positions the cluster stores. */
-    void consume(String kafkaProtocol) {
+    void consume(String kafkaProtocol, Volume volume) {
         worker();
         worker();
         kafkaGroup(kafkaProtocol);
-        queue(Streams.JOBS, Streams.JOBS);
-        Streams.TIERED.forEach(stream -> queue(Streams.queueOver(stream), stream));
+        queue(Streams.JOBS, Streams.JOBS, volume.receivePause);
+        Streams.TIERED.forEach(stream -> queue(Streams.queueOver(stream), stream, volume.receivePause));
+    }
+
+    /** Starts a member of a share group, which a cluster lacks until its upgrade is finalized. */
+    void share() throws ExecutionException, InterruptedException {
+        try (Admin admin = Admin.create(cluster.kafkaSettings())) {
+            List<AlterConfigOp> configs = Stream.of(
+                            new ConfigEntry("share.auto.offset.reset", "earliest"),
+                            new ConfigEntry("share.isolation.level", "read_committed"),
+                            new ConfigEntry("share.delivery.count.limit", "25"))
+                    .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
+                    .toList();
+            admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.GROUP, SHARE_GROUP), configs))
+                    .all()
+                    .get();
+        }
+        Map<String, Object> settings = cluster.kafkaSettings();
+        settings.put("group.id", SHARE_GROUP);
+        Map<String, Tap> byStream = new HashMap<>();
+        Streams.ALL.forEach(stream -> byStream.put(stream, tap("share group", stream, COMPLETE)));
+        KafkaShareConsumer<String, String> consumer =
+                loops.own(new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer()));
+        consumer.subscribe(Streams.ALL);
+        loops.repeat(
+                SHARE_GROUP,
+                Duration.ZERO,
+                () -> consumer.poll(POLL)
+                        .forEach(record -> byStream.get(record.topic()).saw(record.value(), "")));
     }
 
     /** Reads a stream from its beginning through both protocols, while it is written. */
@@ -146,12 +180,12 @@ final class Readers implements AutoCloseable {
     }
 
     /** A message may be received twice, but a second successful delete means that it was stored twice or came back. */
-    private void queue(String queue, String stream) {
+    private void queue(String queue, String stream, Duration pause) {
         QueueClient queues = cluster.client().queues();
         Tap received = tap("queue", stream, COMPLETE, ORDERED)
                 .reportedBy(() -> queues.stats(queue).problem().orElse(""));
         Tap deleted = tap("queue deletes", stream, UNIQUE);
-        loops.repeat(queue, PAUSE, () -> {
+        loops.repeat(queue, pause, () -> {
             try {
                 List<QueueMessage> messages =
                         queues.receive(queue, ReceiveOptions.upTo(1000).withWaitTime(POLL));

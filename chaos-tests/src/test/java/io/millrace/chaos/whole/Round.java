@@ -15,7 +15,10 @@ record Round(Fault fault, Outage outage, List<Operation> operations) {
         FREEZE,
         KILL,
         RESTART,
-        LOSE_DISK
+        LOSE_DISK,
+        /** It stays away until the logs no longer reach back to it. */
+        LONG_ABSENCE,
+        SICK_DISK
     }
 
     /** The service that fails. Only a server that starts needs the key service. */
@@ -34,7 +37,11 @@ record Round(Fault fault, Outage outage, List<Operation> operations) {
         /** One move follows another until the fault and the outage are over. */
         KEEP_MOVING,
         BACKUP,
-        REWRAP
+        REWRAP,
+        ERASE,
+        AUDIT,
+        UNDELETE,
+        DENY
     }
 
     /** The rounds of the short history. */
@@ -44,7 +51,7 @@ record Round(Fault fault, Outage outage, List<Operation> operations) {
             new Round(Fault.LEAVE, Outage.NONE, List.of(Operation.MERGE)),
             new Round(Fault.FREEZE, Outage.NONE, List.of(Operation.MOVE, Operation.BACKUP)));
 
-    /** Returns rounds that have each fault once, in a random order and with random company. */
+    /** Returns rounds that have each fault once, in a random order and with random company. They need {@link Volume#FULL}. */
     static List<Round> shuffled(Random random) {
         List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
         Collections.shuffle(faults, random);
@@ -61,7 +68,9 @@ record Round(Fault fault, Outage outage, List<Operation> operations) {
                 Operation.KEEP_MOVING,
                 oneOf(List.of(Operation.SPLIT, Operation.MERGE), random),
                 oneOf(List.of(Operation.ADD_PARTITION, Operation.REWRAP), random),
-                oneOf(List.of(Operation.BACKUP, Operation.REWRAP), random));
+                oneOf(List.of(Operation.BACKUP, Operation.REWRAP), random),
+                oneOf(List.of(Operation.ERASE, Operation.AUDIT), random),
+                oneOf(List.of(Operation.UNDELETE, Operation.DENY), random));
         return new Round(fault, oneOf(outages, random), operations);
     }
 

@@ -28,6 +28,7 @@ final class Server implements AutoCloseable {
     private final int gatewayPort = TestPorts.next();
     private final int kafkaPort = TestPorts.next();
     private Optional<Program> program = Optional.empty();
+    private List<String> environment = List.of();
     private int starts;
 
     Server(String id, int zone, Path directory) {
@@ -57,7 +58,7 @@ final class Server implements AutoCloseable {
     }
 
     Path data() {
-        return directory.resolve("data").resolve(id);
+        return directory.resolve("data").resolve(id).resolve("files");
     }
 
     Path config() {
@@ -86,13 +87,18 @@ final class Server implements AutoCloseable {
                         .toList());
     }
 
+    /** Sets variables of the form NAME=VALUE for the next starts. */
+    void setEnvironment(List<String> variables) {
+        environment = variables;
+    }
+
     void launch() {
         launch(ProductJvm.options());
     }
 
     void launch(List<String> version) {
         Path log = directory.resolve(id + "-" + ++starts + ".log");
-        program = Optional.of(Jvm.millrace(log, version, "server", "--config", config().toString()));
+        program = Optional.of(Jvm.millrace(log, environment, version, "server", "--config", config().toString()));
     }
 
     /** Reads a page of its admin port, and fails the test if the process has ended by itself. */

@@ -8,10 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** The systems on which the cluster depends. */
-record Services(Path directory, FakeVault vault, S3Proxy bucket, LocalPostgres postgres) {
-    static Services start(Path directory, Loops owner) throws IOException {
+record Services(Path directory, FakeVault vault, S3Proxy bucket, LocalPostgres postgres, Optional<Disks> disks) {
+    static Services start(Path directory, Volume volume, Loops owner) throws IOException {
         Path store = directory.resolve("data").resolve("store");
         Files.createDirectories(store.resolve("records"));
         Files.createDirectories(directory.resolve("delivered"));
@@ -19,7 +20,8 @@ record Services(Path directory, FakeVault vault, S3Proxy bucket, LocalPostgres p
                 directory,
                 owner.own(new FakeVault("millrace")),
                 owner.own(S3Proxy.start(store)),
-                owner.own(new LocalPostgres()));
+                owner.own(new LocalPostgres()),
+                volume == Volume.FULL ? Optional.of(owner.own(new Disks(directory))) : Optional.empty());
     }
 
     /** Returns the settings that release 4654069 knows too. */
@@ -45,6 +47,12 @@ record Services(Path directory, FakeVault vault, S3Proxy bucket, LocalPostgres p
         settings.put("delivery.iceberg.catalog", postgres.url());
         settings.put("delivery.iceberg.user", LocalPostgres.USER);
         settings.put("delivery.iceberg.access-key", LocalPostgres.PASSWORD);
+        if (disks.isPresent()) {
+            settings.put("storage.pack-size", "32MiB");
+            settings.put("storage.pack-delay", "30s");
+            settings.put("retention.deleted-streams", "1h");
+            settings.put("audit.read-rate", "64MiB");
+        }
         return settings;
     }
 }

@@ -66,18 +66,21 @@ final class Tap {
         if (!guarantees.contains(Guarantee.COMPLETE) || cutoff < time) {
             return false;
         }
-        Set<String> missingKeys = new HashSet<>();
-        for (Write write : acknowledged) {
+        // The newest writes come first, because they are the likeliest to be missing.
+        Set<String> supersededKeys = new HashSet<>();
+        for (int i = acknowledged.size() - 1; i >= 0; i--) {
+            Write write = acknowledged.get(i);
             if (!write.stream().equals(stream)) {
                 continue;
             }
-            if (!seen.get(write.id()) && write.ended() <= time) {
-                missingKeys.add(write.key());
-            } else if (seen.get(write.id()) && stream.equals(Streams.BALANCES)) {
-                missingKeys.remove(write.key());
+            if (!seen.get(write.id()) && write.ended() <= time && !supersededKeys.contains(write.key())) {
+                return true;
+            }
+            if (seen.get(write.id()) && stream.equals(Streams.BALANCES)) {
+                supersededKeys.add(write.key());
             }
         }
-        return !missingKeys.isEmpty();
+        return false;
     }
 
     /** An output continues if it may repeat records, or if it knows which ones it has. */

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 
-/** The course of one history: load and faults, a check, a restore, more load, and a second check. For one thread. */
+/** The course of one history: load and faults, a check, a restore, more load, and a second check. At full volume, a recovery from the bucket follows. For one thread. */
 final class WholeHistory {
     /**
      * What a history does.
@@ -27,9 +27,17 @@ final class WholeHistory {
      * @param rounds the rounds to play, of which none begins once {@code duration} has passed
      * @param release the class path of the release on which the cluster starts, if it is to be upgraded
      */
-    record Plan(String name, long seed, Iterator<Round> rounds, Duration duration, Optional<String> release) {}
+    record Plan(
+            String name,
+            long seed,
+            Volume volume,
+            Iterator<Round> rounds,
+            Duration duration,
+            Optional<String> release) {}
 
     private static final int ROUNDS_PER_REPLAY = 3;
+    private static final Pattern AUDIT_FINDING =
+            Pattern.compile("^millrace_audit_(damaged|divergent)_blocks_total\\S* [1-9]");
     private static final Pattern CLEANED = Pattern.compile("(?m)^millrace_cleaner_removed_records_total\\S* [1-9]");
 
     private final Plan plan;
@@ -41,6 +49,8 @@ final class WholeHistory {
     private final MirrorSite mirror;
     private final Destinations destinations;
     private final Deletions deletions;
+    private final Optional<Disks> disks;
+    private final Archive archive;
     private final Backups backups;
     private final Operations operations;
     private final Faults faults;
@@ -51,13 +61,15 @@ final class WholeHistory {
         this.journal = journal;
         waits = new Waits(journal);
         random = new SplittableRandom(plan.seed());
-        Services services = Services.start(directory, owner);
+        Services services = Services.start(directory, plan.volume(), owner);
+        disks = services.disks();
         cluster = owner.own(new Cluster(services, waits));
         mirror = owner.own(new MirrorSite(services, journal, waits));
         destinations = owner.own(new Destinations(services, cluster, journal, waits));
         deletions = new Deletions(cluster, journal);
         backups = new Backups(directory, cluster, journal);
-        operations = new Operations(cluster, backups, journal, waits);
+        archive = new Archive(cluster, journal, waits);
+        operations = new Operations(cluster, backups, archive, journal, waits);
         faults = new Faults(services, cluster, operations, journal, waits, random.split());
     }
 
@@ -75,6 +87,9 @@ final class WholeHistory {
             WholeHistory history = new WholeHistory(plan, directory, journal, owner);
             history.runOriginal(verdict, resources);
             history.runRestored(verdict);
+            if (plan.volume() == Volume.FULL) {
+                history.runFromBucket(verdict);
+            }
         } catch (Exception | AssertionError e) {
             journal.fail("The history broke off", e);
             verdict.check("After the error");
@@ -89,18 +104,22 @@ final class WholeHistory {
         cluster.launch(plan.release());
         cluster.awaitHealthy();
         journal.note("The cluster has started.");
+        disks.ifPresent(archive::fill);
         Streams.create(cluster.client(), waits);
         destinations.startFunctions();
         destinations.startPostgres();
         try (Readers readers = new Readers(cluster, journal)) {
-            readers.consume(kafkaProtocol());
+            readers.consume(kafkaProtocol(), plan.volume());
             if (plan.release().isPresent()) {
                 upgrade();
             }
-            try (Load load = new Load(cluster, journal, deletions, true, random)) {
+            try (Load load = new Load(cluster, journal, deletions, plan.volume(), true, random)) {
                 mirror.copyFrom(cluster);
                 destinations.startIceberg();
                 mirror.readCopies(readers);
+                if (plan.volume() == Volume.FULL) {
+                    readers.share();
+                }
                 waits.forWrites();
                 playRounds(resources);
                 awaitBackgroundWork();
@@ -112,7 +131,7 @@ final class WholeHistory {
     }
 
     private void upgrade() throws IOException {
-        try (Load load = new Load(cluster, journal, deletions, false, random)) {
+        try (Load load = new Load(cluster, journal, deletions, plan.volume(), false, random)) {
             waits.forWrites();
             operations.perform(Round.Operation.SPLIT, 0);
             for (Server server : cluster.controllers()) {
@@ -133,7 +152,8 @@ final class WholeHistory {
     }
 
     private void playRounds(Resources resources) throws Exception {
-        long end = journal.now() + plan.duration().toMillis();
+        long start = journal.now();
+        long end = start + plan.duration().toMillis();
         for (int number = 1; plan.rounds().hasNext() && journal.now() < end; number++) {
             Round round = plan.rounds().next();
             journal.note(number + ". " + round);
@@ -146,9 +166,15 @@ final class WholeHistory {
             }
             for (Server server : cluster.members()) {
                 resources.sample(server);
+                assertThat(server.page("/metrics").lines())
+                        .as("what the audits of %s have found", server.id())
+                        .noneMatch(AUDIT_FINDING.asPredicate());
             }
             mirror.sample(resources);
         }
+        journal.note(
+                "During the rounds, " + 1000L * journal.acknowledgedSince(start).size() / (journal.now() - start)
+                        + " records were acknowledged each second.");
         if (!journal.events().containsKey(Round.Operation.BACKUP.name())) {
             operations.perform(Round.Operation.BACKUP, 0);
         }
@@ -180,19 +206,22 @@ final class WholeHistory {
                 () -> cluster.client().operations().balance().moves());
     }
 
-    private void runRestored(Verdict verdict) throws IOException {
+    private void runRestored(Verdict verdict) throws Exception {
 
         assertThat(FileSearch.filesWith(directory.resolve("data"), Draft.MARKER))
                 .as("plain text on disks, in the bucket or in backups")
                 .isEmpty();
-        backups.restore();
+        backups.restore(random.nextInt(Integer.MAX_VALUE));
         waits.accepted(
                 "the tier is adopted", () -> cluster.client().operations().adoptTier(true));
         try (Readers readers = new Readers(cluster, journal)) {
-            readers.consume(kafkaProtocol());
-            try (Load load = new Load(cluster, journal, deletions, true, random)) {
+            readers.consume(kafkaProtocol(), plan.volume());
+            try (Load load = new Load(cluster, journal, deletions, plan.volume(), true, random)) {
                 mirror.startOver();
                 mirror.readCopies(readers);
+                if (plan.volume() == Volume.FULL) {
+                    readers.share();
+                }
                 waits.forWrites();
                 operations.perform(Round.Operation.SPLIT, random.nextInt(Integer.MAX_VALUE));
                 operations.perform(Round.Operation.MOVE, random.nextInt(Integer.MAX_VALUE));
@@ -203,9 +232,34 @@ final class WholeHistory {
         verdict.check("After the restore");
     }
 
+    /** The writers have finished, so the bucket must have every record of the tiered streams once they have left the disks. */
+    private void runFromBucket(Verdict verdict) throws IOException {
+        waits.untilNone(
+                "all records have left the disks",
+                () -> cluster.client().operations().tier().streams().stream()
+                        .filter(stream -> Streams.TIERED.contains(stream.name()) && stream.localBytes() > 0)
+                        .toList());
+        backups.restoreFromBucket();
+        try (Readers readers = new Readers(cluster, journal)) {
+            Streams.TIERED.forEach(stream -> readers.replay("read from the bucket", stream));
+            awaitAllRecords();
+        }
+        verdict.check("After the recovery from the bucket");
+    }
+
     private void readBack(Readers readers) {
         journal.note("The writers have finished.");
         readers.readBack();
+        awaitAllRecords();
+        destinations.scanIceberg();
+        deletions.check(waits);
+        if (plan.volume() == Volume.FULL) {
+            archive.check();
+        }
+        cluster.awaitHealthy();
+    }
+
+    private void awaitAllRecords() {
         waits.forOutputs();
         // Only the checker knows which restored records, and which records with unknown outcomes, are still due.
         waits.untilNone(
@@ -213,9 +267,6 @@ final class WholeHistory {
                 () -> LedgerChecker.check(journal.ledger()).stream()
                         .filter(finding -> Set.of("lost", "phantom").contains(finding.kind()))
                         .toList());
-        destinations.scanIceberg();
-        deletions.check(waits);
-        cluster.awaitHealthy();
     }
 
     private String kafkaProtocol() {

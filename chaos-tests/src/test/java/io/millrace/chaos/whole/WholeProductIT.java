@@ -28,7 +28,7 @@ class WholeProductIT {
     @Test
     void shortHistory() throws IOException {
         var plan = new WholeHistory.Plan(
-                "whole-short", SEED, Round.SHORT.iterator(), Duration.ofHours(1), Optional.empty());
+                "whole-short", SEED, Volume.LIGHT, Round.SHORT.iterator(), Duration.ofHours(1), Optional.empty());
 
         assertThat(WholeHistory.run(plan)).isEmpty();
     }
@@ -53,6 +53,6 @@ class WholeProductIT {
         Iterator<Round> rounds = Stream.generate(() -> Round.shuffled(random))
                 .flatMap(List::stream)
                 .iterator();
-        return new WholeHistory.Plan(name, SEED, rounds, DURATION, release);
+        return new WholeHistory.Plan(name, SEED, Volume.FULL, rounds, DURATION, release);
     }
 }
