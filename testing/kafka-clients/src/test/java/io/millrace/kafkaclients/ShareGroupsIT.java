@@ -73,7 +73,9 @@ class ShareGroupsIT {
         write("work", 0, 10, 10);
         try (var first = consumer("work", Map.of("max.poll.records", 10));
                 var second = consumer("work", Map.of("max.poll.records", 10))) {
-            List<ConsumerRecord<String, String>> all = poll(first, 10);
+            // Each poll asks for a fetch, so one that began while the first batch arrived would lock the second too.
+            List<ConsumerRecord<String, String>> all = new ArrayList<>();
+            first.poll(Await.LIMIT).forEach(all::add);
             all.addAll(poll(second, 10));
 
             assertThat(all)
