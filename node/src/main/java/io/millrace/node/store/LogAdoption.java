@@ -56,7 +56,7 @@ final class LogAdoption {
 
     /**
      * Adopts the blocks, or leaves them to be rewritten. Raft must have given the file up, so that it cannot grow. The rows become
-     * durable when the file is released, so that many files share one flush.
+     * durable with the next {@link PackContext#settle}, so that many files share one flush.
      *
      * @return whether nothing is left to rewrite
      */

@@ -104,6 +104,7 @@ final class LogBacklog {
             batch.put(file, contents);
         }
         if (!adopted.isEmpty()) {
+            context.settle();
             return Optional.of(new LogInput(context, adopted, emptied));
         }
         long oldest = batch.keySet().stream()
