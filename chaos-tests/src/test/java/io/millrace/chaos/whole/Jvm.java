@@ -40,6 +40,7 @@ final class Jvm {
                 "-Xmx512m",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
+                "-XX:ReservedCodeCacheSize=240m",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:NativeMemoryTracking=summary",
                 "-Daws.disableEc2Metadata=true",
