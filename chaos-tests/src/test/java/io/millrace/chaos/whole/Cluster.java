@@ -92,7 +92,7 @@ final class Cluster implements AutoCloseable {
     void awaitHealthy() {
         members.forEach(server -> server.awaitReady(waits));
         waits.untilNone("no replica moves", () -> client.operations().nodes().moves());
-        // During an upgrade, the status says that the tier waits for its end.
+        // During an upgrade, the status may name features that wait for its end.
         waits.untilNone(
                 "the cluster is healthy",
                 () -> client.admin().clusterStatus().problems().stream()

@@ -105,6 +105,8 @@ final class Destinations implements AutoCloseable {
                 services.directory().resolve("iceberg.log"),
                 List.of(),
                 List.of(
+                        // The last scan returns a whole table in one response.
+                        "-Xmx2g",
                         "@" + Path.of("target", "iceberg.args").toAbsolutePath(),
                         Path.of("src", "test", "iceberg", "RowServer.java")
                                 .toAbsolutePath()

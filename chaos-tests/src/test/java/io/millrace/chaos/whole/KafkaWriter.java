@@ -22,45 +22,32 @@ final class KafkaWriter implements BatchWriter {
 
     private final String name;
     private final int keysPerPartition;
-    private final boolean transactional;
     private final Map<String, Object> settings;
     private final Journal journal;
     private final SplittableRandom random;
     private Optional<KafkaProducer<String, String>> current = Optional.empty();
     private int batches;
 
-    /** Without transactions, which a cluster lacks until its upgrade is finalized, the producer is only idempotent. */
-    KafkaWriter(
-            String name,
-            Volume volume,
-            boolean transactional,
-            Cluster cluster,
-            Journal journal,
-            SplittableRandom random) {
+    KafkaWriter(String name, Volume volume, Cluster cluster, Journal journal, SplittableRandom random) {
         this.name = name;
         keysPerPartition = volume.keysPerPartition;
-        this.transactional = transactional;
         this.journal = journal;
         this.random = random;
         settings = cluster.kafkaSettings();
-        if (transactional) {
-            settings.putAll(Map.of("transactional.id", name, "transaction.timeout.ms", 30_000, "max.block.ms", 20_000));
-        }
+        settings.putAll(Map.of("transactional.id", name, "transaction.timeout.ms", 30_000, "max.block.ms", 20_000));
     }
 
     @Override
     public boolean write() {
         List<Draft> drafts = new ArrayList<>();
-        Outcome outcome = transactional ? Outcome.FAIL : Outcome.INFO;
+        Outcome outcome = Outcome.FAIL;
         int choice = random.nextInt(25);
         try {
             KafkaProducer<String, String> producer = begin();
             send(producer, drafts);
             // An open transaction must last long enough to meet splits, moves and backups.
             Thread.sleep(OPEN_TIME.toMillis());
-            if (!transactional) {
-                outcome = Outcome.OK;
-            } else if (choice == 0) {
+            if (choice == 0) {
                 close();
             } else if (choice < 5) {
                 producer.abortTransaction();
@@ -76,7 +63,7 @@ final class KafkaWriter implements BatchWriter {
             Thread.currentThread().interrupt();
         }
         for (Draft draft : drafts) {
-            journal.wrote(draft, transactional ? drafts.get(0).id() : draft.id(), outcome, "");
+            journal.wrote(draft, drafts.get(0).id(), outcome, "");
         }
         return outcome == Outcome.OK;
     }
@@ -86,13 +73,9 @@ final class KafkaWriter implements BatchWriter {
             settings.put(
                     "compression.type", List.of("none", "gzip", "lz4", "zstd").get(random.nextInt(4)));
             current = Optional.of(new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer()));
-            if (transactional) {
-                current.orElseThrow().initTransactions();
-            }
+            current.orElseThrow().initTransactions();
         }
-        if (transactional) {
-            current.orElseThrow().beginTransaction();
-        }
+        current.orElseThrow().beginTransaction();
         return current.orElseThrow();
     }
 

@@ -10,18 +10,10 @@ final class Load implements AutoCloseable {
     private final Loops loops;
     private final Map<String, BatchWriter> writers = new LinkedHashMap<>();
 
-    Load(
-            Cluster cluster,
-            Journal journal,
-            Deletions deletions,
-            Volume volume,
-            boolean transactional,
-            SplittableRandom random) {
+    Load(Cluster cluster, Journal journal, Deletions deletions, Volume volume, SplittableRandom random) {
         loops = new Loops(journal);
         for (int i = 1; i <= 2; i++) {
-            writers.put(
-                    "kafka-" + i,
-                    new KafkaWriter("kafka-" + i, volume, transactional, cluster, journal, random.split()));
+            writers.put("kafka-" + i, new KafkaWriter("kafka-" + i, volume, cluster, journal, random.split()));
             writers.put("kinesis-" + i, new KinesisWriter("kinesis-" + i, volume.kinesisKeys, cluster, journal));
             writers.put("fifo-" + i, new FifoWriter("fifo-" + i, cluster, journal));
         }

@@ -23,7 +23,7 @@ final class MirrorSite implements AutoCloseable {
         this.journal = journal;
         this.waits = waits;
         server = new Server("mirror", 1, services.directory());
-        Map<String, String> settings = services.releasedSettings();
+        Map<String, String> settings = services.commonSettings();
         settings.putAll(Map.of("cluster.replication-factor", "1", "roles", "[controller, node]"));
         server.configure(settings);
         client =

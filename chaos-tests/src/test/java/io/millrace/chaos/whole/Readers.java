@@ -167,6 +167,7 @@ final class Readers implements AutoCloseable {
         settings.put("isolation.level", "read_committed");
         settings.put("auto.offset.reset", "earliest");
         settings.put("allow.auto.create.topics", false);
+        settings.put("max.poll.records", 20_000);
         return loops.own(new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer()));
     }
 

@@ -24,8 +24,8 @@ record Services(Path directory, FakeVault vault, S3Proxy bucket, LocalPostgres p
                 volume == Volume.FULL ? Optional.of(owner.own(new Disks(directory))) : Optional.empty());
     }
 
-    /** Returns the settings that release 4654069 knows too. */
-    Map<String, String> releasedSettings() throws IOException {
+    /** Returns the settings that the mirror has too. */
+    Map<String, String> commonSettings() throws IOException {
         Map<String, String> settings = new HashMap<>(vault.settings(directory.resolve("token")));
         settings.put("encryption.encrypt-new-streams", "true");
         settings.put("delivery.allowed-hosts", "['http://127.0.0.1:*']");
@@ -38,15 +38,21 @@ record Services(Path directory, FakeVault vault, S3Proxy bucket, LocalPostgres p
         return settings;
     }
 
-    Map<String, String> settings() throws IOException {
-        Map<String, String> settings = releasedSettings();
-        settings.put("raft.catch-up-log", "4MiB");
+    /** Returns the settings that release aa66d540 knows too. */
+    Map<String, String> releasedSettings() throws IOException {
+        Map<String, String> settings = commonSettings();
         settings.put("tier.place", "records=" + bucket.url());
         settings.put("tier.local-retention", "15s");
         settings.put("cleaner.interval", "5s");
         settings.put("delivery.iceberg.catalog", postgres.url());
         settings.put("delivery.iceberg.user", LocalPostgres.USER);
         settings.put("delivery.iceberg.access-key", LocalPostgres.PASSWORD);
+        return settings;
+    }
+
+    Map<String, String> settings() throws IOException {
+        Map<String, String> settings = releasedSettings();
+        settings.put("raft.catch-up-log", "4MiB");
         if (disks.isPresent()) {
             settings.put("storage.pack-size", "32MiB");
             settings.put("storage.pack-delay", "30s");

@@ -7,7 +7,7 @@ enum Volume {
     /** About 30 records a second, on the machine's disk. */
     LIGHT(1, 24, Duration.ofSeconds(3), Duration.ofSeconds(2)),
     /** More than 1,000 records a second, on {@link Disks} that the {@link Archive} has filled. */
-    FULL(30, 500, Duration.ofMillis(700), Duration.ofMillis(200));
+    FULL(25, 300, Duration.ofMillis(700), Duration.ofMillis(50));
 
     final int keysPerPartition;
     final int kinesisKeys;

@@ -113,7 +113,7 @@ final class WholeHistory {
             if (plan.release().isPresent()) {
                 upgrade();
             }
-            try (Load load = new Load(cluster, journal, deletions, plan.volume(), true, random)) {
+            try (Load load = new Load(cluster, journal, deletions, plan.volume(), random)) {
                 mirror.copyFrom(cluster);
                 destinations.startIceberg();
                 mirror.readCopies(readers);
@@ -131,7 +131,7 @@ final class WholeHistory {
     }
 
     private void upgrade() throws IOException {
-        try (Load load = new Load(cluster, journal, deletions, plan.volume(), false, random)) {
+        try (Load load = new Load(cluster, journal, deletions, plan.volume(), random)) {
             waits.forWrites();
             operations.perform(Round.Operation.SPLIT, 0);
             for (Server server : cluster.controllers()) {
@@ -142,10 +142,6 @@ final class WholeHistory {
             waits.accepted(
                     "the upgrade is finalized",
                     () -> cluster.client().operations().finalizeUpgrade());
-            for (String topic : List.of(Streams.BALANCES, Streams.SESSIONS)) {
-                waits.accepted(
-                        "cleaning is confirmed", () -> cluster.client().topics().startCleaning(topic));
-            }
             awaitRecovery();
             load.finish(waits);
         }
@@ -207,7 +203,6 @@ final class WholeHistory {
     }
 
     private void runRestored(Verdict verdict) throws Exception {
-
         assertThat(FileSearch.filesWith(directory.resolve("data"), Draft.MARKER))
                 .as("plain text on disks, in the bucket or in backups")
                 .isEmpty();
@@ -216,7 +211,7 @@ final class WholeHistory {
                 "the tier is adopted", () -> cluster.client().operations().adoptTier(true));
         try (Readers readers = new Readers(cluster, journal)) {
             readers.consume(kafkaProtocol(), plan.volume());
-            try (Load load = new Load(cluster, journal, deletions, plan.volume(), true, random)) {
+            try (Load load = new Load(cluster, journal, deletions, plan.volume(), random)) {
                 mirror.startOver();
                 mirror.readCopies(readers);
                 if (plan.volume() == Volume.FULL) {
