@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Translates {@link MillraceException} to gRPC status and back. Thread-safe. */
@@ -24,6 +26,11 @@ public final class GrpcErrors {
             Metadata.Key.of("millrace-error-bin", ProtoUtils.metadataMarshaller(ErrorDetail.getDefaultInstance()));
 
     private static final String VAGUE = "io exception";
+
+    /** gRPC appends the state of the channel to a timeout, including the stack trace of a failed connection attempt. */
+    private static final Pattern TIMEOUT = Pattern.compile("(deadline exceeded after \\d+\\.\\d{3})\\d*s\\. ");
+
+    private static final Pattern CONNECT_FAILURE = Pattern.compile("Last Pick Failure=.*?, cause=\\S+: (.*)");
 
     private GrpcErrors() {}
 
@@ -77,6 +84,11 @@ public final class GrpcErrors {
     public static String reason(Status status) {
         String text = Optional.ofNullable(status.getDescription())
                 .orElse(status.getCode().name());
+        Matcher timeout = TIMEOUT.matcher(text);
+        if (timeout.find()) {
+            Matcher failure = CONNECT_FAILURE.matcher(text);
+            return timeout.group(1) + "s" + (failure.find() ? " (" + withoutSystemCall(failure.group(1)) + ")" : "");
+        }
         if (!text.startsWith(VAGUE)) {
             return text;
         }
@@ -84,7 +96,11 @@ public final class GrpcErrors {
         for (@Nullable Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
             reason = Optional.ofNullable(cause.getMessage()).orElse(reason);
         }
-        return reason.lines().findFirst().orElse(VAGUE).replaceFirst("^finishConnect.* failed: ", "");
+        return withoutSystemCall(reason.lines().findFirst().orElse(VAGUE));
+    }
+
+    private static String withoutSystemCall(String reason) {
+        return reason.replaceFirst("^finishConnect[^:]*: ", "");
     }
 
     /** True when a Millrace server has refused the call itself, and not the transport or an unknown fault. */
