@@ -1,6 +1,5 @@
 package io.millrace.server.auth;
 
-import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
@@ -56,9 +55,7 @@ final class ClusterView {
     static MetadataImage known(Supplier<MetadataImage> image) {
         MetadataImage now = image.get();
         if (now.version() == 0) {
-            throw new MillraceException(
-                    ErrorCode.NO_LEADER,
-                    "this server is starting and has not loaded the cluster's metadata yet; try again");
+            throw ClusterInfo.notLoaded();
         }
         return now;
     }

@@ -71,15 +71,25 @@ public record ClusterInfo(
      * Rejects a feature of the given level until the cluster's upgrade is finalized.
      *
      * @param what the name of the feature, in the plural
-     * @throws MillraceException RESOURCE_IN_USE, with instructions for the operator
+     * @throws MillraceException RESOURCE_IN_USE, with instructions for the operator, or NO_LEADER while the level is not known
      */
     public void require(int level, String what) {
         if (!allows(level)) {
+            if (equals(NONE)) {
+                throw notLoaded();
+            }
             throw new MillraceException(
                     ErrorCode.RESOURCE_IN_USE,
                     "Servers of the previous version do not support " + what + "; finalize the upgrade with"
                             + " `millrace cluster finalize-upgrade`.");
         }
+    }
+
+    /** Returns the error of a server that has no metadata yet. Clients then try another server. */
+    public static MillraceException notLoaded() {
+        return new MillraceException(
+                ErrorCode.NO_LEADER,
+                "this server is starting and has not loaded the cluster's metadata yet; try again");
     }
 
     /** Returns a copy with the given feature level. */
