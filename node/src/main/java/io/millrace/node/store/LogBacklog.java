@@ -72,6 +72,13 @@ final class LogBacklog {
                 continue;
             }
             SpaceBudget.Priority priority = RewriteSpace.priorityOf(file.path());
+            // A crash can leave a file that was adopted but not released. The other link to it is then its own pack.
+            if (priority == SpaceBudget.Priority.SPARE && living > 0 && LogInput.isEmpty(context, file, contents)) {
+                tried.add(file.first());
+                emptied.add(file);
+                adopted.put(file, contents);
+                continue;
+            }
             LogAdoption adoption = new LogAdoption(context, file, contents);
             if (adoption.isWorthwhile()) {
                 tried.add(file.first());

@@ -135,13 +135,17 @@ final class LogInput implements PackInput {
         }
     }
 
+    /** Returns whether no live block is read from a file any longer. */
+    static boolean isEmpty(PackContext context, EntryFiles.Kept file, FileContents contents) {
+        return contents.parts().stream()
+                .allMatch(part -> places(context, file, part).isEmpty());
+    }
+
     @Override
     public Optional<Path> release() throws IOException, RocksDBException {
         Map<Boolean, List<EntryFiles.Kept>> byEmptiness = files.entrySet().stream()
                 .collect(Collectors.partitioningBy(
-                        file -> file.getValue().parts().stream()
-                                .allMatch(part ->
-                                        places(context, file.getKey(), part).isEmpty()),
+                        file -> isEmpty(context, file.getKey(), file.getValue()),
                         Collectors.mapping(Map.Entry::getKey, Collectors.toList())));
         // Whatever has emptied a file must be durable before the file is gone.
         context.settle();

@@ -127,6 +127,30 @@ class PackCostTest {
     }
 
     @Test
+    void logFilesThatBecamePacksBeforeACrashAreReleasedWithoutSpareSpace() throws IOException {
+        try (PackingReplica replica = replica("a", MIB)) {
+            replica.allowed = false;
+            fill(400, 20_000, replica);
+            replica.allowed = true;
+            for (int steps = 0; steps < 1000 && replica.files("packs").isEmpty(); steps++) {
+                replica.step();
+            }
+            replica.crash(List.of());
+            // The simulated crash copies the files, whereas a real one keeps their links.
+            Path pack = replica.files("packs").get(0);
+            Path adopted = replica.files("entries").get(0);
+            assertThat(pack).hasSameBinaryContentAs(adopted);
+            Files.delete(pack);
+            Files.createLink(pack, adopted);
+            replica.rig.diskBytes = replica.rig.usedBytes() * 100 / 84;
+            replica.settle();
+
+            assertThat(replica.metric("unpacked_bytes")).isZero();
+            assertThat(read(replica, FIRST)).isGreaterThan(200 * 20_000);
+        }
+    }
+
+    @Test
     void nothingIsPackedThatExpiresSoonOrBeforeTheUpgradeIsFinalized() throws IOException {
         try (PackingReplica brief =
                         new PackingReplica(directory.resolve("brief"), 1, MIB, stream -> Duration.ofHours(2));
