@@ -48,7 +48,7 @@ public final class Auditor implements AutoCloseable {
     private static final Duration LOOK = Duration.ofSeconds(1);
 
     /** The time allowed for a follower that is one entry behind to catch up. */
-    private static final Duration CATCH_UP = Duration.ofMillis(500);
+    static final Duration CATCH_UP = Duration.ofMillis(500);
 
     private static final int TRIES = 3;
 

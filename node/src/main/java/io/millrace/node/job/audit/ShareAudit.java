@@ -15,7 +15,6 @@ import io.millrace.proto.internal.v1.ListShareRowsResponse;
 import io.millrace.proto.internal.v1.ListShareRowsResponse.Row;
 import io.millrace.proto.storage.v1.ShareRow;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +31,7 @@ import java.util.stream.Stream;
  * it asks a follower, whose rows must lie between the two lists. Differences are reported, but not repaired. Only the audit thread uses it.
  */
 final class ShareAudit {
-    private static final Duration CATCH_UP = Duration.ofMillis(500);
+
     private static final int TRIES = 4;
 
     private final ClusterView view;
@@ -136,7 +135,7 @@ final class ShareAudit {
                 return CompletableFuture.failedFuture(failure);
             }
             CompletableFuture<Boolean> paused = new CompletableFuture<>();
-            timers.after(CATCH_UP, () -> paused.complete(true));
+            timers.after(Auditor.CATCH_UP, () -> paused.complete(true));
             return paused.thenCompose(over -> patiently(listing, tries - 1));
         });
     }
