@@ -119,7 +119,7 @@ class CorruptFilesIT {
                     replicas + " " + kind + " " + corruption + ": " + refusal.orElse("all records were read"));
             if (refusal.isPresent()) {
                 // A controller never gives up its snapshot by itself; its message says how to have it copied again.
-                assertThat(replicas == 1 || refusal.get().contains("move that file away"))
+                assertThat(replicas == 1 || refusal.get().contains("move that file elsewhere"))
                         .as(refusal.get())
                         .isTrue();
                 assertThat(refusal.get())
