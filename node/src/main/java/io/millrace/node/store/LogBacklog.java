@@ -3,11 +3,13 @@ package io.millrace.node.store;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.SpaceBudget;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.rocksdb.RocksDBException;
 
@@ -17,8 +19,15 @@ final class LogBacklog {
     /** Limits the memory of a job whose files each have many shards. */
     private static final int MAX_PARTS = 500_000;
 
+    /**
+     * How many files that wait for spare space are passed over. An interrupted adoption leaves one, whereas a checkpoint makes all
+     * files wait, and reading them all would be futile.
+     */
+    private static final int MAX_SKIPPED_FILES = 16;
+
     private final PackContext context;
     private final LongSupplier applied;
+    private final Consumer<Path> unreadable;
 
     /** The first indexes of the files whose records mostly leave soon. They are examined again after each delay. */
     private final Set<Long> shortLived = new HashSet<>();
@@ -30,9 +39,11 @@ final class LogBacklog {
     private long waitingSinceNanos;
     private long oldestWaiting = -1;
 
-    LogBacklog(PackContext context, LongSupplier applied) {
+    /** @param unreadable receives each file whose blocks cannot be looked up in the index */
+    LogBacklog(PackContext context, LongSupplier applied, Consumer<Path> unreadable) {
         this.context = context;
         this.applied = applied;
+        this.unreadable = unreadable;
         examinedNanos = context.time().monotonicNanos();
     }
 
@@ -51,6 +62,7 @@ final class LogBacklog {
         Set<EntryFiles.Kept> emptied = new HashSet<>();
         long bytes = 0;
         int parts = 0;
+        int skipped = 0;
         for (EntryFiles.Kept file : context.db().entries().view()) {
             // After a crash, the blocks of the newest files are not known until the log has been replayed.
             if (file.last() > applied.getAsLong()
@@ -72,15 +84,24 @@ final class LogBacklog {
                 continue;
             }
             SpaceBudget.Priority priority = RewriteSpace.priorityOf(file.path());
-            // A crash can leave a file that was adopted but not released. The other link to it is then its own pack.
-            if (priority == SpaceBudget.Priority.SPARE && living > 0 && LogInput.isEmpty(context, file, contents)) {
+            LogAdoption adoption = new LogAdoption(context, file, contents);
+            boolean adoptable;
+            try {
+                // A crash can leave a file that was adopted but not released. The other link to it is then its own
+                // pack.
+                if (priority == SpaceBudget.Priority.SPARE && living > 0 && LogInput.isEmpty(context, file, contents)) {
+                    tried.add(file.first());
+                    emptied.add(file);
+                    adopted.put(file, contents);
+                    continue;
+                }
+                adoptable = adoption.isWorthwhile();
+            } catch (DamagedStoreException | UnreadableStoreException | MillraceException e) {
                 tried.add(file.first());
-                emptied.add(file);
-                adopted.put(file, contents);
+                unreadable.accept(file.path());
                 continue;
             }
-            LogAdoption adoption = new LogAdoption(context, file, contents);
-            if (adoption.isWorthwhile()) {
+            if (adoptable) {
                 tried.add(file.first());
                 if (priority != SpaceBudget.Priority.ESSENTIAL) {
                     continue;
@@ -106,7 +127,12 @@ final class LogBacklog {
                 return take(batch);
             }
             if (bytes > room && priority == SpaceBudget.Priority.SPARE) {
-                break;
+                if (++skipped > MAX_SKIPPED_FILES) {
+                    break;
+                }
+                bytes = 0;
+                parts = 0;
+                continue;
             }
             batch.put(file, contents);
         }

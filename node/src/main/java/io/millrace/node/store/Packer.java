@@ -51,7 +51,7 @@ final class Packer {
     Packer(PackContext context, LongSupplier applied) {
         this.context = context;
         remover = new PackRemover(context);
-        log = new LogBacklog(context, applied);
+        log = new LogBacklog(context, applied, this::remains);
         planners = new ArrayDeque<>(List.<Planner>of(this::sparsePack, log::next, this::wholeBlocks, this::smallPacks));
         databaseEmptiedNanos = context.time().monotonicNanos();
     }

@@ -150,6 +150,23 @@ class PackCostTest {
         }
     }
 
+    /** An interrupted adoption leaves such a file. */
+    @Test
+    void aFileThatWaitsForSpareSpaceDoesNotStopTheOthers() throws IOException {
+        try (PackingReplica replica = replica("a", MIB)) {
+            replica.allowed = false;
+            fill(20, 1000, replica);
+            Path waiting = replica.files("entries").get(0);
+            Files.createLink(directory.resolve("link"), waiting);
+            fill(400, 20_000, replica);
+            replica.rig.diskBytes = replica.rig.usedBytes() * 100 / 84;
+            replica.allowed = true;
+            replica.settle();
+
+            assertThat(replica.files("entries")).containsExactly(waiting);
+        }
+    }
+
     @Test
     void nothingIsPackedThatExpiresSoonOrBeforeTheUpgradeIsFinalized() throws IOException {
         try (PackingReplica brief =
