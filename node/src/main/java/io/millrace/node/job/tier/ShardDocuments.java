@@ -7,6 +7,7 @@ import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.metadata.TierPolicy;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.ShardView;
+import io.millrace.node.shard.MoveState;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.tier.Bucket;
 import io.millrace.node.tier.Catalog;
@@ -83,7 +84,8 @@ final class ShardDocuments {
     private Stream<ShardView> due(MetadataImage image) {
         return replica.shards().stream()
                 .filter(shard -> shard.offsets().end() > 0
-                        && !shard.move().isFrozen()
+                        // The source may not have noted its last trim before the move, which can stall.
+                        && shard.move().role() != MoveState.Role.ADOPTED
                         && image.stream(shard.streamUid())
                                 .filter(stream -> stream.status() != StreamStatus.DELETING)
                                 .isPresent())

@@ -20,6 +20,7 @@ import io.millrace.proto.storage.v1.BackupAnnouncement;
 import io.millrace.proto.storage.v1.BackupHold;
 import io.millrace.proto.storage.v1.BackupPhase;
 import io.millrace.proto.storage.v1.GroupCommand;
+import io.millrace.proto.storage.v1.MoveShards;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.server.tier.PlaceProbe;
 import io.millrace.testkit.SimulatedEnvironment;
@@ -75,6 +76,29 @@ class BackupsAndRemovalsTest {
 
         assertThat(ledger.view(partition).offsets().first()).isEqualTo(20);
         backups.rehearse(taken, cluster.tier);
+    }
+
+    @Test
+    void aDeletionReachesTheCatalogWhileAMoveIsStalled() throws IOException {
+        ledger.deleteRecords(partition, group, 4);
+        GroupCommand.Builder freeze = GroupCommand.newBuilder();
+        freeze.getMoveShardsBuilder()
+                .setMoveId(1)
+                .setSourceGroup(group.id.value())
+                .setStep(MoveShards.Step.FREEZE)
+                .addShardUids(ledger.shard(partition).uid());
+        group.commit(freeze.build());
+        assertThat(ledger.view(partition).move().isFrozen()).isTrue();
+        pass(10);
+
+        backups.recover(
+                new Salvage.Remains(
+                        List.of(),
+                        Optional.empty(),
+                        Optional.of(Place.parse(cluster.tier.toString())),
+                        Optional.of("first")),
+                false,
+                restored -> assertThat(restored.read(Ledger.TIERED, 0)).hasSize(56));
     }
 
     @Test
