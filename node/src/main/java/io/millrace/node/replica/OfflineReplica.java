@@ -138,6 +138,7 @@ public final class OfflineReplica {
     public void correct(ShardCorrections corrections) {
         try (GroupStore store = new GroupStore(directory, storage.rocks())) {
             store.open();
+            store.forgetEntriesAfter(begin(store).index());
             GroupState state = shards(store);
             try (StoreBatch batch = store.batch(1024)) {
                 correct(corrections, state, batch);

@@ -206,6 +206,39 @@ final class EntryFiles {
         add(target);
     }
 
+    /** Removes the entries after an index, and returns the files that had any. Nobody else may use the files meanwhile. */
+    List<Kept> cutAfter(long index) throws IOException {
+        if (highest.get() <= index) {
+            return List.of();
+        }
+        List<Kept> longer;
+        // Of two files that begin with the same entry, only the longer one is in the map.
+        try (Stream<Path> paths = Files.list(directory)) {
+            longer = paths.flatMap(path -> Kept.named(path, 0).stream())
+                    .filter(file -> file.last() > index)
+                    .toList();
+        }
+        for (Kept file : all()) {
+            if (file.last() > index) {
+                if (file.first() > index) {
+                    delete(file);
+                } else {
+                    Path shorter = directory.resolve(name(file.first(), index));
+                    EntryFile.write(
+                            shorter, file.first(), index, at -> command(at).orElse(null));
+                    delete(file);
+                    add(shorter);
+                }
+            }
+        }
+        for (Kept file : longer) {
+            Files.deleteIfExists(file.path());
+        }
+        DurableFiles.sync(directory);
+        highest.set(index);
+        return longer;
+    }
+
     /** Writes a file. */
     @FunctionalInterface
     interface Writer {

@@ -217,6 +217,19 @@ public final class GroupStore implements AutoCloseable {
         });
     }
 
+    /**
+     * Prepares for a new log that continues after an index. A checkpoint may have later entries of the old log, which would be read in
+     * place of the new ones.
+     */
+    public void forgetEntriesAfter(long index) {
+        database.call("removing log entries", db -> {
+            for (EntryFiles.Kept file : db.entries().cutAfter(index)) {
+                FileContents.forget(db, file);
+            }
+            return index;
+        });
+    }
+
     /** Returns the size of the log files that the store keeps, or 0 while it is closed or being replaced. */
     public long logFileBytes() {
         return database.tryRead(db -> db.entries().bytes(), () -> 0L);

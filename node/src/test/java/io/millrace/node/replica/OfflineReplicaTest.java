@@ -19,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,6 +78,44 @@ class OfflineReplicaTest {
             assertThat(replica.open()).isEqualTo(new LogPosition(LogPosition.RESTORED_TERM, lastIndex));
             assertThat(hash(replica.maintenance().digest(2))).isEqualTo(live.get(2L));
             replica.close();
+        }
+    }
+
+    /** A checkpoint gets its log files after its database, so on a busy replica they reach further. */
+    @Test
+    void newEntriesReplaceThoseThatTheCheckpointHadNotApplied() throws IOException {
+        Path restored = directory.resolve("restored");
+        Path entries = Files.createDirectories(restored.resolve("db/entries"));
+        try (ReplicaRig busy = new ReplicaRig(directory.resolve("busy"))) {
+            busy.apply(Commands.open(1));
+            busy.append(10, Commands.block(1, Commands.records("kept")));
+            try (Checkpoint checkpoint = busy.replica.checkpoint()) {
+                for (Checkpoint.File file : checkpoint.files()) {
+                    Path copy = entries.resolveSibling(file.name());
+                    Files.createDirectories(copy.getParent());
+                    try (InputStream in = checkpoint.read(file.name(), 0)) {
+                        Files.copy(in, copy);
+                    }
+                }
+            }
+            for (int i = 0; i < 2; i++) {
+                busy.append(11, Commands.block(1, Commands.records("too late")));
+                busy.persist();
+            }
+            try (Stream<Path> later = Files.list(busy.directory.resolve("db/entries"))) {
+                for (Path file : later.toList()) {
+                    Files.copy(file, entries.resolve(file.getFileName()));
+                }
+            }
+            new OfflineReplica(ReplicaRig.GROUP, restored, busy.storage)
+                    .correct(new ShardCorrections(List.of(), List.of(), List.of()));
+        }
+
+        try (ReplicaRig rig = new ReplicaRig(restored, 0)) {
+            rig.append(12, Commands.block(1, Commands.records("first")));
+            rig.append(13, Commands.block(1, Commands.records("second")));
+
+            assertThat(rig.payloads(1, 0)).containsExactly("kept", "first", "second");
         }
     }
 
