@@ -46,6 +46,8 @@ final class Archive {
     private final Cluster cluster;
     private final Journal journal;
     private final Waits waits;
+    /** When the erasure of each key began. */
+    private final Map<String, Long> erasing = new ConcurrentHashMap<>();
     /** When the erasure of each key ended. */
     private final Map<String, Long> erased = new ConcurrentHashMap<>();
 
@@ -71,6 +73,9 @@ final class Archive {
                 puts.forEach(CompletableFuture::join);
             }
         }
+        assertThat(FileSearch.filesWith(cluster.controllers().get(0).data(), key(1)))
+                .as("files with a key that was not erased")
+                .isNotEmpty();
         journal.note("The archive has " + records + " records.");
     }
 
@@ -99,6 +104,7 @@ final class Archive {
     /** Makes one attempt to erase the key that a number selects. */
     boolean erase(int choice) {
         String key = key(choice % records);
+        erasing.putIfAbsent(key, journal.now());
         long deadline = journal.now() + Waits.LIMIT.toMillis();
         cluster.client()
                 .erasure()
@@ -110,7 +116,7 @@ final class Archive {
                                 .as("the timeout of an erasure: %s", progress)
                                 .isLessThan(deadline));
         erased.putIfAbsent(key, journal.now());
-        for (Server server : cluster.controllers()) {
+        for (Server server : cluster.members()) {
             assertThat(FileSearch.filesWith(server.data(), key))
                     .as("files with the erased key %s", key)
                     .isEmpty();
@@ -157,7 +163,10 @@ final class Archive {
             newest.put(key(number), number);
             seen.set(number);
         });
-        assertThat(IntStream.range(0, records).filter(number -> !seen.get(number) && !erased.containsKey(key(number))))
+        long backupEnded = journal.ledger().restore().map(Restore::backupEnded).orElse(Long.MAX_VALUE);
+        assertThat(IntStream.range(0, records)
+                        .filter(number -> !seen.get(number))
+                        .filter(number -> erasing.getOrDefault(key(number), Long.MAX_VALUE) >= backupEnded))
                 .as("lost records of the archive")
                 .isEmpty();
         long backup = journal.ledger().restore().map(Restore::backupBegan).orElse(Long.MAX_VALUE);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 /** Three controllers, and the servers that join and leave them. One thread changes the members. */
@@ -17,7 +18,7 @@ final class Cluster implements AutoCloseable {
     private final Waits waits;
     private final List<Server> controllers;
     private final List<Server> known = new ArrayList<>();
-    private final List<Server> members = new ArrayList<>();
+    private final List<Server> members = new CopyOnWriteArrayList<>();
     private volatile MillraceClient client;
 
     Cluster(Services services, Waits waits) {

@@ -132,6 +132,8 @@ final class Faults {
                 victim.kill();
                 Thread.sleep(random.nextInt(60_000, 90_000));
                 victim.launch();
+                waits.until(
+                        victim.id() + " has installed a checkpoint", () -> victim.hasLogged("installed a checkpoint"));
             }
             case SICK_DISK -> {
                 Disks disks = services.disks().orElseThrow();

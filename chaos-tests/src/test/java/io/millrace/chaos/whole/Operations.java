@@ -1,5 +1,7 @@
 package io.millrace.chaos.whole;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.client.BalanceDescription;
 import io.millrace.client.OperationsClient;
 import io.millrace.client.ShardDescription;
@@ -11,11 +13,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 
 /** Does the work of operators. Faults reject some calls, so each is repeated until its effect shows. Thread-safe. */
 final class Operations {
     private static final int MAX_SHARDS = 4;
     private static final int MAX_MOVABLE_CHAIN = 64;
+    /** The numbers of divergent, corrupt and repaired blocks, which follow a group's size in the report. */
+    private static final Pattern AUDIT_COUNTS = Pattern.compile("\\d (?:.i)?B((?: +[\\d,]+){3})");
 
     private final Cluster cluster;
     private final Backups backups;
@@ -75,7 +80,14 @@ final class Operations {
                 config.resolveSibling("audit.log"), "cluster", "audit", "--wait", "--config", config.toString())) {
             int status = audit.exitCode(Waits.LIMIT);
             journal.note("The audit has ended with status " + status + ": " + audit.logTail());
-            return status == 0;
+            // The status is also 0 after a repair, and a restart resets the servers' counters.
+            List<String> counts = AUDIT_COUNTS
+                    .matcher(audit.output())
+                    .results()
+                    .map(row -> row.group(1))
+                    .toList();
+            assertThat(counts).as(audit::logTail).allMatch(row -> row.matches("[ 0]+"));
+            return status == 0 && !counts.isEmpty();
         }
     }
 

@@ -109,6 +109,10 @@ final class Server implements AutoCloseable {
         return Pages.get(adminPort, path);
     }
 
+    boolean hasLogged(String text) {
+        return program.orElseThrow().output().contains(text);
+    }
+
     void awaitReady(Waits waits) {
         waits.accepted(id + " is ready", () -> page("/health/ready"));
     }
