@@ -216,7 +216,10 @@ public final class LedQueue {
                 });
     }
 
-    /** Counts the messages, including everything that was acknowledged before the call. */
+    /**
+     * Counts the messages, including everything that was acknowledged before the call. It fails rather than omit a shard, because
+     * SQS has no way to mark a count as incomplete, and autoscalers would stop the workers.
+     */
     public CompletableFuture<QueueStats> stats() {
         return host.confirmLeadership().thenComposeAsync(confirmed -> count(true), serial);
     }
@@ -230,6 +233,11 @@ public final class LedQueue {
                         .orElse(now),
                 view.cursors()));
         return backlog(census.cursors(), exact).thenApply(backlog -> {
+            if (exact && !backlog.complete()) {
+                throw new MillraceException(
+                        ErrorCode.UNAVAILABLE,
+                        "A shard of the queue's stream could not be counted. " + problems.text());
+            }
             long available = census.counts().available();
             long oldest = census.oldestMillis();
             for (ShardMeasure shard : backlog.shards().values()) {

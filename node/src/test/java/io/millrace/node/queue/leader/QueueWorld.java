@@ -94,6 +94,9 @@ final class QueueWorld {
     private boolean isEmpty(SimulatedQueue queue) {
         CompletableFuture<QueueStats> answer = queue.leader().stats();
         env.runUntil("the counts arrive", answer::isDone);
+        if (answer.isCompletedExceptionally()) {
+            return false;
+        }
         QueueStats stats = answer.join();
         return stats.getProblem().isEmpty()
                 && stats.getAvailable() + stats.getInFlight() + stats.getDeadLetters() + stats.getDeadLettersInFlight()

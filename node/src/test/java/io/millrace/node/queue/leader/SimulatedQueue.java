@@ -87,6 +87,7 @@ final class SimulatedQueue {
     private int rejectedSettlements;
     private boolean keysAvailable = true;
     private boolean losesCalls = true;
+    private boolean shardsRespond = true;
 
     SimulatedQueue(
             SimulatedEnvironment env,
@@ -132,6 +133,10 @@ final class SimulatedQueue {
 
     void loseNoCalls() {
         losesCalls = false;
+    }
+
+    void setShardsRespond(boolean respond) {
+        shardsRespond = respond;
     }
 
     /** Has the log reject the next steps that settle messages. */
@@ -515,7 +520,8 @@ final class SimulatedQueue {
                             .setNextOffset(shard(info.uid()).end())
                             .setSealed(shard(info.uid()).sealed)
                             .build()));
-            return remotely(() -> measures).exceptionally(lost -> Map.of());
+            return remotely(() -> shardsRespond ? measures : Map.<Long, ShardMeasure>of())
+                    .exceptionally(lost -> Map.of());
         }
 
         @Override
