@@ -1,6 +1,8 @@
 package io.millrace.server;
 
+import io.millrace.common.env.TimeSource;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.job.RepeatedWarnings;
 import io.millrace.node.replica.DamageListener;
 import io.millrace.node.store.StorageFailedException;
 import io.millrace.raft.FatalHandler;
@@ -13,15 +15,21 @@ final class DamageReports implements DamageListener {
     private static final Logger LOG = LoggerFactory.getLogger(DamageReports.class);
 
     private final FatalHandler fatal;
+    private final RepeatedWarnings<BlockId> corruptBlocks;
 
-    DamageReports(FatalHandler fatal) {
+    private record BlockId(long shardUid, long baseOffset) {}
+
+    DamageReports(FatalHandler fatal, TimeSource time) {
         this.fatal = fatal;
+        corruptBlocks = new RepeatedWarnings<>(time);
     }
 
     /** Whoever reads the block repairs it from a peer. */
     @Override
     public void blockDamaged(GroupId group, long shardUid, long baseOffset) {
-        LOG.warn("A block of {} is corrupt on this disk: shard {} offset {}", group, shardUid, baseOffset);
+        if (corruptBlocks.admit(new BlockId(shardUid, baseOffset))) {
+            LOG.warn("A block of {} is corrupt on this disk: shard {} offset {}", group, shardUid, baseOffset);
+        }
     }
 
     @Override

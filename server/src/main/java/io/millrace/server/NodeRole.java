@@ -81,7 +81,11 @@ final class NodeRole implements AutoCloseable {
                 RemovalRules.STANDARD,
                 context.metrics());
         replicas = new RaftReplicaHost(
-                raft, storage, directory.path().resolve("groups"), cluster, new DamageReports(context.fatal()));
+                raft,
+                storage,
+                directory.path().resolve("groups"),
+                cluster,
+                new DamageReports(context.fatal(), environment.time()));
         membership = new MembershipApi(cluster, replicas);
         ControllerFreshness freshness = new ControllerFreshness(controllers, cluster, environment.timers());
         reconciler = new AssignmentReconciler(cluster, freshness, replicas, jobs, environment);

@@ -1,10 +1,12 @@
 package io.millrace.node.reader;
 
+import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.job.RepeatedWarnings;
 import io.millrace.common.metadata.GroupInfo;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.node.catalog.Refusals;
@@ -35,11 +37,15 @@ final class PeerBlocks {
     private final ClusterView view;
     private final Peers peers;
     private final Executor repairs;
+    private final RepeatedWarnings<Long> unreadableShards;
+    private final RepeatedWarnings<String> failedPeers;
 
-    PeerBlocks(ClusterView view, Peers peers, Executor repairs) {
+    PeerBlocks(ClusterView view, Peers peers, Executor repairs, TimeSource time) {
         this.view = view;
         this.peers = peers;
         this.repairs = repairs;
+        unreadableShards = new RepeatedWarnings<>(time);
+        failedPeers = new RepeatedWarnings<>(time);
     }
 
     CompletableFuture<StoredRun> fromLeader(GroupId group, long shardUid, long offset, ReadLimit limit) {
@@ -69,12 +75,14 @@ final class PeerBlocks {
         } else {
             return CompletableFuture.failedFuture(cause);
         }
-        LOG.warn(
-                "{}: shard {} cannot be read locally near offset {}, so it is read from another replica: {}",
-                replica.group(),
-                shardUid,
-                offset,
-                reason.getMessage());
+        if (unreadableShards.admit(shardUid)) {
+            LOG.warn(
+                    "{}: shard {} cannot be read locally near offset {}, so it is read from another replica: {}",
+                    replica.group(),
+                    shardUid,
+                    offset,
+                    reason.getMessage());
+        }
         return fetch(endpoints(replica), request(replica.group(), shardUid, offset, limit), reason)
                 .thenApply(run -> {
                     try {
@@ -120,10 +128,12 @@ final class PeerBlocks {
         return peers.blocks(endpoints.get(0), request)
                 .thenApply(RunMessages::run)
                 .exceptionallyCompose(failure -> {
-                    LOG.warn(
-                            "The node at {} cannot provide a copy of the corrupt block: {}",
-                            endpoints.get(0),
-                            failure.toString());
+                    if (failedPeers.admit(endpoints.get(0))) {
+                        LOG.warn(
+                                "The node at {} cannot provide a copy of the corrupt block: {}",
+                                endpoints.get(0),
+                                failure.toString());
+                    }
                     return fetch(endpoints.subList(1, endpoints.size()), request, reason);
                 });
     }

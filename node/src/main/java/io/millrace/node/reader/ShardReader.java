@@ -49,7 +49,7 @@ public final class ShardReader {
         view = context.view();
         FrozenShards frozen = new FrozenPeers(view, context.peers());
         blocks = new ReplicaBlocks(remote, frozen);
-        peers = new PeerBlocks(view, context.peers(), repairs);
+        peers = new PeerBlocks(view, context.peers(), repairs, context.env().time());
         positions = new ShardPositions(remote, frozen);
         quotas = new ReadQuotas(context.throttles(), context.metrics());
     }
