@@ -4,6 +4,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.millrace.access.service.PublicService.Handler;
 import io.millrace.access.service.PublicServices;
+import io.millrace.common.env.Timers;
 import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.grpc.SlowServer;
 import io.millrace.common.metadata.NodeInfo;
@@ -22,6 +23,7 @@ import io.millrace.server.grpc.ServerChannels;
 import io.millrace.server.health.AdminHttp;
 import io.millrace.server.health.DiagnosticsApi;
 import io.millrace.server.health.Readiness;
+import io.millrace.server.health.StartProgress;
 import io.millrace.server.live.LiveSettings;
 import io.millrace.server.live.SettingsApi;
 import java.io.IOException;
@@ -46,6 +48,7 @@ public final class Server implements AutoCloseable {
     private final ServerConfig config;
     private final ServerContext context;
     private final LiveSettings live;
+    private final StartProgress progress = new StartProgress();
     /** The shutdown actions, in reverse order of creation. */
     private final Deque<Runnable> closing = new ArrayDeque<>();
 
@@ -81,6 +84,7 @@ public final class Server implements AutoCloseable {
      * @throws StartException if a port or the data directory cannot be opened, after closing everything that was opened
      */
     public synchronized void start() {
+        Timers.Timer reports = progress.report(context.environment(), LOG::info);
         try {
             open();
             state = State.STARTED;
@@ -90,6 +94,8 @@ public final class Server implements AutoCloseable {
         } catch (RuntimeException e) {
             close();
             throw e;
+        } finally {
+            reports.cancel();
         }
     }
 
@@ -106,7 +112,7 @@ public final class Server implements AutoCloseable {
     /** Returns whether the server can currently perform its roles. Thread-safe. */
     public Readiness readiness() {
         if (state != State.STARTED) {
-            return Readiness.not(state == State.STARTING ? "the server is starting" : "the server is stopping");
+            return state == State.STARTING ? progress.readiness() : Readiness.not("the server is stopping");
         }
         return running.readiness();
     }
@@ -156,6 +162,7 @@ public final class Server implements AutoCloseable {
                 ports);
         raft.useAddresses(ControllerRole.members(config));
         ControllerCalls controllers = new ControllerCalls(controllerEndpoints(), channels, context.environment());
+        progress.begin("opening its stores");
         Roles roles = roles(directory, raft, channels, cluster, controllers);
         AdminHttp admin = new AdminHttp(
                 config.listen(),
@@ -193,8 +200,10 @@ public final class Server implements AutoCloseable {
         roles.controller().ifPresent(role -> closing.push(role::close));
         roles.node().ifPresent(role -> closing.push(role::withdraw));
         raft.admit(() -> roles.image(cluster).get().nodes().values().stream().map(NodeInfo::raftEndpoint));
+        progress.begin("checking and opening its Raft logs");
         raft.start();
         roles.node().ifPresent(NodeRole::start);
+        progress.begin("opening its client endpoints");
         if (config.has(Role.GATEWAY)) {
             closing.push(ports.add(
                     new GatewayRole(config, certificates.ofGateway(), context, live, open, guard, executor)::close));
