@@ -52,8 +52,10 @@ final class MoveStepFaults implements Course {
 
     /** Returns whether the step was still running when the fault had taken effect. */
     private boolean interrupt(String name, boolean kill) {
-        int millis = name.equals("CANCEL") || name.equals("UNDO") ? CANCELING_SYNC_MILLIS : SYNC_MILLIS;
-        cluster.servers().forEach(server -> server.slowDisk(millis));
+        cluster.servers().forEach(server -> server.slowDisk(SYNC_MILLIS));
+        if (name.equals("CANCEL") || name.equals("UNDO")) {
+            stallAHandover();
+        }
         boolean hit;
         try (MoveStepWatch watch = new MoveStepWatch(cluster, name)) {
             MoveStepWatch.Step step = watch.awaitBeginning();
@@ -90,6 +92,14 @@ final class MoveStepFaults implements Course {
         record(Op.HEAL, ended, name);
         await("the cluster is whole", cluster::isWhole);
         return hit;
+    }
+
+    /** No move ends on such slow disks, so no handover would begin later if every partition were already moving. */
+    private void stallAHandover() {
+        try (MoveStepWatch watch = new MoveStepWatch(cluster, "FREEZE")) {
+            watch.awaitBeginning();
+            cluster.servers().forEach(server -> server.slowDisk(CANCELING_SYNC_MILLIS));
+        }
     }
 
     /** Asks the servers themselves, because the controllers' status waits for the slow disks. */
