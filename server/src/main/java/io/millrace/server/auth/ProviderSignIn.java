@@ -17,6 +17,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.text.ParseException;
 import java.time.Duration;
@@ -35,6 +36,7 @@ public final class ProviderSignIn implements IdentityProvider {
 
     private static final Duration CONNECT = Duration.ofSeconds(3);
     private static final Duration ANSWER = Duration.ofSeconds(5);
+    private static final int MAX_ATTEMPTS = 3;
 
     private final OidcConfig config;
     private final BearerTokens tokens;
@@ -116,11 +118,9 @@ public final class ProviderSignIn implements IdentityProvider {
             String credentials = encoded(config.clientId()) + ":" + encoded(secret);
             request.header("authorization", "Basic " + Base64.getEncoder().encodeToString(bytes(credentials)));
         }
-        HttpResponse<String> response = http.send(
-                request.header("content-type", "application/x-www-form-urlencoded")
-                        .POST(BodyPublishers.ofString(form(parameters)))
-                        .build(),
-                BodyHandlers.ofString());
+        HttpResponse<String> response = send(request.header("content-type", "application/x-www-form-urlencoded")
+                .POST(BodyPublishers.ofString(form(parameters)))
+                .build());
         if (response.statusCode() == 200) {
             return JSONObjectUtils.parse(response.body());
         }
@@ -179,11 +179,27 @@ public final class ProviderSignIn implements IdentityProvider {
     }
 
     private String get(HttpRequest request) throws IOException, InterruptedException {
-        HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
+        HttpResponse<String> response = send(request);
         if (response.statusCode() != 200) {
             throw new IOException(request.uri() + " returned " + response.statusCode());
         }
         return response.body();
+    }
+
+    /**
+     * A provider may close an idle connection just as it is reused, and Java's client does not repeat a POST then. Sending a code again
+     * is safe, because a provider that has redeemed it rejects it.
+     */
+    private HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return http.send(request, BodyHandlers.ofString());
+            } catch (IOException e) {
+                if (e instanceof HttpTimeoutException || attempt == MAX_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private static HttpRequest.Builder request(String url) {

@@ -124,6 +124,18 @@ class ProviderSignInTest {
     }
 
     @Test
+    void sendsTheCodeAgainIfTheProviderClosesTheConnection() throws IOException, JOSEException {
+        ProviderSignIn signIn = signIn();
+        answer(claims().claim("groups", List.of()));
+
+        provider.disconnect(1);
+        assertThat(signIn.owner(ATTEMPT, "a code").getPrincipal()).endsWith("/bea");
+
+        provider.disconnect(Integer.MAX_VALUE);
+        assertThatThrownBy(() -> signIn.owner(ATTEMPT, "a code")).hasMessageContaining("this server cannot query");
+    }
+
+    @Test
     void saysWhyItDoesNotWork() throws IOException {
         ProviderSignIn signIn = signIn();
         provider.answerCodes(401, "{\"error\":\"invalid_client\",\"error_description\":\"wrong secret\"}");

@@ -26,6 +26,7 @@ final class TestProvider implements AutoCloseable {
     private final HttpServer server;
     private final String issuer;
     private final AtomicInteger asked = new AtomicInteger();
+    private final AtomicInteger disconnects = new AtomicInteger();
     private volatile List<JWK> keys;
     private volatile int codeStatus = 200;
     private volatile String codeAnswer = "{}";
@@ -43,7 +44,11 @@ final class TestProvider implements AutoCloseable {
                         "token_endpoint":"ISSUER/token","userinfo_endpoint":"ISSUER/me"}""".replace("ISSUER", issuer)));
         server.createContext("/token", call -> {
             askedWithCode = new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-            answer(call, codeStatus, codeAnswer);
+            if (disconnects.getAndDecrement() > 0) {
+                call.close();
+            } else {
+                answer(call, codeStatus, codeAnswer);
+            }
         });
         server.createContext("/me", call -> answer(call, 200, people));
         server.createContext("/keys", call -> {
@@ -76,6 +81,11 @@ final class TestProvider implements AutoCloseable {
     void answerCodes(int status, String json) {
         codeStatus = status;
         codeAnswer = json;
+    }
+
+    /** Closes the connections of the next requests that bring a code, without a response. */
+    void disconnect(int requests) {
+        disconnects.set(requests);
     }
 
     /** The last request that brought a code. */
