@@ -6,6 +6,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
@@ -75,6 +76,23 @@ public final class EntryFile {
             }
             data.flush();
         });
+    }
+
+    /**
+     * Copies a file up to its last intact entry that does not follow an index, and syncs the copy. The bytes stay as they are, because
+     * new checksums would make a corrupt entry look intact.
+     */
+    public static void copyUpTo(Path source, long lastIndex, Path target) throws IOException {
+        byte[] bytes = Files.readAllBytes(source);
+        SegmentBytes file = new SegmentBytes(bytes);
+        int end = Math.min(MAGIC.length, bytes.length);
+        SegmentBytes.Entry entry = file.search(end, -1, lastIndex);
+        while (entry != null) {
+            end = entry.end();
+            entry = entry.index() < lastIndex ? file.search(end, entry.index(), lastIndex) : null;
+        }
+        int length = end;
+        DurableFiles.replace(target, out -> out.write(bytes, 0, length));
     }
 
     private static byte[] delimited(long index, @Nullable ByteBuffer command) throws IOException {

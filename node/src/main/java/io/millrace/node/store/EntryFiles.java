@@ -224,8 +224,7 @@ final class EntryFiles {
                     delete(file);
                 } else {
                     Path shorter = directory.resolve(name(file.first(), index));
-                    EntryFile.write(
-                            shorter, file.first(), index, at -> command(at).orElse(null));
+                    EntryFile.copyUpTo(file.path(), index, shorter);
                     delete(file);
                     add(shorter);
                 }
