@@ -181,10 +181,21 @@ final class Readers implements AutoCloseable {
     }
 
     /** A message may be received twice, but a second successful delete means that it was stored twice or came back. */
+    /** A queue that cannot be counted gives the reason in its error. */
+    private static String problemOf(QueueClient queues, String queue) {
+        try {
+            return queues.stats(queue).problem().orElse("");
+        } catch (RuntimeException e) {
+            if (String.valueOf(e.getMessage()).contains("could not be counted")) {
+                return e.getMessage();
+            }
+            throw e;
+        }
+    }
+
     private void queue(String queue, String stream, Duration pause) {
         QueueClient queues = cluster.client().queues();
-        Tap received = tap("queue", stream, COMPLETE, ORDERED)
-                .reportedBy(() -> queues.stats(queue).problem().orElse(""));
+        Tap received = tap("queue", stream, COMPLETE, ORDERED).reportedBy(() -> problemOf(queues, queue));
         Tap deleted = tap("queue deletes", stream, UNIQUE);
         loops.repeat(queue, pause, () -> {
             try {

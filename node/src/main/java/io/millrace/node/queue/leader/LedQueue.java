@@ -235,8 +235,9 @@ public final class LedQueue {
         return backlog(census.cursors(), exact).thenApply(backlog -> {
             if (exact && !backlog.complete()) {
                 throw new MillraceException(
-                        ErrorCode.UNAVAILABLE,
-                        "A shard of the queue's stream could not be counted. " + problems.text());
+                        ErrorCode.NO_LEADER,
+                        "A shard of the queue's stream could not be counted, because it has no leader or its tier is unavailable. "
+                                + problems.text());
             }
             long available = census.counts().available();
             long oldest = census.oldestMillis();

@@ -22,7 +22,7 @@ class QueueCountsTest {
                 .cause()
                 .hasMessageContaining("No server responds for shardId-000000000000 of stream work.")
                 .isInstanceOfSatisfying(
-                        MillraceException.class, it -> assertThat(it.code()).isEqualTo(ErrorCode.UNAVAILABLE));
+                        MillraceException.class, it -> assertThat(it.code()).isEqualTo(ErrorCode.NO_LEADER));
         assertThat(calls.await(queue.leader().maintain()).getProblem()).contains("No server responds");
 
         queue.setShardsRespond(true);
