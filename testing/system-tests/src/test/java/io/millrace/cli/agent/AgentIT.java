@@ -122,14 +122,14 @@ class AgentIT {
                 out.write(order.apply(i));
             }
         }
-        try (AgentProcess agent = new AgentProcess(directory, config(cluster.endpoint(), file))) {
-            cluster.streams().create("json", 2);
-            cluster.streams().create("lines", 2);
+        try (AgentProcess agent = new AgentProcess(directory, config(cluster.endpoint(), file, lines))) {
+            cluster.streams().create("json-" + lines, 2);
+            cluster.streams().create("lines-" + lines, 2);
             agent.start();
             Arrived asTheyAre = new Arrived(lines, order, text -> text);
-            asTheyAre.await(cluster.client(), "lines", agent);
+            asTheyAre.await(cluster.client(), "lines-" + lines, agent);
             Arrived asJson = new Arrived(lines, order, AgentIT::row);
-            asJson.await(cluster.client(), "json", agent);
+            asJson.await(cluster.client(), "json-" + lines, agent);
             String progress = 2 * lines + " records sent successfully to destinations. Uptime: ";
             Await.until("the line of progress", () -> agent.output().contains(progress), agent::logTail);
             assertThat(agent.output())
@@ -137,14 +137,14 @@ class AgentIT {
         }
     }
 
-    private String config(String endpoint, Path file) {
+    private String config(String endpoint, Path file, int lines) {
         return """
                 {"endpoint": "%s", "checkpointFile": "%s", "log.statusReportingPeriodSeconds": 1,
                  "flows": [
-                   {"filePattern": "%3$s", "kinesisStream": "json", "initialPosition": "START_OF_FILE",
+                   {"filePattern": "%3$s", "kinesisStream": "json-%5$d", "initialPosition": "START_OF_FILE",
                     "dataProcessingOptions": [{"optionName": "CSVTOJSON", "quotes": true, "customFieldNames": %4$s}]},
-                   {"filePattern": "%3$s", "kinesisStream": "lines", "initialPosition": "START_OF_FILE"}]}
-                """.formatted(endpoint, directory.resolve("positions"), file, JSON.valueToTree(COLUMNS));
+                   {"filePattern": "%3$s", "kinesisStream": "lines-%5$d", "initialPosition": "START_OF_FILE"}]}
+                """.formatted(endpoint, directory.resolve("positions"), file, JSON.valueToTree(COLUMNS), lines);
     }
 
     /** Real rows, again and again, each with its number before it. */
