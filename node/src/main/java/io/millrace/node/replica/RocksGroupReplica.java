@@ -402,9 +402,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
 
     private void reclaim(Changes changes) {
         changes.replaced().forEach(replaced -> reclaimer.replaced(replaced.shardUid()));
-        for (long uid : changes.trimmed()) {
-            shard(uid).ifPresent(view -> reclaimer.trimmed(uid, view.garbageBelow()));
-        }
+        changes.trimmed().forEach(reclaimer::trimmed);
         changes.dropped().forEach(reclaimer::dropped);
     }
 
@@ -417,7 +415,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
         reclaimer.filesAdded();
         for (ShardView view : published.views()) {
             if (view.garbageBelow() > 0) {
-                reclaimer.trimmed(view.uid(), view.garbageBelow());
+                reclaimer.trimmed(view.uid());
             }
         }
     }

@@ -66,7 +66,7 @@ final class RocksSpace implements ReplicaSpace {
     @Override
     public CompletableFuture<PurgedStore> purge(
             long streamUid, Predicate<ByteBuffer> unwanted, Consumer<String> activity) {
-        published.views().forEach(shard -> reclaimer.trimmed(shard.uid(), shard.garbageBelow()));
+        published.views().forEach(shard -> reclaimer.trimmed(shard.uid()));
         return reclaimer.purge(streamUid, unwanted, activity);
     }
 }

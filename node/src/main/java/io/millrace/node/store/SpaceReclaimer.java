@@ -4,7 +4,6 @@ import io.millrace.common.env.Timers;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.SpaceBudget;
 import java.nio.ByteBuffer;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -40,8 +39,13 @@ public final class SpaceReclaimer implements AutoCloseable {
     private final StoredShards shards;
     private final LongSupplier applied;
     private final Lock applying;
-    /** First offset to keep, per shard that was trimmed; {@code Long.MAX_VALUE} = dropped. */
-    private final Map<Long, Long> pending = new ConcurrentHashMap<>();
+    /**
+     * The shards that were trimmed since the last run. Their offsets are looked up at the moment of deletion, because a shard may
+     * have been dropped and opened again with lower ones.
+     */
+    private final Set<Long> trimmed = ConcurrentHashMap.newKeySet();
+
+    private final Set<Long> dropped = ConcurrentHashMap.newKeySet();
     /** Only the reclaiming thread uses this. */
     private @Nullable Steps steps;
 
@@ -72,14 +76,14 @@ public final class SpaceReclaimer implements AutoCloseable {
     }
 
     /** A shard's first kept offset has moved up. Called by the thread that applies; never blocks. */
-    public void trimmed(long shardUid, long firstOffset) {
-        pending.merge(shardUid, firstOffset, Math::max);
+    public void trimmed(long shardUid) {
+        trimmed.add(shardUid);
         schedule();
     }
 
     /** A shard was dropped, its blocks have been deleted. Called by the thread that applies; never blocks. */
     public void dropped(long shardUid) {
-        pending.put(shardUid, Long.MAX_VALUE);
+        dropped.add(shardUid);
         schedule();
     }
 
@@ -185,6 +189,7 @@ public final class SpaceReclaimer implements AutoCloseable {
 
         private final RocksDatabase db;
         private final IndexTrimmer index;
+        private final PackContext context;
         private final Packer packer;
         private @Nullable BlobRewriter blobs;
         private boolean queued;
@@ -194,7 +199,8 @@ public final class SpaceReclaimer implements AutoCloseable {
             RocksShared shared = store.shared();
             index = new IndexTrimmer(
                     db, space, shared.environment().time(), shared.config().memtableBytes() / 8);
-            packer = new Packer(new PackContext(store, db, shards, space, index, applying), applied);
+            context = new PackContext(store, db, shards, space, index, applying);
+            packer = new Packer(context, applied);
         }
 
         void begin() throws RocksDBException {
@@ -215,11 +221,17 @@ public final class SpaceReclaimer implements AutoCloseable {
                 index.changed(shardUid);
                 packer.trimmed(shardUid, true);
             }
-            for (Map.Entry<Long, Long> trim : Map.copyOf(pending).entrySet()) {
-                pending.remove(trim.getKey(), trim.getValue());
+            for (long shardUid : Set.copyOf(dropped)) {
+                dropped.remove(shardUid);
+                trimmed.add(shardUid);
+                packer.trimmed(shardUid, true);
+                index.trim(shardUid, Long.MAX_VALUE);
+            }
+            for (long shardUid : Set.copyOf(trimmed)) {
+                trimmed.remove(shardUid);
                 newFiles.set(true);
-                packer.trimmed(trim.getKey(), trim.getValue() == Long.MAX_VALUE);
-                index.trim(trim.getKey(), trim.getValue());
+                packer.trimmed(shardUid, false);
+                context.edit(edit -> index.trim(shardUid, shards.garbageBelow(shardUid)));
             }
         }
 
