@@ -9,7 +9,9 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.grpc.Reply;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -27,10 +29,16 @@ public final class BlockingCalls {
     private static final int FIRST_OF = 4;
 
     private static final int MAX_DOUBLINGS = 2;
+    private static final long SUSPECT_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final ClientChannels channels;
     private final Environment environment;
     private final RandomSource random;
+    /**
+     * When each server last failed a call that had reached it. It may be cut off from the others, and would then hold up every caller in
+     * turn. So first attempts avoid it for a while. Retries do not, because the fault may not have been its own.
+     */
+    private final Map<String, Long> suspectSinceNanos = new ConcurrentHashMap<>();
 
     /** Starts a call on a connection; {@code left} is its deadline. */
     public interface Call<T> {
@@ -74,7 +82,7 @@ public final class BlockingCalls {
         long end = environment.time().monotonicNanos() + timeout.toNanos();
         Optional<String> hint = Optional.empty();
         for (int failures = 1; ; failures++) {
-            String endpoint = hint.orElseGet(channels::any);
+            String endpoint = failures == 1 ? channels.anyExcept(this::isSuspect) : hint.orElseGet(channels::any);
             long left = end - environment.time().monotonicNanos();
             MillraceException failure;
             try {
@@ -86,6 +94,9 @@ public final class BlockingCalls {
             boolean interrupted = Thread.currentThread().isInterrupted();
             if (failure.code() == ErrorCode.TIMEOUT && !interrupted) {
                 channels.failed(endpoint);
+            }
+            if (suggestsIsolation(failure) && !interrupted) {
+                suspectSinceNanos.put(endpoint, environment.time().monotonicNanos());
             }
             if (!again.test(failure) || !channels.isAnyResolvable() || interrupted) {
                 throw failure;
@@ -131,6 +142,7 @@ public final class BlockingCalls {
             // A little longer than the call's own deadline, which normally ends it.
             T answer = reply.get(left + TimeUnit.SECONDS.toNanos(1), TimeUnit.NANOSECONDS);
             channels.answered(endpoint);
+            suspectSinceNanos.remove(endpoint);
             return answer;
         } catch (ExecutionException e) {
             MillraceException failure = GrpcErrors.fromStatus(e);
@@ -144,6 +156,20 @@ public final class BlockingCalls {
         } catch (java.util.concurrent.TimeoutException e) {
             throw new MillraceException(ErrorCode.TIMEOUT, "no response from " + endpoint, e);
         }
+    }
+
+    private boolean isSuspect(String endpoint) {
+        Long since = suspectSinceNanos.get(endpoint);
+        return since != null && environment.time().monotonicNanos() - since < SUSPECT_NANOS;
+    }
+
+    private static boolean suggestsIsolation(MillraceException failure) {
+        return switch (failure.code()) {
+            case NO_LEADER, OUTCOME_UNKNOWN, TIMEOUT -> true;
+            case NOT_LEADER -> failure.leaderEndpoint().isEmpty();
+            case UNAVAILABLE -> !GrpcErrors.isConnectFailure(failure) && !brokeOff(failure);
+            default -> false;
+        };
     }
 
     /** True when the call certainly had no effect and may succeed at another server or later. */

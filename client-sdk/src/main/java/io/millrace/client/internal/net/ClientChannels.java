@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The connections of a client, one per server, shared by all its parts. Remembers which servers failed a moment ago, so that
@@ -131,7 +132,18 @@ public final class ClientChannels implements AutoCloseable {
 
     /** Any server, in turn, good ones first, and slow ones last among those. */
     public String any() {
-        List<String> all = all();
+        return anyOf(all());
+    }
+
+    /** As {@link #any}, but returns an unwanted server only if no other one is good. */
+    String anyExcept(Predicate<String> unwanted) {
+        List<String> wanted = all().stream()
+                .filter(endpoint -> !unwanted.test(endpoint) && isGood(endpoint))
+                .toList();
+        return wanted.isEmpty() ? any() : anyOf(wanted);
+    }
+
+    private String anyOf(List<String> all) {
         int first = Math.floorMod(turn.getAndIncrement(), all.size());
         String fallback = all.get(first);
         for (int i = 0; i < all.size(); i++) {
