@@ -37,7 +37,7 @@ enum AlertCause {
             Set.of("MillraceGroupWithoutLeader", "MillraceGatewayErrors")) {
         @Override
         void begin(AlertScene scene) {
-            scene.cutOff(2);
+            scene.cluster().cutOff(2);
             scene.writeManyEntries();
         }
 

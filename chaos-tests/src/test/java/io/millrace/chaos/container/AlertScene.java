@@ -98,16 +98,6 @@ final class AlertScene implements AutoCloseable {
         return cluster.nodes().get(zone);
     }
 
-    /** Nothing gets from or to a zone any more, except from us. */
-    void cutOff(int zone) {
-        for (int other = 0; other < ContainerCluster.ZONES; other++) {
-            if (other != zone) {
-                cluster.router().cut(cluster.links(zone, other));
-                cluster.router().cut(cluster.links(other, zone));
-            }
-        }
-    }
-
     /** Asks node a for a stream with shards in all groups, and does not wait for it. */
     void beginToMake(String stream) {
         try (MillraceClient own = MillraceClient.builder()

@@ -228,6 +228,16 @@ final class ContainerCluster implements HistoryCluster, AutoCloseable {
         return nodes().stream().map(ChaosServer::endpoint).toList();
     }
 
+    /** Cuts a zone off from the other zones. The test still reaches it. */
+    void cutOff(int zone) {
+        for (int other = 0; other < ZONES; other++) {
+            if (other != zone) {
+                router.cut(links(zone, other));
+                router.cut(links(other, zone));
+            }
+        }
+    }
+
     /** Links from all servers of one zone to all of another. */
     List<Link> links(int fromZone, int toZone) {
         return servers.stream()

@@ -189,13 +189,13 @@ final class PolledSource implements ShardSource {
             context.sink().gaps(page.getGapsList());
             cursor.advance(this, page.getBlocksList(), page.getGapsList(), context.sink()::chunk);
             calling = false;
-            route.succeeded();
             if (page.getBlocksCount() > 0) {
                 route.sound();
             }
             behind = page.getMillisBehindLatest();
             iterator = page.getNextShardIterator();
             doubtful = page.getBlocksCount() == 0 && page.getGapsCount() == 0 && behind > 0;
+            route.succeeded(!doubtful);
             boolean atTip = context.endsAtTip() && page.getBlocksCount() == 0 && behind == 0;
             end = iterator.isEmpty() || atTip;
             closed |= end;

@@ -13,6 +13,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.Retry;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -22,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Chooses the replica that a source reads from, and decides what to do when that fails. It prefers the replica in the
- * client's zone, then the leader, which knows commits first, and tries one that served corrupt bytes last. Guarded by its
- * source.
+ * client's zone, then the leader, which knows commits first, and tries one that served corrupt bytes or is stale last.
+ * Guarded by its source.
  */
 final class Route {
 
@@ -51,6 +52,7 @@ final class Route {
     private final ClientChannels channels;
     private final RandomSource random;
     private final TimeSource time;
+    private final StaleReplicas stale;
     private final Set<String> damaged = new HashSet<>();
     private String endpoint = "";
     private long zoneAgainNanos;
@@ -66,6 +68,7 @@ final class Route {
         this.channels = channels;
         this.random = environment.random("reader");
         time = environment.time();
+        stale = new StaleReplicas(time);
         zoneAgainNanos = time.monotonicNanos();
     }
 
@@ -82,13 +85,21 @@ final class Route {
         if (near.isPresent()) {
             endpoint = near.get();
         } else {
-            endpoint = sound.isEmpty() ? channels.any() : channels.choose(sound);
+            endpoint = sound.isEmpty()
+                    ? channels.any()
+                    : channels.choose(sound.stream()
+                            .sorted(Comparator.comparing(stale::contains))
+                            .toList());
         }
         return endpoint;
     }
 
     /** Returns whether the preferred server is another one than that of the last call, and nothing speaks against it. */
     boolean prefersAnother() {
+        if (stale.contains(endpoint)) {
+            return shard().filter(shard -> shard.endpoints().stream().anyMatch(this::isUsable))
+                    .isPresent();
+        }
         return inZone().or(() -> shard().map(MapShard::leader).filter(this::isUsable))
                 .filter(preferred -> !preferred.equals(endpoint))
                 .isPresent();
@@ -104,7 +115,7 @@ final class Route {
     }
 
     private boolean isUsable(String replica) {
-        return !replica.isEmpty() && !damaged.contains(replica) && channels.isGood(replica);
+        return !replica.isEmpty() && !damaged.contains(replica) && !stale.contains(replica) && channels.isGood(replica);
     }
 
     private Optional<MapShard> shard() {
@@ -116,11 +127,30 @@ final class Route {
         channels.answered(endpoint);
     }
 
-    /** The call brought something. */
-    void succeeded() {
+    /**
+     * Notes a page or an event.
+     *
+     * @param progress whether it has records or gaps, or says that the reader has caught up
+     */
+    void succeeded(boolean progress) {
         answered();
         failures = 0;
         served = true;
+        if (progress) {
+            stale.progress(endpoint);
+        } else {
+            noProgress();
+        }
+    }
+
+    private void noProgress() {
+        if (stale.noProgress(endpoint)) {
+            LOG.warn(
+                    "{} neither sends records of shard {} nor confirms its end; other replicas are preferred",
+                    endpoint,
+                    shardNumber);
+            maps.leave(endpoint);
+        }
     }
 
     /** Sound bytes came: damage met before is behind. */
@@ -153,6 +183,7 @@ final class Route {
             case INVALID_ARGUMENT -> {
                 return served ? positionRefused() : Next.FAIL;
             }
+            case NO_LEADER, NOT_LEADER -> noProgress();
             case UNAVAILABLE, TIMEOUT -> {
                 channels.failed(endpoint);
                 leaveZone();

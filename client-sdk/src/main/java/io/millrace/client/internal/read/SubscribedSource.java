@@ -153,7 +153,8 @@ final class SubscribedSource implements ShardSource {
             if (call != from) {
                 return;
             }
-            route.succeeded();
+            route.succeeded(
+                    event.getBlocksCount() > 0 || event.getGapsCount() > 0 || event.getMillisBehindLatest() == 0);
             from.heardNanos = now();
             from.heard = true;
             if (event.hasShard()) {

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which replica a client in a zone reads from. The leader is a:1. */
 class RouteTest {
@@ -59,12 +61,55 @@ class RouteTest {
             route.failed(new MillraceException(ErrorCode.OVERLOADED, "The server is busy."));
         }
         assertThat(route.choose()).isEqualTo("a:1");
-        route.succeeded();
+        route.succeeded(true);
         env.runFor(Duration.ofSeconds(29));
         assertThat(route.prefersAnother()).isFalse();
         env.runFor(Duration.ofSeconds(1));
         assertThat(route.prefersAnother()).isTrue();
         assertThat(route.choose()).isEqualTo("c:1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"zone-c, c:1", "zone-x, a:1"})
+    void leavesAReplicaThatRespondsWithoutProgressAndReturnsLater(String zone, String cutOff) {
+        Route route = routeIn(zone);
+        assertThat(route.choose()).isEqualTo(cutOff);
+        route.succeeded(false);
+        env.runFor(Duration.ofSeconds(9));
+        route.succeeded(false);
+        assertThat(route.prefersAnother()).isFalse();
+
+        env.runFor(Duration.ofSeconds(1));
+        route.succeeded(false);
+        assertThat(route.prefersAnother()).isTrue();
+        assertThat(route.choose()).isNotEqualTo(cutOff);
+        assertThat(route.prefersAnother()).isFalse();
+
+        env.runFor(Duration.ofMinutes(1));
+        assertThat(route.choose()).isEqualTo(cutOff);
+    }
+
+    @Test
+    void occasionalEmptyPagesAreNoReasonToLeave() {
+        Route route = routeIn("zone-c");
+        for (int i = 0; i < 6; i++) {
+            assertThat(route.choose()).isEqualTo("c:1");
+            route.succeeded(i % 2 == 0);
+            env.runFor(Duration.ofSeconds(20));
+        }
+    }
+
+    @Test
+    void triesEveryReplicaWhileNoneKnowsALeader() {
+        Route route = routeIn("zone-x");
+        List<String> tried = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            tried.add(route.choose());
+            assertThat(route.failed(new MillraceException(ErrorCode.NO_LEADER, "There is no leader.")))
+                    .isEqualTo(Route.Next.RETRY);
+            env.runFor(Duration.ofSeconds(5));
+        }
+        assertThat(tried).containsOnly("a:1", "b:1", "c:1");
     }
 
     @Test
