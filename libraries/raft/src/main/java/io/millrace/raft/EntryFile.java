@@ -79,19 +79,19 @@ public final class EntryFile {
     }
 
     /**
-     * Copies a file up to its last intact entry that does not follow an index, and syncs the copy. The bytes stay as they are, because
+     * Copies a file without the entries after an index, and syncs the copy. The bytes stay as they are, because
      * new checksums would make a corrupt entry look intact.
      */
     public static void copyUpTo(Path source, long lastIndex, Path target) throws IOException {
         byte[] bytes = Files.readAllBytes(source);
         SegmentBytes file = new SegmentBytes(bytes);
-        int end = Math.min(MAGIC.length, bytes.length);
-        SegmentBytes.Entry entry = file.search(end, -1, lastIndex);
-        while (entry != null) {
-            end = entry.end();
-            entry = entry.index() < lastIndex ? file.search(end, entry.index(), lastIndex) : null;
+        long maxIndex = lastIndex + bytes.length / Long.BYTES;
+        SegmentBytes.Entry entry = file.search(MAGIC.length, -1, maxIndex);
+        while (entry != null && entry.index() < lastIndex) {
+            entry = file.search(entry.end(), entry.index(), maxIndex);
         }
-        int length = end;
+        // If the last entry is corrupt, it is kept too, because most of its blocks may be intact.
+        int length = entry == null ? bytes.length : entry.index() == lastIndex ? entry.end() : entry.position();
         DurableFiles.replace(target, out -> out.write(bytes, 0, length));
     }
 

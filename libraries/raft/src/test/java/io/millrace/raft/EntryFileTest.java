@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EntryFileTest {
 
@@ -23,13 +25,14 @@ class EntryFileTest {
         assertThat(copy).hasSameBinaryContentAs(entriesUpTo(7));
     }
 
-    @Test
-    void aCorruptEntryStaysCorruptInAShortenedCopy() throws IOException {
+    @ParameterizedTest
+    @ValueSource(longs = {5, 6, 7})
+    void aCorruptEntryStaysCorruptInAShortenedCopy(long index) throws IOException {
         Path copy = directory.resolve("copy");
 
-        EntryFile.copyUpTo(corrupt(entriesUpTo(9), 6), 7, copy);
+        EntryFile.copyUpTo(corrupt(entriesUpTo(9), index), 7, copy);
 
-        assertThat(copy).hasSameBinaryContentAs(corrupt(entriesUpTo(7), 6));
+        assertThat(copy).hasSameBinaryContentAs(corrupt(entriesUpTo(7), index));
         assertThat(EntryFile.isIntact(copy, 5, 7)).isFalse();
     }
 
