@@ -180,7 +180,6 @@ final class Readers implements AutoCloseable {
         return tap(name, stream, all.toArray(Guarantee[]::new));
     }
 
-    /** A message may be received twice, but a second successful delete means that it was stored twice or came back. */
     /** A queue that cannot be counted gives the reason in its error. */
     private static String problemOf(QueueClient queues, String queue) {
         try {
@@ -193,6 +192,7 @@ final class Readers implements AutoCloseable {
         }
     }
 
+    /** A message may be received twice, but a second successful delete means that it was stored twice or came back. */
     private void queue(String queue, String stream, Duration pause) {
         QueueClient queues = cluster.client().queues();
         Tap received = tap("queue", stream, COMPLETE, ORDERED).reportedBy(() -> problemOf(queues, queue));

@@ -223,7 +223,8 @@ public final class ShardMapFollower implements AutoCloseable {
                 return;
             }
             giveUp(watch);
-            next = new Watch(channels.any());
+            String previous = watch == null ? "" : watch.endpoint;
+            next = new Watch(channels.anyExcept(previous::equals));
             watch = next;
         }
         WatchStreamMapRequest request = WatchStreamMapRequest.newBuilder()

@@ -136,7 +136,7 @@ public final class ClientChannels implements AutoCloseable {
     }
 
     /** As {@link #any}, but returns an unwanted server only if no other one is good. */
-    String anyExcept(Predicate<String> unwanted) {
+    public String anyExcept(Predicate<String> unwanted) {
         List<String> wanted = all().stream()
                 .filter(endpoint -> !unwanted.test(endpoint) && isGood(endpoint))
                 .toList();

@@ -38,7 +38,9 @@ final class StaleReplicas {
             suspect = endpoint;
             suspectSinceNanos = now;
         }
-        if (now - suspectSinceNanos < PATIENCE_NANOS || contains(endpoint)) {
+        // A replica that was stale before gets only one chance to show that it has recovered.
+        boolean tolerated = now - suspectSinceNanos < PATIENCE_NANOS && !foundNanos.containsKey(endpoint);
+        if (tolerated || contains(endpoint)) {
             return false;
         }
         foundNanos.put(endpoint, now);

@@ -85,8 +85,11 @@ class RouteTest {
         assertThat(route.choose()).isNotEqualTo(cutOff);
         assertThat(route.prefersAnother()).isFalse();
 
+        route.succeeded(true);
         env.runFor(Duration.ofMinutes(1));
         assertThat(route.choose()).isEqualTo(cutOff);
+        route.succeeded(false);
+        assertThat(route.choose()).as("after one more empty page").isNotEqualTo(cutOff);
     }
 
     @Test
