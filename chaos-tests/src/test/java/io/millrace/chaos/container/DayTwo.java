@@ -2,6 +2,7 @@ package io.millrace.chaos.container;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** What operators do to a cluster that works, as docs/operate/operate.md says it. None of it may be felt but as a short wait. */
 enum DayTwo implements Scenario {
@@ -12,6 +13,12 @@ enum DayTwo implements Scenario {
             operator.phase("three nodes become six", operator::addThreeNodes);
             operator.letClientsWork();
             operator.phase("six nodes become three", operator::drainAndRemoveThem);
+        }
+
+        /** Every node is to lead a group, which is the default only with four cores. */
+        @Override
+        public Map<String, String> settings() {
+            return Map.of("MILLRACE_CLUSTER_GROUPS_PER_THREE_NODES", "3");
         }
     },
     /** A server loses its disk and gets an empty one. */

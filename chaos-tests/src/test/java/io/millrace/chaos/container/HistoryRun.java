@@ -65,6 +65,7 @@ final class HistoryRun {
 
     private Map<String, String> withWorkloadSettings(Map<String, String> settings) {
         Map<String, String> all = new HashMap<>(settings);
+        all.putAll(plan.scenario().settings());
         if (plan.scenario().movesPartitions()) {
             all.putAll(MovingWorkload.SERVER_SETTINGS);
         }

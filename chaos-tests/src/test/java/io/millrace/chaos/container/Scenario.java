@@ -1,6 +1,7 @@
 package io.millrace.chaos.container;
 
 import java.util.List;
+import java.util.Map;
 
 /** What is done to a cluster while clients work on it. */
 interface Scenario {
@@ -14,6 +15,11 @@ interface Scenario {
     /** Whether the cluster has several replica groups, between which the workloads' partitions move. */
     default boolean movesPartitions() {
         return Boolean.getBoolean("chaos.moves");
+    }
+
+    /** Returns the environment variables that its servers need. */
+    default Map<String, String> settings() {
+        return Map.of();
     }
 
     /** The image that servers begin with; built by this call if it is not there. */
