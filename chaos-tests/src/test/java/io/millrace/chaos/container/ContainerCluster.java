@@ -178,9 +178,7 @@ final class ContainerCluster implements HistoryCluster, AutoCloseable {
         settings.put("MILLRACE_LISTEN_ADVERTISED_HOST", pod.address());
         settings.put("MILLRACE_LISTEN_INSECURE", "true");
         settings.put("MILLRACE_GATEWAY_AUTHENTICATION", "none");
-        if (image.equals(Images.SERVER)) {
-            settings.put("MILLRACE_SECURITY_AUTHENTICATION", "optional");
-        } // else an earlier version makes the cluster, and clients without proof must be served by themselves
+        settings.put("MILLRACE_SECURITY_AUTHENTICATION", "optional");
         if (spec.isNode()) {
             settings.put("MILLRACE_KAFKA_PORT", String.valueOf(ChaosServer.KAFKA_PORT));
         }
