@@ -130,6 +130,10 @@
                 <relocation>
                   <pattern>io.millrace.client</pattern>
                   <shadedPattern>io.millrace.flink.shaded.io.millrace.client</shadedPattern>
+                  <excludes>
+                    <!-- It is the type of an option, and part of serialized jobs. -->
+                    <exclude>io.millrace.client.KeyFormat</exclude>
+                  </excludes>
                 </relocation>
                 <relocation>
                   <pattern>io.millrace.common</pattern>

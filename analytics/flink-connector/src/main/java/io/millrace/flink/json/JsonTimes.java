@@ -4,6 +4,7 @@ import io.millrace.common.schema.EpochUnit;
 import java.io.Serializable;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -17,5 +18,20 @@ public record JsonTimes(ZoneId zone, Map<String, EpochUnit> units) implements Se
 
     public JsonTimes {
         units = Map.copyOf(units);
+    }
+
+    /** A job may be read with the bundled connector, in which {@link EpochUnit} is in another package. */
+    private Object writeReplace() {
+        Map<String, String> names = new HashMap<>();
+        units.forEach((column, unit) -> names.put(column, unit.name()));
+        return new Serialized(zone, names);
+    }
+
+    private record Serialized(ZoneId zone, Map<String, String> names) implements Serializable {
+        private Object readResolve() {
+            Map<String, EpochUnit> units = new HashMap<>();
+            names.forEach((column, name) -> units.put(column, EpochUnit.valueOf(name)));
+            return new JsonTimes(zone, units);
+        }
     }
 }
