@@ -35,10 +35,10 @@ import org.jspecify.annotations.Nullable;
  * primary key, or else by the record's key. A Debezium event's key counts only if it is a JSON object.
  */
 final class ChangeDecoder implements RecordDecoder<RowData> {
-    private static final long serialVersionUID = 1L;
+    private static final long serialVersionUID = 2L;
 
     private final Payload payload;
-    private final List<RecordMetadata> metadata;
+    private final Metadata metadata;
     private final TypeInformation<RowData> type;
     private final int width;
     private transient Converters converters;
@@ -48,7 +48,7 @@ final class ChangeDecoder implements RecordDecoder<RowData> {
 
     ChangeDecoder(Payload payload, List<RecordMetadata> metadata, TypeInformation<RowData> type) {
         this.payload = payload;
-        this.metadata = metadata;
+        this.metadata = new Metadata(metadata);
         this.type = type;
         width = payload.columns().getFieldCount() + metadata.size();
         converters = newConverters(); // Rejects unsupported types while the query is planned.
@@ -196,7 +196,7 @@ final class ChangeDecoder implements RecordDecoder<RowData> {
 
     private RowData completed(GenericRowData row, RowKind kind, String key, StreamRecord record) {
         row.setRowKind(kind);
-        Metadata.fill(row, payload.columns().getFieldCount(), metadata, record);
+        metadata.fill(row, payload.columns().getFieldCount(), record);
         row.setField(width, StringData.fromString(key));
         return row;
     }

@@ -2,6 +2,7 @@ package io.millrace.flink.table;
 
 import io.millrace.common.schema.RecordMetadata;
 import io.millrace.flink.source.StreamRecord;
+import java.io.Serializable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +15,7 @@ import org.apache.flink.table.types.DataType;
 import org.jspecify.annotations.Nullable;
 
 /** The types and values of metadata columns. Flink casts them if a table declares another type, such as text. */
-final class Metadata {
-    private Metadata() {}
+record Metadata(List<RecordMetadata> columns) implements Serializable {
 
     static DataType type(RecordMetadata metadata) {
         return switch (metadata) {
@@ -28,10 +28,14 @@ final class Metadata {
     }
 
     /** Sets consecutive fields of a row. */
-    static void fill(GenericRowData row, int first, List<RecordMetadata> metadata, StreamRecord record) {
-        for (int i = 0; i < metadata.size(); i++) {
-            row.setField(first + i, read(metadata.get(i), record));
+    void fill(GenericRowData row, int first, StreamRecord record) {
+        for (int i = 0; i < columns.size(); i++) {
+            row.setField(first + i, read(columns.get(i), record));
         }
+    }
+
+    int size() {
+        return columns.size();
     }
 
     private static @Nullable Object read(RecordMetadata metadata, StreamRecord record) {
@@ -49,5 +53,16 @@ final class Metadata {
             case OFFSET -> record.offset();
             case SEQUENCE_NUMBER -> StringData.fromString(record.sequenceNumber());
         };
+    }
+
+    /** A job may be read with the bundled connector, in which {@link RecordMetadata} is in another package. */
+    private Object writeReplace() {
+        return new Serialized(columns.stream().map(RecordMetadata::name).toList());
+    }
+
+    private record Serialized(List<String> names) implements Serializable {
+        private Object readResolve() {
+            return new Metadata(names.stream().map(RecordMetadata::valueOf).toList());
+        }
     }
 }

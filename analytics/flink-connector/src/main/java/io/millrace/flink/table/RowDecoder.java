@@ -21,12 +21,12 @@ import org.slf4j.LoggerFactory;
 
 /** Converts records to rows: the columns of the payload, followed by the metadata that the query uses. */
 final class RowDecoder implements RecordDecoder<RowData> {
-    private static final long serialVersionUID = 2L;
+    private static final long serialVersionUID = 3L;
     private static final Logger LOG = LoggerFactory.getLogger(RowDecoder.class);
 
     private final Payload payload;
     private final @Nullable DeserializationSchema<RowData> format;
-    private final List<RecordMetadata> metadata;
+    private final Metadata metadata;
     private final TypeInformation<RowData> type;
     private transient @Nullable JsonRowReader json;
     private transient boolean hasSeenUpdate;
@@ -39,7 +39,7 @@ final class RowDecoder implements RecordDecoder<RowData> {
             TypeInformation<RowData> type) {
         this.payload = payload;
         this.format = format;
-        this.metadata = metadata;
+        this.metadata = new Metadata(metadata);
         this.type = type;
         json = newJsonReader(); // Rejects unsupported types while the query is planned.
     }
@@ -62,9 +62,9 @@ final class RowDecoder implements RecordDecoder<RowData> {
     public void decode(StreamRecord record, List<RowData> rows) throws IOException {
         if (format != null) {
             format.deserialize(record.data(), new ListCollector<>(rows));
-            if (!metadata.isEmpty()) {
+            if (metadata.size() > 0) {
                 GenericRowData extra = new GenericRowData(metadata.size());
-                Metadata.fill(extra, 0, metadata, record);
+                metadata.fill(extra, 0, record);
                 rows.replaceAll(row -> new JoinedRowData(row.getRowKind(), row, extra));
             }
             return;
@@ -81,7 +81,7 @@ final class RowDecoder implements RecordDecoder<RowData> {
             rows.add(row);
         }
         for (int i = 0; i < rows.size(); i++) {
-            Metadata.fill((GenericRowData) rows.get(i), payload.columns().getFieldCount(), metadata, record);
+            metadata.fill((GenericRowData) rows.get(i), payload.columns().getFieldCount(), record);
         }
     }
 
