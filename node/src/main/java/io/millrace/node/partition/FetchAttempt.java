@@ -47,6 +47,11 @@ final class FetchAttempt {
     private boolean full;
     private boolean redirected;
     private boolean downloading;
+    /**
+     * Whether a read from the group that a partition is leaving is running. Unlike a download, its result is not kept for the next
+     * fetch, so the partition would starve if the records of others always ended the wait.
+     */
+    private boolean awaitsSource;
 
     FetchAttempt(
             ShardReader reader, FetchBatchesRequest request, ZoneReads zones, List<Lookup> lookups, ColdReads cold) {
@@ -147,6 +152,7 @@ final class FetchAttempt {
         CompletableFuture<Page> begun = evicted ? cold.read(shard.uid(), from, reading) : reading.get();
         if (evicted && !begun.isDone()) {
             downloading = true;
+            awaitsSource |= position.orElseThrow().shard().move().needsSource();
             return CompletableFuture.completedFuture(PartitionRead.nothing(partition, Duration.ZERO));
         }
         if (evicted && begun.isCompletedExceptionally()) {
@@ -237,7 +243,7 @@ final class FetchAttempt {
                 return true;
             }
         }
-        return full || redirected || reads.isEmpty() || bytes >= request.getMinBytes();
+        return full || redirected || reads.isEmpty() || (bytes >= request.getMinBytes() && !awaitsSource);
     }
 
     /** Returns whether the result is empty only because a download is running, which ends within a few seconds. */

@@ -187,6 +187,45 @@ class PartitionMovesIT {
         }
     }
 
+    /** Each fetch takes one batch of the busy topic, so that topic always has a response ready. */
+    @Test
+    void aBusyPartitionDoesNotStarveOneThatIsReadFromItsFormerGroup() throws Exception {
+        create(cluster, "busy", Map.of());
+        create(cluster, "moving", Map.of());
+        for (int i = 0; i < 100; i++) {
+            put(cluster, "busy", "key", "busy");
+        }
+        put(cluster, "moving", "key", "old");
+        List<String> consumed = new ArrayList<>();
+        try (KafkaProducer<String, String> producer = cluster.kafka()
+                        .producer(Map.of("transactional.id", "holder", "transaction.timeout.ms", 900_000));
+                KafkaConsumer<String, String> consumer = cluster.kafka()
+                        .consumer(Map.of("isolation.level", "read_committed", "max.partition.fetch.bytes", 1))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("moving", "open")).get();
+            handOver(cluster, "moving", () -> {});
+            put(cluster, "moving", "key", "new");
+
+            consumer.assign(List.of(new TopicPartition("busy", 0), new TopicPartition("moving", 0)));
+            // In the first round, the client may still have to look for the new leader.
+            for (int round = 0; round < 2; round++) {
+                consumed.clear();
+                consumer.assignment().forEach(partition -> consumer.seek(partition, 0));
+                Await.until("all committed records", () -> {
+                    consumer.poll(Duration.ofMillis(100)).forEach(record -> consumed.add(record.value()));
+                    return consumed.size() == 101;
+                });
+            }
+            producer.commitTransaction();
+        }
+        awaitEnd(cluster, () -> {});
+
+        assertThat(consumed.indexOf("old"))
+                .as("records of the busy topic before it")
+                .isBetween(0, 50);
+    }
+
     @Test
     void tieredRecordsAreReadDuringAndAfterAMove() throws Exception {
         Await.until("the tier", () -> cluster.client().operations().tier().enabled());
