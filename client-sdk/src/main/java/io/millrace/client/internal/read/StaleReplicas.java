@@ -12,7 +12,7 @@ import java.util.Map;
 final class StaleReplicas {
 
     /** This is much longer than an election, during which every replica looks stale. */
-    private static final long PATIENCE_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long PROGRESS_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
 
     private static final long AVOID_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -39,7 +39,7 @@ final class StaleReplicas {
             suspectSinceNanos = now;
         }
         // A replica that was stale before gets only one chance to show that it has recovered.
-        boolean tolerated = now - suspectSinceNanos < PATIENCE_NANOS && !foundNanos.containsKey(endpoint);
+        boolean tolerated = now - suspectSinceNanos < PROGRESS_TIMEOUT_NANOS && !foundNanos.containsKey(endpoint);
         if (tolerated || contains(endpoint)) {
             return false;
         }
