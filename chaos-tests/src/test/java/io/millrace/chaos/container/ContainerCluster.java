@@ -228,12 +228,7 @@ final class ContainerCluster implements HistoryCluster, AutoCloseable {
 
     /** Cuts a zone off from the other zones. The test still reaches it. */
     void cutOff(int zone) {
-        for (int other = 0; other < ZONES; other++) {
-            if (other != zone) {
-                router.cut(links(zone, other));
-                router.cut(links(other, zone));
-            }
-        }
+        router.cut(Fault.around(this, zone, true, true));
     }
 
     /** Links from all servers of one zone to all of another. */
