@@ -17,7 +17,6 @@ import io.millrace.proto.storage.v1.MoveShards;
 import io.millrace.proto.storage.v1.MoveShards.Step;
 import io.millrace.proto.storage.v1.PartitionMove;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -43,9 +42,6 @@ public final class MoveRunner {
     private final JobFailures<Job> failures;
     private final Map<Long, Job> jobs = new ConcurrentHashMap<>();
 
-    /** The job that copies to each group. The others wait for it. */
-    private final Map<Integer, Job> copying = new HashMap<>();
-
     /** How far a move is. The problem says why its last step has made no progress, and is empty otherwise. */
     public record Progress(long remainingOffsets, String problem, boolean stalled) {}
 
@@ -57,7 +53,6 @@ public final class MoveRunner {
     /** Starts the phases that are new in the metadata. The serial executor calls it. */
     public void tick() {
         jobs.values().removeIf(job -> !job.isCurrent());
-        copying.values().removeIf(job -> !job.isCurrent());
         failures.retain(jobs.values());
         MetadataImage image = ports.image().get();
         for (PartitionMove move : image.balance().moves().values()) {
@@ -160,17 +155,23 @@ public final class MoveRunner {
 
         private Duration succeeded(Duration pause) {
             failures.succeeded(this);
-            problem = target != null && target.getHeld()
-                    ? "It waits for transactions that were open when it began."
-                    : (move.getPhase() == PartitionMove.Phase.RELEASING || (target != null && target.getComplete()))
-                                    && isReleaseHeld()
-                            ? "It waits for a backup to end."
-                            : "";
+            problem = reasonToWait();
             return pause;
         }
 
+        private String reasonToWait() {
+            if (target != null && target.getHeld()) {
+                return "It waits for transactions that were open when it began.";
+            }
+            if (awaitsEarlierMove()) {
+                return "It waits for earlier moves to group " + move.getToGroup() + ".";
+            }
+            boolean copied =
+                    move.getPhase() == PartitionMove.Phase.RELEASING || (target != null && target.getComplete());
+            return copied && isReleaseHeld() ? "It waits for a backup to end." : "";
+        }
+
         private Duration failed(Throwable failure) {
-            copying.remove(move.getToGroup(), this);
             pace = CopyPace.FIRST;
             problem = String.valueOf(failure.getMessage());
             return failures.failed(this, name, GrpcErrors.fromStatus(failure));
@@ -214,14 +215,12 @@ public final class MoveRunner {
                 return ask(Step.BACKFILL, 0).thenApply(done -> POLL);
             }
             if (target.getComplete()) {
-                copying.remove(move.getToGroup(), this);
                 // A node that still sends readers to the source should find the shards there.
                 return isReleaseHeld() || !ports.nodesHave().test(version)
                         ? CompletableFuture.completedFuture(POLL)
                         : commit(BalanceCommands.copied(move.getId()));
             }
-            // A job that fails must keep trying, or its problem would disappear from the reports.
-            if (!failures.isFailing(this) && copying.computeIfAbsent(move.getToGroup(), group -> this) != this) {
+            if (awaitsEarlierMove()) {
                 return CompletableFuture.completedFuture(POLL);
             }
             long began = now();
@@ -229,6 +228,20 @@ public final class MoveRunner {
                 pace = pace.after(Duration.ofNanos(now() - began));
                 return pace.pause();
             });
+        }
+
+        /** A group copies for its oldest move, so that later ones cannot overtake it forever. */
+        private boolean awaitsEarlierMove() {
+            return isInLine()
+                    && jobs.values().stream()
+                            .anyMatch(other -> other.move.getToGroup() == move.getToGroup()
+                                    && other.move.getId() < move.getId()
+                                    && other.isInLine());
+        }
+
+        /** A job that fails holds up no other. It also keeps trying, or its problem would disappear from the reports. */
+        private boolean isInLine() {
+            return target != null && !target.getHeld() && !target.getComplete() && !failures.isFailing(this);
         }
 
         private boolean isReleaseHeld() {
