@@ -1,23 +1,34 @@
 package io.millrace.node.partition;
 
+import io.millrace.common.env.Timers;
 import io.millrace.node.reader.Page;
 import io.millrace.node.reader.RemoteBlocks;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** The reads of evicted blocks that one fetch has started. They run side by side, and outlast its attempts. Thread-safe. */
 final class ColdReads {
-    private final Runnable ended;
+    /** A group that does not respond delays the other partitions of a fetch by this much. */
+    private static final Duration MAX_DELAY = Duration.ofSeconds(1);
+
+    private final Timers timers;
+    private final Runnable changed;
     private final Map<Position, CompletableFuture<Page>> started = new HashMap<>();
+    private final Set<CompletableFuture<Page>> awaited = new HashSet<>();
+    private volatile boolean overdue;
 
     private record Position(long shardUid, long offset) {}
 
-    /** @param ended runs when a read has ended that was not complete at once */
-    ColdReads(Runnable ended) {
-        this.ended = ended;
+    /** @param changed runs when a read that was not complete at once has ended, or may no longer delay the response */
+    ColdReads(Timers timers, Runnable changed) {
+        this.timers = timers;
+        this.changed = changed;
     }
 
     /** Returns the read that an earlier attempt had to leave running, or else starts one. */
@@ -28,10 +39,22 @@ final class ColdReads {
             read = start.get();
             if (!read.isDone()) {
                 started.put(position, read);
-                var unused = read.whenComplete((page, failure) -> ended.run());
+                var unused = read.whenComplete((page, failure) -> changed.run());
             }
         }
         return read;
+    }
+
+    /** Returns whether a running read may still delay the response. Its time begins with the first call. */
+    synchronized boolean mayDelayResponse(CompletableFuture<Page> read) {
+        if (awaited.add(read)) {
+            Timers.Timer timer = timers.after(MAX_DELAY, () -> {
+                overdue = true;
+                changed.run();
+            });
+            var unused = read.whenComplete((page, failure) -> timer.cancel());
+        }
+        return !overdue;
     }
 
     /** Returns the state of a read that an earlier attempt had to leave running, if there is one. */

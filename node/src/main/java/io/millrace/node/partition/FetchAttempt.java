@@ -152,7 +152,7 @@ final class FetchAttempt {
         CompletableFuture<Page> begun = evicted ? cold.read(shard.uid(), from, reading) : reading.get();
         if (evicted && !begun.isDone()) {
             downloading = true;
-            awaitsSource |= position.orElseThrow().shard().move().needsSource();
+            awaitsSource |= position.orElseThrow().shard().move().needsSource() && cold.mayDelayResponse(begun);
             return CompletableFuture.completedFuture(PartitionRead.nothing(partition, Duration.ZERO));
         }
         if (evicted && begun.isCompletedExceptionally()) {
@@ -227,6 +227,9 @@ final class FetchAttempt {
 
     /** Returns whether the caller should get this result without waiting any longer. */
     boolean isEnough() {
+        if (awaitsSource) {
+            return false;
+        }
         long bytes = 0;
         for (int i = 0; i < reads.size(); i++) {
             CompletableFuture<PartitionRead> read = reads.get(i);
@@ -243,12 +246,12 @@ final class FetchAttempt {
                 return true;
             }
         }
-        return full || redirected || reads.isEmpty() || (bytes >= request.getMinBytes() && !awaitsSource);
+        return full || redirected || reads.isEmpty() || bytes >= request.getMinBytes();
     }
 
-    /** Returns whether the result is empty only because a download is running, which ends within a few seconds. */
+    /** Returns whether the caller should wait beyond its deadline for a running read, which ends within a few seconds. */
     boolean awaitsDownload() {
-        return downloading && !any;
+        return awaitsSource || (downloading && !any);
     }
 
     /** Returns what a partition of the request has yielded, or throws its failure. */

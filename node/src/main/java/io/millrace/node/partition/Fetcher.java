@@ -71,7 +71,7 @@ final class Fetcher {
         private final ZoneReads zones;
         private final CompletableFuture<FetchBatchesResponse> response = new CompletableFuture<>();
         private final Signals signals = Signals.working();
-        private final ColdReads cold = new ColdReads(this::signal);
+        private final ColdReads cold = new ColdReads(context.env().timers(), this::signal);
         private volatile boolean expired;
         private boolean listening;
 

@@ -42,7 +42,7 @@ final class ShareCall {
     private final Holder holder;
     private final CompletableFuture<ShareRecordsResponse.Builder> fetched = new CompletableFuture<>();
     private final Signals signals = Signals.working();
-    private final ColdReads cold = new ColdReads(this::signal);
+    private final ColdReads cold;
     private volatile boolean expired;
     private boolean listening;
     private boolean failedBefore;
@@ -71,6 +71,7 @@ final class ShareCall {
         this.node = node;
         this.request = request;
         this.group = group;
+        cold = new ColdReads(node.context().env().timers(), this::signal);
         holder = new Holder(request.getSession(), request.getCallNumber());
         expired = request.getWaitMillis() <= 0;
     }

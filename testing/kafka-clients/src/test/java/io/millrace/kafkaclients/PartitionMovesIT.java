@@ -38,6 +38,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Partitions move between two replica groups of one server, while Kafka, Kinesis and SDK clients use them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -188,26 +190,30 @@ class PartitionMovesIT {
     }
 
     /** Each fetch takes one batch of the busy topic, so that topic always has a response ready. */
-    @Test
-    void aBusyPartitionDoesNotStarveOneThatIsReadFromItsFormerGroup() throws Exception {
-        create(cluster, "busy", Map.of());
-        create(cluster, "moving", Map.of());
+    @ParameterizedTest
+    @CsvSource({"fetch.max.wait.ms, 500", "fetch.max.wait.ms, 0", "fetch.min.bytes, 100000"})
+    void aBusyPartitionDoesNotStarveOneThatIsReadFromItsFormerGroup(String setting, int value) throws Exception {
+        String busy = "busy-" + setting + value;
+        String moving = "moving-" + setting + value;
+        create(cluster, busy, Map.of());
+        create(cluster, moving, Map.of());
         for (int i = 0; i < 100; i++) {
-            put(cluster, "busy", "key", "busy");
+            put(cluster, busy, "key", "busy");
         }
-        put(cluster, "moving", "key", "old");
+        put(cluster, moving, "key", "old");
         List<String> consumed = new ArrayList<>();
         try (KafkaProducer<String, String> producer = cluster.kafka()
                         .producer(Map.of("transactional.id", "holder", "transaction.timeout.ms", 900_000));
                 KafkaConsumer<String, String> consumer = cluster.kafka()
-                        .consumer(Map.of("isolation.level", "read_committed", "max.partition.fetch.bytes", 1))) {
+                        .consumer(Map.of(
+                                "isolation.level", "read_committed", "max.partition.fetch.bytes", 1, setting, value))) {
             producer.initTransactions();
             producer.beginTransaction();
-            producer.send(new ProducerRecord<>("moving", "open")).get();
-            handOver(cluster, "moving", () -> {});
-            put(cluster, "moving", "key", "new");
+            producer.send(new ProducerRecord<>(moving, "open")).get();
+            handOver(cluster, moving, () -> {});
+            put(cluster, moving, "key", "new");
 
-            consumer.assign(List.of(new TopicPartition("busy", 0), new TopicPartition("moving", 0)));
+            consumer.assign(List.of(new TopicPartition(busy, 0), new TopicPartition(moving, 0)));
             // In the first round, the client may still have to look for the new leader.
             for (int round = 0; round < 2; round++) {
                 consumed.clear();
