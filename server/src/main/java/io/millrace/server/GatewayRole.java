@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.grpc.ServerServiceDefinition;
 import io.millrace.common.auth.Callers;
+import io.millrace.common.env.Timers;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.tls.TlsFiles;
 import io.millrace.gateway.GatewaySettings;
@@ -16,6 +17,8 @@ import io.millrace.proto.api.v1.Caller;
 import io.millrace.server.config.GatewayConfig;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.grpc.InProcessEndpoint;
+import io.millrace.server.health.Readiness;
+import io.millrace.server.health.UnreadyWatch;
 import io.millrace.server.live.LiveSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** The part of a server that speaks the Kinesis protocol, wired. */
 final class GatewayRole implements AutoCloseable {
@@ -32,6 +36,7 @@ final class GatewayRole implements AutoCloseable {
 
     private final InProcessEndpoint endpoint;
     private final KinesisGateway gateway;
+    private final Timers.Timer readinessChecks;
 
     /**
      * Opens the ports.
@@ -48,6 +53,7 @@ final class GatewayRole implements AutoCloseable {
             LiveSettings live,
             List<ServerServiceDefinition> services,
             CallerGuard guard,
+            Supplier<Readiness> readiness,
             Executor executor)
             throws IOException {
         endpoint = new InProcessEndpoint(
@@ -79,10 +85,16 @@ final class GatewayRole implements AutoCloseable {
                             + config.gateway().tlsPort() + "): " + e.getMessage(),
                     e);
         }
+        // A load balancer keeps the connections to a server that is cut off, over which readers would get empty pages
+        // forever.
+        UnreadyWatch watch = new UnreadyWatch(readiness, gateway::reconnectClients);
+        readinessChecks =
+                context.environment().timers().every(UnreadyWatch.INTERVAL, () -> executor.execute(watch::check));
     }
 
     @Override
     public void close() {
+        readinessChecks.cancel();
         gateway.close();
         endpoint.close();
     }

@@ -205,8 +205,9 @@ public final class Server implements AutoCloseable {
         roles.node().ifPresent(NodeRole::start);
         progress.begin("opening its client endpoints");
         if (config.has(Role.GATEWAY)) {
-            closing.push(ports.add(
-                    new GatewayRole(config, certificates.ofGateway(), context, live, open, guard, executor)::close));
+            GatewayRole gateway = new GatewayRole(
+                    config, certificates.ofGateway(), context, live, open, guard, this::readiness, executor);
+            closing.push(ports.add(gateway::close));
         }
         if (config.registry().isEnabled()) {
             closing.push(ports.add(

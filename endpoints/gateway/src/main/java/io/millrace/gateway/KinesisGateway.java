@@ -49,6 +49,14 @@ public final class KinesisGateway implements AutoCloseable {
     }
 
     /**
+     * Ends event streams, and each current connection with its next response, so that a load balancer can choose another server for
+     * the clients. Calls are still served.
+     */
+    public void reconnectClients() {
+        server.reconnectClients();
+    }
+
+    /**
      * Stops listening, ends event streams, and blocks until requests have finished or the configured time has elapsed.
      */
     @Override

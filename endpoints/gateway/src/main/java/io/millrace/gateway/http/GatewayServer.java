@@ -2,6 +2,7 @@ package io.millrace.gateway.http;
 
 import com.linecorp.armeria.common.SessionProtocol;
 import com.linecorp.armeria.common.util.EventLoopGroups;
+import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServerPort;
@@ -53,11 +54,13 @@ public final class GatewayServer implements AutoCloseable {
     private final Server server;
     private final EventLoopGroup loops;
     private final EventStreams streams;
+    private final Reconnections reconnections;
 
-    private GatewayServer(Server server, EventLoopGroup loops, EventStreams streams) {
+    private GatewayServer(Server server, EventLoopGroup loops, EventStreams streams, Reconnections reconnections) {
         this.server = server;
         this.loops = loops;
         this.streams = streams;
+        this.reconnections = reconnections;
     }
 
     /** See {@link io.millrace.gateway.KinesisGateway#start}. */
@@ -83,7 +86,9 @@ public final class GatewayServer implements AutoCloseable {
                 environment);
         EventLoopGroup loops =
                 EventLoopGroups.newEventLoopGroup(Runtime.getRuntime().availableProcessors(), "millrace-gateway", true);
-        GatewayServer gateway = new GatewayServer(build(settings, service, limit, loops), loops, streams);
+        Reconnections reconnections = new Reconnections();
+        GatewayServer gateway = new GatewayServer(
+                build(settings, reconnections.watch(service), limit, loops), loops, streams, reconnections);
         gateway.start();
         return gateway;
     }
@@ -112,6 +117,12 @@ public final class GatewayServer implements AutoCloseable {
                 .findFirst();
     }
 
+    /** See {@link io.millrace.gateway.KinesisGateway#reconnectClients}. */
+    public void reconnectClients() {
+        reconnections.endGeneration();
+        streams.endAll();
+    }
+
     @Override
     public void close() {
         streams.endAll();
@@ -120,7 +131,7 @@ public final class GatewayServer implements AutoCloseable {
     }
 
     private static Server build(
-            GatewaySettings settings, KinesisService service, ConnectionLimit limit, EventLoopGroup loops) {
+            GatewaySettings settings, HttpService service, ConnectionLimit limit, EventLoopGroup loops) {
         ServerBuilder builder = ServerDefaults.on(loops);
         Connections connections = new Connections();
         connections.watch(builder);
