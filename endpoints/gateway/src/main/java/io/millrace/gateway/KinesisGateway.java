@@ -49,8 +49,8 @@ public final class KinesisGateway implements AutoCloseable {
     }
 
     /**
-     * Ends event streams, and each current connection with its next response, so that a load balancer can choose another server for
-     * the clients. Calls are still served.
+     * Ends the current event streams and connections in order, so that a load balancer can choose another server for the clients. Calls
+     * are still served.
      */
     public void reconnectClients() {
         server.reconnectClients();

@@ -55,7 +55,10 @@ final class EventStream implements EventSink {
     }
 
     @Override
-    public void started() {
+    public synchronized void started() {
+        if (gone) {
+            return;
+        }
         started = true;
         if (response.tryWrite(ResponseHeaders.builder(200)
                 .add(common)
@@ -85,7 +88,9 @@ final class EventStream implements EventSink {
 
     @Override
     public void event(String type, ObjectNode payload) {
-        write(EventFrames.event(type, payload, shape));
+        if (!gone) {
+            write(EventFrames.event(type, payload, shape));
+        }
     }
 
     @Override
@@ -115,8 +120,17 @@ final class EventStream implements EventSink {
     /** Ends the stream from our side: the operation hears of it as of a client that went away. */
     void shutDown() {
         if (ended.compareAndSet(false, true)) {
-            gone = true;
+            // A concurrent start either sends its head before this, or sends nothing.
+            synchronized (this) {
+                gone = true;
+            }
             tellCancelled();
+            if (!started) {
+                AwsException failure =
+                        new AwsException("ServiceUnavailable", 503, "This server is not ready; try again.");
+                error = failure.code();
+                send(Answer.failure(format, failure));
+            }
             response.close();
         }
     }

@@ -3,8 +3,11 @@ package io.millrace.gateway.http;
 import com.linecorp.armeria.common.HttpHeaders;
 import com.linecorp.armeria.common.HttpResponseWriter;
 import io.millrace.web.BytesInFlight.Reservation;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The open event streams, so that closing the gateway ends them. Thread-safe. */
@@ -35,5 +38,12 @@ final class EventStreams {
     /** Ends every stream in order; clients go on elsewhere from their last continuation. */
     void endAll() {
         open.forEach(EventStream::shutDown);
+    }
+
+    /** Ends the streams that are open now after a delay. */
+    void endAllAfter(Duration delay, ScheduledExecutorService executor) {
+        for (EventStream stream : open) {
+            var unused = executor.schedule(stream::shutDown, delay.toNanos(), TimeUnit.NANOSECONDS);
+        }
     }
 }

@@ -120,7 +120,8 @@ public final class GatewayServer implements AutoCloseable {
     /** See {@link io.millrace.gateway.KinesisGateway#reconnectClients}. */
     public void reconnectClients() {
         reconnections.endGeneration();
-        streams.endAll();
+        // Clients subscribe again at once, so they must know by then which connections go away.
+        streams.endAllAfter(DRAIN, loops);
     }
 
     @Override
