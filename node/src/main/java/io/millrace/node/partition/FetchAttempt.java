@@ -259,8 +259,8 @@ final class FetchAttempt {
         return reads.get(index).join();
     }
 
-    List<LedPartition> partitions() {
-        return lookups.stream().flatMap(lookup -> lookup.found().stream()).toList();
+    List<Lookup> lookups() {
+        return lookups;
     }
 
     FetchBatchesResponse response() {

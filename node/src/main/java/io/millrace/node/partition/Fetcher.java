@@ -104,14 +104,14 @@ final class Fetcher {
                 response.complete(attempt.isEnough() ? attempt.response() : attempt.offsetsOnly());
             } else if ((expired && !attempt.awaitsDownload())
                     || attempt.isEnough()
-                    || (!listening && !listen(attempt.partitions()))) {
+                    || (!listening && !listen(attempt.lookups()))) {
                 response.complete(attempt.response());
             } else if (!signals.answer(seen)) {
                 schedule();
             }
         }
 
-        private boolean listen(List<LedPartition> partitions) {
+        private boolean listen(List<Lookup> partitions) {
             if (waiting.incrementAndGet() > maxWaiting) {
                 waiting.decrementAndGet();
                 return false;
@@ -126,9 +126,11 @@ final class Fetcher {
                     });
             boolean arrived = false;
             for (int i = 0; i < partitions.size(); i++) {
-                LedPartition partition = partitions.get(i);
-                listeners.addAll(partition.listen(reader, this::signal));
-                arrived |= hasChanged(partition, request.getPartitions(i).getOffset());
+                LedPartition partition = partitions.get(i).found().orElse(null);
+                if (partition != null) {
+                    listeners.addAll(partition.listen(reader, this::signal));
+                    arrived |= hasChanged(partition, request.getPartitions(i).getOffset());
+                }
             }
             var unused = response.whenComplete((done, failure) -> {
                 timer.cancel();
