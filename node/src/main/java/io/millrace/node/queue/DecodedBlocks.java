@@ -26,8 +26,8 @@ final class DecodedBlocks {
 
     private static final long MAX_BYTES = 32 << 20;
 
-    /** The memory of a record's objects. */
-    private static final int RECORD_OVERHEAD = 150;
+    /** The memory of a record's objects, which are mostly four buffers if it is from a Kafka batch. */
+    private static final int RECORD_OVERHEAD = 300;
 
     /** A compressed block can hold more than a million records, whose objects would not fit the heap. */
     private static final int MAX_DECODED_RECORDS = 10_000;

@@ -43,8 +43,12 @@ final class Expansion {
         size += written;
     }
 
+    /**
+     * Returns the output in an array of at most twice its size. Records are views of that array, and those who keep them count only the
+     * records' bytes, although a decompressor may have reserved 128 KiB for the smallest batch.
+     */
     ByteBuffer result() {
-        return ByteBuffer.wrap(bytes, 0, size);
+        return ByteBuffer.wrap(bytes.length > 2L * size ? Arrays.copyOf(bytes, size) : bytes, 0, size);
     }
 
     InvalidBatchException tooLarge() {
