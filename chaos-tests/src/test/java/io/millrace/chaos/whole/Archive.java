@@ -10,6 +10,7 @@ import io.millrace.client.PutResult;
 import io.millrace.client.ReadRecord;
 import io.millrace.client.ReaderOptions;
 import io.millrace.client.StreamReader;
+import io.millrace.common.clock.ClockRule;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.FileSearch;
 import java.nio.ByteBuffer;
@@ -37,6 +38,7 @@ final class Archive {
 
     private static final String KEPT = "archive";
     private static final String EXPIRING = "scratch";
+    private static final Duration SHORT_RETENTION = Duration.ofMinutes(5);
     private static final double FILL = 0.6;
     private static final int PARTITIONS = 16;
     private static final int RECORD_BYTES = 4000;
@@ -61,7 +63,7 @@ final class Archive {
 
     void fill(Disks disks) {
         try (Producer kept = create(KEPT, Duration.ofDays(30));
-                Producer expiring = create(EXPIRING, Duration.ofMinutes(5))) {
+                Producer expiring = create(EXPIRING, SHORT_RETENTION)) {
             while (disks.leastUsed() < FILL) {
                 List<CompletableFuture<PutResult>> puts = new ArrayList<>();
                 for (int i = 0; i < RECORDS_PER_FLUSH; i++, records++) {
@@ -173,7 +175,9 @@ final class Archive {
         assertThat(erased.keySet())
                 .as("erased keys that are back")
                 .noneMatch(key -> erased.get(key) < backup && newest.containsKey(key));
-        waits.until(EXPIRING + " has expired", () -> {
+        // In a restored cluster, expiry continues from the last time that was stored before the backup.
+        Duration limit = Waits.LIMIT.plus(SHORT_RETENTION).plus(ClockRule.KEPT_EVERY);
+        waits.until(EXPIRING + " has expired", limit, () -> {
             AtomicBoolean empty = new AtomicBoolean(true);
             read(EXPIRING, record -> empty.set(false));
             return empty.get();

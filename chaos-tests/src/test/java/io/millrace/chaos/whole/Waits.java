@@ -30,11 +30,15 @@ final class Waits {
 
     /** Waits until nothing stands in the way. A failed call counts as an obstacle. */
     void untilNone(String what, Supplier<List<?>> obstacles) {
+        untilNone(what, LIMIT, obstacles);
+    }
+
+    private void untilNone(String what, Duration limit, Supplier<List<?>> obstacles) {
         AtomicReference<List<?>> last = new AtomicReference<>(List.of());
         AtomicLong noted = new AtomicLong(journal.now());
         Await.until(
                 what,
-                LIMIT,
+                limit,
                 POLL,
                 () -> {
                     try {
@@ -52,7 +56,11 @@ final class Waits {
     }
 
     void until(String what, BooleanSupplier condition) {
-        untilNone(what, () -> condition.getAsBoolean() ? List.of() : List.of("not yet"));
+        until(what, LIMIT, condition);
+    }
+
+    void until(String what, Duration limit, BooleanSupplier condition) {
+        untilNone(what, limit, () -> condition.getAsBoolean() ? List.of() : List.of("not yet"));
     }
 
     /** Repeats an idempotent call until the cluster accepts it. */
