@@ -23,13 +23,19 @@ import org.rocksdb.Slice;
 
 /**
  * Whose blocks are in a file of the log. Stored, so that nobody has to read the file again; big-endian: last index, then for each shard
- * uid, bytes and end.
+ * uid, bytes and end, and last the byte {@link #APPLIED}. The ends come from the index, so all entries of the file must be applied.
  *
  * @param last index of the file's last entry
  */
 record FileContents(long last, List<Part> parts) {
 
     private static final int PART = 3 * Long.BYTES;
+
+    /**
+     * Marks a row that was made after the whole file was applied. Versions up to feature level 7 ignore this byte. After a crash, they could
+     * store ends that are too low, with which live blocks would be deleted.
+     */
+    private static final byte APPLIED = 1;
 
     FileContents {
         parts = List.copyOf(parts);
@@ -52,8 +58,9 @@ record FileContents(long last, List<Part> parts) {
     static FileContents of(RocksDatabase db, EntryFiles.Kept file) throws RocksDBException {
         byte[] row = db.rocks().get(db.state(), db.verified(), Keys.logFile(file.first()));
         Optional<FileContents> known = row == null ? Optional.empty() : decode(row, file.last());
-        if (known.isPresent()) {
-            return known.get();
+        if (row != null && known.isPresent()) {
+            boolean marked = row.length > Long.BYTES + known.get().parts.size() * PART;
+            return marked ? known.get() : withCheckedEnds(db, file, known.get());
         }
         return store(db, file, isIntact(file) ? read(file) : everyShard(db, file));
     }
@@ -77,9 +84,33 @@ record FileContents(long last, List<Part> parts) {
         for (Map.Entry<Long, Long> shard : bytes.entrySet()) {
             parts.add(new Part(shard.getKey(), shard.getValue(), endIn(db, shard.getKey(), file.last())));
         }
+        return store(db, file, parts);
+    }
+
+    private static FileContents store(RocksDatabase db, EntryFiles.Kept file, List<Part> parts)
+            throws RocksDBException {
         FileContents found = new FileContents(file.last(), parts);
         db.rocks().put(db.state(), db.write(), Keys.logFile(file.first()), found.encode());
         return found;
+    }
+
+    private static FileContents withCheckedEnds(RocksDatabase db, EntryFiles.Kept file, FileContents unchecked)
+            throws RocksDBException {
+        List<Part> parts = new ArrayList<>();
+        for (Part part : unchecked.parts) {
+            long end = mayContinue(db, file, part) ? endIn(db, part.shardUid, file.last()) : 0;
+            parts.add(new Part(part.shardUid, part.bytes, Math.max(part.endOffset, end)));
+        }
+        return store(db, file, parts);
+    }
+
+    /** One lookup mostly shows that the shard's next block lies in a later file, which saves the search. */
+    private static boolean mayContinue(RocksDatabase db, EntryFiles.Kept file, Part part) {
+        try (ShardRows cursor = ShardRows.lenient(db, part.shardUid)) {
+            return cursor.seekFrom(part.endOffset)
+                    .filter(next -> next.place() == null || next.place().index() <= file.last())
+                    .isPresent();
+        }
     }
 
     /** Deletes the row of a deleted file, and those of another replica's files for which it stood in. */
@@ -206,9 +237,10 @@ record FileContents(long last, List<Part> parts) {
     }
 
     byte[] encode() {
-        ByteBuffer row = ByteBuffer.allocate(Long.BYTES + parts.size() * PART).putLong(last);
+        ByteBuffer row =
+                ByteBuffer.allocate(Long.BYTES + parts.size() * PART + 1).putLong(last);
         parts.forEach(part -> row.putLong(part.shardUid).putLong(part.bytes).putLong(part.endOffset));
-        return row.array();
+        return row.put(APPLIED).array();
     }
 
     /** Empty when the row is of another file that began there. */

@@ -67,7 +67,9 @@ final class LogKeeper {
     private void noteContents(RocksDatabase db, LogFile file) throws RocksDBException {
         try {
             Optional<EntryFiles.Kept> kept = db.entries().from(file.first());
-            if (kept.isPresent()) {
+            // After a crash, the store may have a longer file than the one that it is given. The rest is not applied
+            // yet, so the index does not show its blocks.
+            if (kept.isPresent() && kept.get().last() == file.last()) {
                 FileContents.note(
                         db,
                         kept.get(),

@@ -42,6 +42,8 @@ final class PlacedBytes {
                 .values()
                 .forEach(entry -> entry.forEach((uid, bytes) -> sums.merge(uid, bytes, Long::sum)));
         upTo.clear();
-        return first > unknownUpTo ? Optional.of(sums) : Optional.empty();
+        boolean known = first > unknownUpTo;
+        unknownUpTo = Math.max(unknownUpTo, last);
+        return known ? Optional.of(sums) : Optional.empty();
     }
 }

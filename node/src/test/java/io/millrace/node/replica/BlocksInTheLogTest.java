@@ -8,6 +8,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.LogFile;
+import io.millrace.node.store.ForgedPacks;
 import io.millrace.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -112,12 +113,31 @@ class BlocksInTheLogTest {
         }
         try (ReplicaRig rig = new ReplicaRig(image, 0)) {
             Await.until("space was given back", () -> files(image) == 1);
+            rig.offerUnappliedFile();
             rig.append(2, Commands.block(1, Commands.records("after the flush")));
             FileTree.delete(image.resolve("log"));
             rig.apply(Commands.trim(1, 2));
             rig.apply(Commands.trim(2, 1));
             Await.until("space was given back", () -> files(image) == 0);
             assertThat(rig.payloads(1, 2)).containsExactly("after the flush");
+        }
+    }
+
+    @Test
+    void aFileThatAnEarlierVersionJudgedTooEarlyIsJudgedAgain() {
+        try (ReplicaRig rig = new ReplicaRig(directory, 0)) {
+            rig.apply(Commands.open(1, 2));
+            rig.append(0, Commands.block(1, Commands.records("known")));
+            rig.append(0, Commands.block(2, Commands.random(1, 1, 10_000)));
+            rig.append(0, Commands.block(1, Commands.records("overlooked")));
+            rig.log.close(rig.replica);
+            rig.replica.flush();
+        }
+        ForgedPacks.endLogFilesAt(directory.resolve("db"), 1);
+        try (ReplicaRig rig = new ReplicaRig(directory, 0)) {
+            rig.apply(Commands.drop(2));
+            Await.until("the file is gone", () -> files().isEmpty());
+            assertThat(rig.payloads(1, 0)).containsExactly("known", "overlooked");
         }
     }
 

@@ -90,6 +90,7 @@ final class PackingReplica implements AutoCloseable {
         rig.close();
         FileTree.delete(before);
         start(left);
+        rig.offerUnappliedFile();
         for (int index = (int) rig.index() + 1; index < log.size(); index++) {
             rig.replica.apply(
                     new LogPosition(1, index), ByteBuffer.wrap(log.get(index).toByteArray()));

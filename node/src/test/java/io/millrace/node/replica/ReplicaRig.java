@@ -3,8 +3,10 @@ package io.millrace.node.replica;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.file.FileTree;
 import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.log.LogFile;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.record.Block;
 import io.millrace.common.record.StoredRecord;
@@ -15,8 +17,10 @@ import io.millrace.node.store.StorageFailedException;
 import io.millrace.node.store.StoreConfig;
 import io.millrace.proto.storage.v1.BlockAppend;
 import io.millrace.proto.storage.v1.GroupCommand;
+import io.millrace.raft.EntryFile;
 import io.prometheus.client.CollectorRegistry;
 import java.io.File;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -171,6 +175,18 @@ public final class ReplicaRig implements AutoCloseable {
             }
         }
         return texts;
+    }
+
+    /** Does what Raft does at a start: it offers the applied part of a file that the store had received whole before a crash. */
+    void offerUnappliedFile() throws IOException {
+        for (Path file : FileTree.childrenFirst(directory.resolve("db/entries"))) {
+            if (file.toString().endsWith(".log")) {
+                EntryFile entries = EntryFile.scan(file);
+                if (entries.first() <= index() && index() < entries.last()) {
+                    replica.logFileClosed(new LogFile(file, entries.first(), index()));
+                }
+            }
+        }
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.millrace.testkit.SimulatedEnvironment;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/** Changes the rows of packs in a closed database, for tests. */
+/** Changes the rows of packs and log files in a closed database, for tests. */
 public final class ForgedPacks {
 
     private ForgedPacks() {}
@@ -53,6 +54,20 @@ public final class ForgedPacks {
                         }
                     }
                 }));
+    }
+
+    /** Rewrites the rows of all log files in the format of feature level 7, with one end offset for all shards. */
+    public static void endLogFilesAt(Path database, long endOffset) {
+        edit(database, db -> {
+            for (EntryFiles.Kept file : db.entries().all()) {
+                List<FileContents.Part> parts = FileContents.of(db, file).parts();
+                ByteBuffer row =
+                        ByteBuffer.allocate(Long.BYTES * (1 + 3 * parts.size())).putLong(file.last());
+                parts.forEach(part ->
+                        row.putLong(part.shardUid()).putLong(part.bytes()).putLong(endOffset));
+                db.rocks().put(db.state(), db.write(), Keys.logFile(file.first()), row.array());
+            }
+        });
     }
 
     /** Fills empty shards with runs of 1 MiB and 1,000 records. Each pack is a sparse file with one run of each shard. */

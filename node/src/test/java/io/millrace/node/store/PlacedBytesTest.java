@@ -17,7 +17,7 @@ class PlacedBytesTest {
         placed.add(8, Map.of(1L, 1L));
         assertThat(placed.take(5, 7)).hasValue(Map.of(1L, 15L, 2L, 20L));
         assertThat(placed.take(8, 9)).hasValue(Map.of(1L, 1L));
-        assertThat(placed.take(8, 9)).hasValue(Map.of());
+        assertThat(placed.take(8, 9)).as("a range that was forgotten").isEmpty();
     }
 
     @Test

@@ -74,7 +74,8 @@ public interface ReplicatedStateMachine<R> extends AutoCloseable {
     /**
      * A file of the log is complete, and all in it is applied. It may be deleted when this returns, so a state that refers to the log
      * must have made the file its own, for example by a hard link. Called in log order by a background thread, or before the log is
-     * opened; after a restart again for every file that is still there.
+     * opened; after a restart again for every file that is still there. A file that was given whole before a crash may then be given
+     * only as far as the reopened state has applied it.
      */
     default void logFileClosed(LogFile file) {}
 
