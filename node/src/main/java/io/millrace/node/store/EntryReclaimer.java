@@ -38,6 +38,9 @@ final class EntryReclaimer {
     /** Limits the files examined in one step. For each of them, the step reads how much of each shard it contains. */
     private static final int MAX_FILES = 1000;
 
+    /** A step also ends when it has read this much of the files whose rows are not reliable. */
+    private static final long MAX_SCANNED_BYTES = 256L << 20;
+
     /** A run that finds nothing to delete pauses after this many shards of files, which takes a fraction of a second. */
     private static final int MAX_FRUITLESS_PARTS = 1_000_000;
 
@@ -62,6 +65,7 @@ final class EntryReclaimer {
 
     private long seen = -1;
     private long fruitlessParts;
+    private long scannedBytes;
     private Optional<String> obstacle = Optional.empty();
 
     /** @param firstOffsets see {@link StoredShards#firstInLog} */
@@ -102,10 +106,13 @@ final class EntryReclaimer {
             return false;
         }
         long moved = 0;
+        scannedBytes = 0;
         List<EntryFiles.Kept> dead = new ArrayList<>();
         long limit = Math.min(MAX_MOVED_BYTES, space.available(SpaceBudget.Priority.SPARE) / 2);
         try (SpaceBudget.Reservation reserved = space.reservation()) {
-            for (int files = 0; files < MAX_FILES && moved <= limit && !pending.isEmpty(); files++) {
+            for (int files = 0;
+                    files < MAX_FILES && moved <= limit && scannedBytes < MAX_SCANNED_BYTES && !pending.isEmpty();
+                    files++) {
                 seen = Objects.requireNonNullElse(pending.higher(seen), pending.first());
                 pending.remove(seen);
                 EntryFiles.Kept file = db.entries().from(seen).orElse(null);
@@ -131,14 +138,16 @@ final class EntryReclaimer {
         try {
             // After a crash, the blocks of the newest files are not known until the log has been replayed.
             if (file.last() <= applied.getAsLong()) {
-                FileContents contents = FileContents.of(db, file);
+                FileContents contents = FileContents.estimate(db, file);
                 fruitlessParts += contents.parts().size();
-                long living = contents.livingBytes(firstOffsets);
-                boolean allLive = !hasCopies(file, living)
-                        && contents.parts().stream().allMatch(part -> part.lives(firstOffsets));
-                if (living > 0 && (allLive || 2 * living > file.bytes())) {
+                if (!contents.reliable() && isMostlyDead(file, contents)) {
+                    scannedBytes += file.bytes();
+                    contents = FileContents.of(db, file);
+                }
+                if (!contents.reliable() || !isMostlyDead(file, contents)) {
                     return OptionalLong.empty();
                 }
+                long living = contents.livingBytes(firstOffsets);
                 if (move(db, file, contents, reserved)) {
                     return OptionalLong.of(living);
                 }
@@ -150,6 +159,13 @@ final class EntryReclaimer {
         }
         postponed.add(file.first());
         return OptionalLong.empty();
+    }
+
+    private boolean isMostlyDead(EntryFiles.Kept file, FileContents contents) {
+        long living = contents.livingBytes(firstOffsets);
+        boolean allLive =
+                !hasCopies(file, living) && contents.parts().stream().allMatch(part -> part.lives(firstOffsets));
+        return living == 0 || (!allLive && 2 * living <= file.bytes());
     }
 
     /** The blocks that a move has copied are stored in the database, so their entries are dead although no part says so. */

@@ -26,14 +26,15 @@ import org.rocksdb.Slice;
  * uid, bytes and end, and last the byte {@link #APPLIED}. The ends come from the index, so all entries of the file must be applied.
  *
  * @param last index of the file's last entry
+ * @param reliable whether the row has the mark
  */
-record FileContents(long last, List<Part> parts) {
+record FileContents(long last, List<Part> parts, boolean reliable) {
 
     private static final int PART = 3 * Long.BYTES;
 
     /**
-     * Marks a row that was made after the whole file was applied. Versions up to feature level 7 ignore this byte. After a crash, they could
-     * store ends that are too low, with which live blocks would be deleted.
+     * Marks a row that was made after the whole file was applied. Versions up to feature level 7 ignore this byte. After a crash, their rows
+     * could leave out the last entries of a file, whose blocks would be deleted with it.
      */
     private static final byte APPLIED = 1;
 
@@ -54,15 +55,21 @@ record FileContents(long last, List<Part> parts) {
         }
     }
 
-    /** What a file of the store has: as it was stored, else read from the file. */
+    /** Returns what a file of the store has. It reads the file unless a reliable row is stored. */
     static FileContents of(RocksDatabase db, EntryFiles.Kept file) throws RocksDBException {
+        Optional<FileContents> known = stored(db, file).filter(FileContents::reliable);
+        return known.isPresent() ? known.get() : store(db, file, isIntact(file) ? read(file) : everyShard(db, file));
+    }
+
+    /** Like {@link #of}, but accepts any row, so that an upgrade does not read all files. It may only decide that a file stays. */
+    static FileContents estimate(RocksDatabase db, EntryFiles.Kept file) throws RocksDBException {
+        Optional<FileContents> known = stored(db, file);
+        return known.isPresent() ? known.get() : of(db, file);
+    }
+
+    private static Optional<FileContents> stored(RocksDatabase db, EntryFiles.Kept file) throws RocksDBException {
         byte[] row = db.rocks().get(db.state(), db.verified(), Keys.logFile(file.first()));
-        Optional<FileContents> known = row == null ? Optional.empty() : decode(row, file.last());
-        if (row != null && known.isPresent()) {
-            boolean marked = row.length > Long.BYTES + known.get().parts.size() * PART;
-            return marked ? known.get() : withCheckedEnds(db, file, known.get());
-        }
-        return store(db, file, isIntact(file) ? read(file) : everyShard(db, file));
+        return row == null ? Optional.empty() : decode(row, file.last());
     }
 
     /**
@@ -74,7 +81,7 @@ record FileContents(long last, List<Part> parts) {
         if (bytes.isPresent()) {
             var unused = store(db, file, bytes.get());
         } else {
-            var unused = of(db, file);
+            var unused = estimate(db, file);
         }
     }
 
@@ -84,33 +91,9 @@ record FileContents(long last, List<Part> parts) {
         for (Map.Entry<Long, Long> shard : bytes.entrySet()) {
             parts.add(new Part(shard.getKey(), shard.getValue(), endIn(db, shard.getKey(), file.last())));
         }
-        return store(db, file, parts);
-    }
-
-    private static FileContents store(RocksDatabase db, EntryFiles.Kept file, List<Part> parts)
-            throws RocksDBException {
-        FileContents found = new FileContents(file.last(), parts);
+        FileContents found = new FileContents(file.last(), parts, true);
         db.rocks().put(db.state(), db.write(), Keys.logFile(file.first()), found.encode());
         return found;
-    }
-
-    private static FileContents withCheckedEnds(RocksDatabase db, EntryFiles.Kept file, FileContents unchecked)
-            throws RocksDBException {
-        List<Part> parts = new ArrayList<>();
-        for (Part part : unchecked.parts) {
-            long end = mayContinue(db, file, part) ? endIn(db, part.shardUid, file.last()) : 0;
-            parts.add(new Part(part.shardUid, part.bytes, Math.max(part.endOffset, end)));
-        }
-        return store(db, file, parts);
-    }
-
-    /** One lookup mostly shows that the shard's next block lies in a later file, which saves the search. */
-    private static boolean mayContinue(RocksDatabase db, EntryFiles.Kept file, Part part) {
-        try (ShardRows cursor = ShardRows.lenient(db, part.shardUid)) {
-            return cursor.seekFrom(part.endOffset)
-                    .filter(next -> next.place() == null || next.place().index() <= file.last())
-                    .isPresent();
-        }
     }
 
     /** Deletes the row of a deleted file, and those of another replica's files for which it stood in. */
@@ -236,7 +219,7 @@ record FileContents(long last, List<Part> parts) {
                 .sum();
     }
 
-    byte[] encode() {
+    private byte[] encode() {
         ByteBuffer row =
                 ByteBuffer.allocate(Long.BYTES + parts.size() * PART + 1).putLong(last);
         parts.forEach(part -> row.putLong(part.shardUid).putLong(part.bytes).putLong(part.endOffset));
@@ -253,6 +236,6 @@ record FileContents(long last, List<Part> parts) {
         while (bytes.remaining() >= PART) {
             parts.add(new Part(bytes.getLong(), bytes.getLong(), bytes.getLong()));
         }
-        return Optional.of(new FileContents(last, parts));
+        return Optional.of(new FileContents(last, parts, bytes.hasRemaining()));
     }
 }

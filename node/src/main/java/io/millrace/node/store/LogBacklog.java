@@ -73,16 +73,17 @@ final class LogBacklog {
             context.checkOpen();
             FileContents contents;
             try {
+                FileContents estimate = FileContents.estimate(context.db(), file);
+                if (2 * estimate.livingBytes(this::firstLasting) < estimate.livingBytes(context.shards()::firstInLog)) {
+                    shortLived.add(file.first());
+                    continue;
+                }
                 contents = FileContents.of(context.db(), file);
             } catch (DamagedStoreException | UnreadableStoreException | MillraceException reportedByTheReclaimer) {
                 tried.add(file.first());
                 continue;
             }
             long living = contents.livingBytes(context.shards()::firstInLog);
-            if (2 * contents.livingBytes(this::firstLasting) < living) {
-                shortLived.add(file.first());
-                continue;
-            }
             SpaceBudget.Priority priority = RewriteSpace.priorityOf(file.path());
             LogAdoption adoption = new LogAdoption(context, file, contents);
             boolean adoptable;

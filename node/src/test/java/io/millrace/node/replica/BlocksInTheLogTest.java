@@ -123,21 +123,26 @@ class BlocksInTheLogTest {
         }
     }
 
+    /** The row lacks one shard, and has too few bytes and too low an end for another. */
     @Test
     void aFileThatAnEarlierVersionJudgedTooEarlyIsJudgedAgain() {
         try (ReplicaRig rig = new ReplicaRig(directory, 0)) {
-            rig.apply(Commands.open(1, 2));
-            rig.append(0, Commands.block(1, Commands.records("known")));
+            rig.apply(Commands.open(1, 2, 3));
+            for (String text : List.of("a", "b", "c")) {
+                rig.append(0, Commands.block(1, Commands.records(text)));
+            }
             rig.append(0, Commands.block(2, Commands.random(1, 1, 10_000)));
-            rig.append(0, Commands.block(1, Commands.records("overlooked")));
+            rig.append(0, Commands.block(3, Commands.records("d")));
             rig.log.close(rig.replica);
             rig.replica.flush();
         }
-        ForgedPacks.endLogFilesAt(directory.resolve("db"), 1);
+        ForgedPacks.knowOnlyFirstBlock(directory.resolve("db"), 1, Commands.records("a").length);
         try (ReplicaRig rig = new ReplicaRig(directory, 0)) {
             rig.apply(Commands.drop(2));
+            rig.apply(Commands.trim(1, 1));
             Await.until("the file is gone", () -> files().isEmpty());
-            assertThat(rig.payloads(1, 0)).containsExactly("known", "overlooked");
+            assertThat(rig.payloads(1, 1)).containsExactly("b", "c");
+            assertThat(rig.payloads(3, 0)).containsExactly("d");
         }
     }
 

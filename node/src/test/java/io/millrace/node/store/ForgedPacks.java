@@ -56,15 +56,12 @@ public final class ForgedPacks {
                 }));
     }
 
-    /** Rewrites the rows of all log files in the format of feature level 7, with one end offset for all shards. */
-    public static void endLogFilesAt(Path database, long endOffset) {
+    /** Rewrites the rows of all log files in the format of feature level 7, as if each had only its first block. */
+    public static void knowOnlyFirstBlock(Path database, long shardUid, int blockBytes) {
         edit(database, db -> {
             for (EntryFiles.Kept file : db.entries().all()) {
-                List<FileContents.Part> parts = FileContents.of(db, file).parts();
-                ByteBuffer row =
-                        ByteBuffer.allocate(Long.BYTES * (1 + 3 * parts.size())).putLong(file.last());
-                parts.forEach(part ->
-                        row.putLong(part.shardUid()).putLong(part.bytes()).putLong(endOffset));
+                ByteBuffer row = ByteBuffer.allocate(4 * Long.BYTES).putLong(file.last());
+                row.putLong(shardUid).putLong(blockBytes).putLong(1);
                 db.rocks().put(db.state(), db.write(), Keys.logFile(file.first()), row.array());
             }
         });
