@@ -55,6 +55,11 @@ final class KeptFiles {
         }
     }
 
+    /** A checkpoint has replaced the log up to an index. The old files must not be given, because they may have uncommitted entries. */
+    synchronized void skipUpTo(long index) {
+        given = Math.max(given, index);
+    }
+
     /** Another log begins, which may have entries again that were given. */
     synchronized void forget() {
         given = -1;

@@ -439,7 +439,9 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     private void install(Checkpoint checkpoint) {
         try (checkpoint) {
             if (checkpoint.position().index() > applied.index()) {
-                applied = state.install(checkpoint);
+                LogPosition installed = state.install(checkpoint);
+                keptFiles.skipUpTo(installed.index());
+                applied = installed;
                 progress.durable(applied);
                 progress.applied(applied, 0);
                 LOG.info("{}: installed a checkpoint at log index {}", group, applied.index());

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.log.LogFile;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.ReplicatedStateMachine.OnDamage;
 import io.millrace.testkit.RecordingStateMachine;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -76,6 +78,31 @@ class RatisStateMachineTest {
             assertThat(machine.notifyInstallSnapshotFromLeader(FOLLOWER, TermIndex.valueOf(1, 4)))
                     .isCompletedWithValue(TermIndex.valueOf(1, 5));
         }
+    }
+
+    /** Ratis deletes the old log a moment later. Its last entries may never have been committed, and would hide the checkpoint's. */
+    @Test
+    void theLogThatACheckpointReplacesIsNotGivenToTheState(@TempDir Path directory) throws IOException {
+        RecordingStateMachine state = new RecordingStateMachine(new RecordingStateMachine.Disk());
+        RecordingStateMachine leader = new RecordingStateMachine(new RecordingStateMachine.Disk());
+        leader.open();
+        leader.advance(APPLIED);
+        Path log = Files.createDirectories(directory.resolve("current"));
+        Files.createFile(log.resolve("log_0-2"));
+        try (SystemEnvironment environment = new SystemEnvironment()) {
+            RatisStateMachine<String> machine = follower(state, leader, directory, environment);
+            assertThat(machine.notifyInstallSnapshotFromLeader(FOLLOWER, TermIndex.valueOf(1, 4)))
+                    .isCompletedExceptionally();
+            machine.notifyInstallSnapshotFromLeader(FOLLOWER, TermIndex.valueOf(1, 4))
+                    .join();
+            machine.pause();
+            machine.reinitialize();
+            Files.createFile(log.resolve("log_6-7"));
+
+            machine.keptFiles().give(LogFiles.list(directory), 7);
+        }
+
+        assertThat(state.logFiles()).containsOnlyKeys(new LogFile(log.resolve("log_6-7"), 6, 7));
     }
 
     private static RatisStateMachine<String> follower(
