@@ -140,12 +140,15 @@ final class EntryReclaimer {
             if (file.last() <= applied.getAsLong()) {
                 FileContents contents = FileContents.estimate(db, file);
                 fruitlessParts += contents.parts().size();
-                if (!contents.reliable() && isMostlyDead(file, contents)) {
+                if (!isMostlyDead(file, contents)) {
+                    return OptionalLong.empty();
+                }
+                if (!contents.reliable()) {
                     scannedBytes += file.bytes();
                     contents = FileContents.of(db, file);
-                }
-                if (!contents.reliable() || !isMostlyDead(file, contents)) {
-                    return OptionalLong.empty();
+                    if (!isMostlyDead(file, contents)) {
+                        return OptionalLong.empty();
+                    }
                 }
                 long living = contents.livingBytes(firstOffsets);
                 if (move(db, file, contents, reserved)) {

@@ -78,7 +78,7 @@ final class LogBacklog {
                     shortLived.add(file.first());
                     continue;
                 }
-                contents = FileContents.of(context.db(), file);
+                contents = estimate.reliable() ? estimate : FileContents.of(context.db(), file);
             } catch (DamagedStoreException | UnreadableStoreException | MillraceException reportedByTheReclaimer) {
                 tried.add(file.first());
                 continue;
