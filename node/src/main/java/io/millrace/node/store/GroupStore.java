@@ -339,6 +339,8 @@ public final class GroupStore implements AutoCloseable {
     /** Creates a durable checkpoint from hard links, on any thread. The caller deletes the returned directory. */
     public Path checkpoint() {
         return withFiles("creating a checkpoint", db -> {
+            // The flush that RocksDB does for a checkpoint may miss the latest writes.
+            db.flush();
             try (Checkpoint checkpoint = Checkpoint.create(db.rocks())) {
                 Path path = directories.newCheckpoint();
                 checkpoint.createCheckpoint(path.toString());

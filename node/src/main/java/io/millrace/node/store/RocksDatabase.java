@@ -131,8 +131,7 @@ final class RocksDatabase implements AutoCloseable {
     void endFlush() throws RocksDBException {
         while (unflushed(runs()) + unflushed(records()) + unflushed(state()) > 0) {
             if (rocks.getLongProperty("rocksdb.background-errors") > 0) {
-                flush(); // It says what is wrong.
-                return;
+                flushAndWait(); // It says what is wrong.
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }
@@ -142,7 +141,16 @@ final class RocksDatabase implements AutoCloseable {
         return rocks.getLongProperty(family, "rocksdb.num-immutable-mem-table");
     }
 
+    /**
+     * Makes all earlier writes durable. RocksDB's own wait is not enough: for an atomic flush, version 11.8 compares each family with the
+     * write buffer ID of another one, and so may return when only an earlier flush has ended.
+     */
     void flush() throws RocksDBException {
+        flushAndWait();
+        endFlush();
+    }
+
+    private void flushAndWait() throws RocksDBException {
         try (FlushOptions wait = new FlushOptions().setWaitForFlush(true)) {
             rocks.flush(wait, handles);
         }

@@ -1,0 +1,66 @@
+package io.millrace.node.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.common.env.SystemEnvironment;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A flush begins while an earlier one still writes a column family that has not changed since. */
+class OverlappingFlushesTest {
+    private static final int ROUNDS = 10;
+
+    private final SystemEnvironment environment = new SystemEnvironment();
+    private final RocksShared shared = new RocksShared(
+            new StoreConfig(1 << 20, 256 << 20, 64 << 20, 0, 64, 1, 0, Duration.ofHours(1)), environment);
+    private GroupStore store;
+
+    @BeforeEach
+    void open(@TempDir Path directory) {
+        store = new GroupStore(directory, shared);
+        store.open();
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+        shared.close();
+        environment.close();
+    }
+
+    @Test
+    void aFlushLeavesNothingInMemory() {
+        for (byte round = 0; round < ROUNDS; round++) {
+            writeDuringAFlush(round);
+            store.flush();
+            assertThat(store.property("rocksdb.num-immutable-mem-table")).isZero();
+        }
+    }
+
+    @Test
+    void aCheckpointHasEveryEarlierWrite() throws IOException {
+        for (byte round = 0; round < ROUNDS; round++) {
+            writeDuringAFlush(round);
+            Path checkpoint = store.checkpoint();
+            assertThat(store.appliedRowOf(checkpoint).orElseThrow()).containsExactly(round);
+            store.deleteCheckpoint(checkpoint);
+        }
+    }
+
+    private void writeDuringAFlush(byte round) {
+        try (StoreBatch first = store.batch(64);
+                StoreBatch second = store.batch(64)) {
+            first.putBlock(1, round, new byte[1 << 20]);
+            first.putApplied(new byte[] {-1});
+            second.putApplied(new byte[] {round});
+            store.write(first);
+            store.beginFlush();
+            store.write(second);
+        }
+    }
+}
