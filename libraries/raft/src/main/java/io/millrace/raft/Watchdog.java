@@ -31,6 +31,7 @@ final class Watchdog {
     private final FatalHandler fatal;
     private final RemovalCheck removals;
     private final StuckCommits commits;
+    private final LostAcknowledgments acknowledgments;
     /** Closed divisions that were asked about; a host sees few of them. */
     private final Set<Division> asked = Collections.newSetFromMap(new WeakHashMap<>());
 
@@ -45,6 +46,7 @@ final class Watchdog {
         this.fatal = fatal;
         this.removals = removals;
         commits = new StuckCommits(time, timeouts.stuckCommit());
+        acknowledgments = new LostAcknowledgments(timeouts);
     }
 
     /** One round over all groups. */
@@ -67,6 +69,7 @@ final class Watchdog {
         }
         refresh(group, info);
         group.lag().sample(division);
+        acknowledgments.check(group, division);
         boolean waiting = info.isLeader() && group.log().pendingBytes() > 0;
         if (commits.isStuck(group.group(), waiting, division.getRaftLog().getLastCommittedIndex())
                 && group.progress().failed()) {
