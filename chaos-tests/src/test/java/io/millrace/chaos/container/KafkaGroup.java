@@ -19,6 +19,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TimeoutException;
 
 /**
  * Two members of a Kafka group, one of which repeatedly leaves and joins. They commit what they have processed. Each
@@ -73,11 +74,27 @@ final class KafkaGroup extends StreamFollower {
         try (KafkaConsumer<String, byte[]> consumer = topic.consumer(settings)) {
             consumer.subscribe(List.of(topic.name()));
             while (threads().goOnAfter(PAUSE_MILLIS) && recorder.now() < untilMicros) {
-                process(consumer, consumer.poll(Duration.ofMillis(PAUSE_MILLIS)));
+                process(consumer, poll(consumer));
             }
         } catch (KafkaException e) {
             // An application would crash here, so no fault may cause it.
             recorder.failedRead(Op.FINAL + group, recorder.now(), "", e + ", caused by " + e.getCause());
+        }
+    }
+
+    /**
+     * In the consumer protocol, Kafka's client throws if a fault keeps it from the committed offsets for longer than our short {@code
+     * default.api.timeout.ms}. The next poll asks again.
+     */
+    private ConsumerRecords<String, byte[]> poll(KafkaConsumer<String, byte[]> consumer) {
+        try {
+            return consumer.poll(Duration.ofMillis(PAUSE_MILLIS));
+        } catch (TimeoutException e) {
+            if (protocol.equals("classic")) {
+                throw e;
+            }
+            System.out.println("A member of " + group + " polls again after " + e);
+            return ConsumerRecords.empty();
         }
     }
 
