@@ -275,7 +275,7 @@ public final class GroupStore implements AutoCloseable {
         database.run("flushing", db -> db.flush());
     }
 
-    /** Starts to make all earlier writes durable, and no later ones. This returns quickly. */
+    /** Starts to make all earlier writes durable, and no later ones. This returns quickly unless writes are stalled. */
     public void beginFlush() {
         database.run("beginning a flush", RocksDatabase::beginFlush);
     }

@@ -12,6 +12,7 @@ import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.rocksdb.WriteOptions;
 
 /** An open RocksDB with the handles that belong to it. Thread-safe; nothing may be in use when it is closed. */
@@ -125,15 +126,23 @@ final class RocksDatabase implements AutoCloseable {
     void beginFlush() throws RocksDBException {
         try (FlushOptions begin = new FlushOptions().setWaitForFlush(false)) {
             rocks.flush(begin, handles);
+        } catch (RocksDBException e) {
+            if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.TryAgain) {
+                throw e;
+            }
+            // While RocksDB stalls writes, it accepts only a flush that waits.
+            flushAndWait();
         }
     }
 
     void endFlush() throws RocksDBException {
-        while (unflushed(runs()) + unflushed(records()) + unflushed(state()) > 0) {
-            if (rocks.getLongProperty("rocksdb.background-errors") > 0) {
-                flushAndWait(); // It says what is wrong.
+        for (ColumnFamilyHandle family : handles) {
+            while (unflushed(family) > 0) {
+                if (rocks.getLongProperty("rocksdb.background-errors") > 0) {
+                    flushAndWait(); // It says what is wrong.
+                }
+                LockSupport.parkNanos(PAUSE_NANOS);
             }
-            LockSupport.parkNanos(PAUSE_NANOS);
         }
     }
 

@@ -10,6 +10,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.RocksDBException;
 
 /** A flush begins while an earlier one still writes a column family that has not changed since. */
 class OverlappingFlushesTest {
@@ -49,6 +51,25 @@ class OverlappingFlushesTest {
             Path checkpoint = store.checkpoint();
             assertThat(store.appliedRowOf(checkpoint).orElseThrow()).containsExactly(round);
             store.deleteCheckpoint(checkpoint);
+        }
+    }
+
+    @Test
+    void aFlushMayBeginWhileWritesAreStalled() throws RocksDBException {
+        try (FlushOptions stalling = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
+            for (int round = 0; round < ROUNDS; round++) {
+                store.background(db -> {
+                    // RocksDB stops writes when four buffers wait. The first one is large, so that the others queue
+                    // behind it.
+                    for (int bytes : new int[] {8 << 20, 1, 1, 1}) {
+                        db.rocks().put(db.records(), db.write(), Keys.block(1, 0), new byte[bytes]);
+                        db.rocks().flush(stalling, db.records());
+                    }
+                });
+                store.beginFlush();
+                store.endFlush();
+                assertThat(store.property("rocksdb.num-immutable-mem-table")).isZero();
+            }
         }
     }
 
