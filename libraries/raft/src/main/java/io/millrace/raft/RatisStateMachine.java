@@ -439,6 +439,11 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     private void install(Checkpoint checkpoint) {
         try (checkpoint) {
             if (checkpoint.position().index() > applied.index()) {
+                new ReplacedLog(
+                                progress.directory(),
+                                applied.index(),
+                                checkpoint.position().index())
+                        .awaitDeletion();
                 LogPosition installed = state.install(checkpoint);
                 keptFiles.skipUpTo(installed.index());
                 applied = installed;
@@ -446,7 +451,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
                 progress.applied(applied, 0);
                 LOG.info("{}: installed a checkpoint at log index {}", group, applied.index());
             }
-        } catch (RuntimeException | Error e) {
+        } catch (IOException | RuntimeException | Error e) {
             throw broken("installing a checkpoint", e);
         }
     }

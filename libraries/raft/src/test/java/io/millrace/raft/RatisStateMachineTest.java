@@ -7,6 +7,7 @@ import io.millrace.common.id.NodeId;
 import io.millrace.common.log.LogFile;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.ReplicatedStateMachine.OnDamage;
+import io.millrace.testkit.Await;
 import io.millrace.testkit.RecordingStateMachine;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.apache.ratis.proto.RaftProtos.FollowerInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -80,7 +82,7 @@ class RatisStateMachineTest {
         }
     }
 
-    /** Ratis deletes the old log a moment later. Its last entries may never have been committed, and would hide the checkpoint's. */
+    /** Ratis deletes the old log on another thread. Its last entries may never have been committed, and would hide the checkpoint's. */
     @Test
     void theLogThatACheckpointReplacesIsNotGivenToTheState(@TempDir Path directory) throws IOException {
         RecordingStateMachine state = new RecordingStateMachine(new RecordingStateMachine.Disk());
@@ -96,7 +98,19 @@ class RatisStateMachineTest {
             machine.notifyInstallSnapshotFromLeader(FOLLOWER, TermIndex.valueOf(1, 4))
                     .join();
             machine.pause();
-            machine.reinitialize();
+            LogFiles listedEarlier = LogFiles.list(directory);
+            FutureTask<Void> installation = new FutureTask<>(machine::reinitialize, null);
+            Thread updater = new Thread(installation);
+            updater.start();
+            Await.until(
+                    "the installation waits or ends",
+                    () -> updater.getState() == Thread.State.TIMED_WAITING || installation.isDone());
+            assertThat(machine.applied())
+                    .as("the state that a crash would leave beside the old log")
+                    .isEqualTo(LogPosition.NONE);
+            Files.delete(log.resolve("log_0-2"));
+            assertThat(installation).succeedsWithin(Await.LIMIT);
+            machine.keptFiles().give(listedEarlier, 7);
             Files.createFile(log.resolve("log_6-7"));
 
             machine.keptFiles().give(LogFiles.list(directory), 7);
