@@ -1,5 +1,7 @@
 package io.millrace.raft;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
@@ -14,8 +16,8 @@ import org.slf4j.LoggerFactory;
  * and responses to heartbeats acknowledge nothing. In a quiet group, the entries would therefore never be committed, and the follower
  * could not take over.
  *
- * <p>The remedy is a new, empty entry. Sending the old ones again would be unsafe, because a follower acknowledges entries that it already
- * has without waiting for its disk. A leader cannot append before its first entry is committed, so such a leader steps down instead.
+ * <p>The remedy is a new, empty entry. A leader cannot append before its first entry is committed, so such a leader steps down
+ * instead.
  *
  * <p>Only the host's event thread uses this. Time is counted in the watchdog's rounds of one second.
  */
@@ -37,7 +39,7 @@ final class LostAcknowledgments {
 
     /** Call once a round. */
     void check(HostedGroup<?> group, Division division) {
-        long last = division.getRaftLog().getNextIndex() - 1;
+        long last = division.getInfo().isLeader() ? division.getRaftLog().getNextIndex() - 1 : -1;
         if (!isUnacknowledged(division.getInfo(), last)) {
             waits.remove(division);
             return;
@@ -49,13 +51,22 @@ final class LostAcknowledgments {
             if (wait.rounds >= wait.limit) {
                 // The follower may only be slow. Without a backoff, each empty entry would cause the next one.
                 wait.limit = Math.min(2 * wait.limit, maxRounds);
-                var unused = group.log().barrier();
+                appendEmptyEntry(group);
             }
         } else if (wait.rounds >= maxRounds && division.getRaftLog().getLastCommittedIndex() < last) {
             LOG.warn(
                     "{}: stepping down, because no majority has acknowledged this leader's first entry", group.group());
             waits.remove(division);
             var unused = group.handle().transfer(null, timeouts.electionMax());
+        }
+    }
+
+    /** It bypasses the budget of commands, which the waiting ones may have exhausted. */
+    private static void appendEmptyEntry(HostedGroup<?> group) {
+        try {
+            var unused = group.handle().write(new Proposal<>(ByteBuffer.allocate(0)));
+        } catch (IOException closing) {
+            LOG.debug("{}: an empty entry could not be appended", group.group(), closing);
         }
     }
 

@@ -78,7 +78,8 @@ final class RatisServer {
                 config,
                 peers,
                 new EndedStreams(ended, this::monitor),
-                new LeaderGate((id, message) -> objection(id, message, forks)));
+                new LeaderGate((id, message) -> objection(id, message, forks)),
+                new DurableAcknowledgments(this::flushedIndex));
         ObservedGrpc.checks(parameters, checks);
         RaftServer built = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(config.self().value()))
@@ -95,6 +96,12 @@ final class RatisServer {
             throw new IOException("cannot listen for Raft on " + config.listenHost() + ":" + config.listenPort(), e);
         }
         server = built;
+    }
+
+    private long flushedIndex(RaftGroupId id) {
+        HostedGroup<?> hosted = added.get(id);
+        RaftServer.Division division = hosted == null ? null : hosted.handle().division();
+        return division == null ? -1 : division.getRaftLog().getFlushIndex();
     }
 
     private @Nullable LagMonitor monitor(RaftGroupId id) {

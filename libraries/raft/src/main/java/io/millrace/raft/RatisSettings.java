@@ -49,12 +49,20 @@ final class RatisSettings {
         RaftServerConfigKeys.setRemovedGroupsDir(p, dir.toFile());
     }
 
-    static Parameters parameters(RaftHostConfig config, PeersOnly peers, EndedStreams appends, LeaderGate gate) {
+    static Parameters parameters(
+            RaftHostConfig config,
+            PeersOnly peers,
+            EndedStreams appends,
+            LeaderGate gate,
+            DurableAcknowledgments acknowledgments) {
         Parameters parameters = new Parameters();
         RaftTls tls = config.tls();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             // The last one is asked first.
-            builder.intercept(gate).intercept(appends).intercept(peers);
+            builder.intercept(acknowledgments)
+                    .intercept(gate)
+                    .intercept(appends)
+                    .intercept(peers);
             return aged(builder, tls);
         });
         if (tls != null) {

@@ -3,13 +3,17 @@ package io.millrace.raft;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.id.NodeId;
 import io.millrace.common.log.CommandLog;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -23,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Followers store the last entry of a quiet group, and their streams break before they respond. */
 class LostAcknowledgmentsIT {
     private static final String APPEND = "RaftServerImpl.appendEntries";
+    private static final String QUEUED = APPEND + ".logComplete";
+    private static final String WRITER = "SegmentedRaftLogWorker.runWorker";
 
     private final Set<Object> unheard = ConcurrentHashMap.newKeySet();
 
@@ -31,7 +37,7 @@ class LostAcknowledgmentsIT {
 
     @AfterEach
     void repairStreams() {
-        CodeInjectionForTesting.remove(APPEND);
+        List.of(APPEND, QUEUED, WRITER).forEach(CodeInjectionForTesting::remove);
     }
 
     @Test
@@ -39,8 +45,7 @@ class LostAcknowledgmentsIT {
         try (RaftCluster cluster = RaftCluster.start(directory)) {
             cluster.write(RaftCluster.GROUP, "first");
             CommandLog<String> leader = leader(cluster);
-            loseAcknowledgments(
-                    entry -> UTF_8.decode(Commands.of(entry)).toString().equals("lone"));
+            loseAcknowledgments(LostAcknowledgmentsIT::isLone);
 
             assertThat(leader.propose(ByteBuffer.wrap("lone".getBytes(UTF_8)))).succeedsWithin(Duration.ofSeconds(25));
             assertThat(unheard).isNotEmpty();
@@ -61,8 +66,72 @@ class LostAcknowledgmentsIT {
             leader.stepDown().join();
 
             cluster.write(RaftCluster.GROUP, "second");
-            assertThat(unheard).isNotEmpty();
+            assertThat(unheard).hasSize(2);
+            assertThat(leader(cluster).leadership().term()).isGreaterThan(term + 1);
         }
+    }
+
+    @Test
+    void anEntryThatIsSentAgainIsNotAcknowledgedBeforeItIsWritten() {
+        CompletableFuture<Boolean> disk = new CompletableFuture<>();
+        try (RaftCluster cluster = RaftCluster.start(directory)) {
+            cluster.write(RaftCluster.GROUP, "first");
+            CommandLog<String> leader = leader(cluster);
+            List<NodeId> followers = cluster.nodes().stream()
+                    .filter(node -> !cluster.log(node).equals(leader))
+                    .toList();
+            NodeId slow = followers.get(0);
+            long before = leader.status().commitIndex();
+            cluster.await(
+                    "the follower is up to date",
+                    () -> cluster.log(slow).status().appliedIndex() >= before);
+            cluster.crash(slow);
+            CodeInjectionForTesting.put(
+                    WRITER, (server, none, arguments) -> slow.value().equals(String.valueOf(server)) && disk.join());
+
+            cluster.restart(slow);
+            // A new entry in the same append would make even Ratis wait for the disk.
+            cluster.await(
+                    "the entry that a started replica asks for is committed",
+                    () -> leader.status().commitIndex() > before);
+            cluster.crash(followers.get(1));
+            AtomicInteger deliveries = failFirstDelivery();
+
+            CompletableFuture<?> write = leader.propose(ByteBuffer.wrap("lone".getBytes(UTF_8)));
+            cluster.await("the entry is sent again", () -> deliveries.get() > 1);
+            for (int roundTrip = 0; roundTrip < 20; roundTrip++) {
+                leader.readBarrier().join();
+            }
+            assertThat(write).isNotDone();
+
+            disk.complete(true);
+            assertThat(write).succeedsWithin(Duration.ofSeconds(25));
+        } finally {
+            disk.complete(true);
+        }
+    }
+
+    /** Fails an append after the follower has queued it for its disk, and counts how often it arrives. */
+    private static AtomicInteger failFirstDelivery() {
+        AtomicInteger deliveries = new AtomicInteger();
+        Set<Thread> failing = ConcurrentHashMap.newKeySet();
+        CodeInjectionForTesting.put(
+                APPEND,
+                (follower, leader, arguments) -> ((AppendEntriesRequestProto) arguments[1])
+                                .getEntriesList().stream().anyMatch(LostAcknowledgmentsIT::isLone)
+                        && deliveries.incrementAndGet() == 1
+                        && failing.add(Thread.currentThread()));
+        CodeInjectionForTesting.put(QUEUED, (follower, none, arguments) -> {
+            if (failing.remove(Thread.currentThread())) {
+                throw new IllegalStateException("The test fails this append.");
+            }
+            return true;
+        });
+        return deliveries;
+    }
+
+    private static boolean isLone(LogEntryProto entry) {
+        return UTF_8.decode(Commands.of(entry)).toString().equals("lone");
     }
 
     /** Each follower loses one response. gRPC resets a stream whose context times out, and Ratis still stores the entries. */
