@@ -31,18 +31,26 @@ public final class GroupChecker implements Checker {
 
     @Override
     public List<Finding> check(History history) {
-        List<Op> done = history.ops().stream()
+        Map<String, List<Op>> groups = history.ops().stream()
                 .filter(op -> op.function().equals(Op.STARTED) || op.function().equals(Op.PROCESS))
                 .sorted(Comparator.comparingLong(Op::fromMicros))
-                .toList();
+                .collect(Collectors.groupingBy(GroupChecker::group, TreeMap::new, Collectors.toList()));
         List<Finding> findings = new ArrayList<>();
-        if (!done.isEmpty()) {
+        if (!groups.isEmpty()) {
             Map<String, Op> sends = history.sends().collect(Collectors.toMap(Op::value, send -> send, (a, b) -> a));
-            set(sends, done, findings);
-            fencing(done, findings);
-            order(sends, done, findings);
+            for (List<Op> done : groups.values()) {
+                set(sends, done, findings);
+                fencing(done, findings);
+                order(sends, done, findings);
+            }
         }
         return findings;
+    }
+
+    /** A history with several groups names each shard as {@code SHARD@GROUP}. One group must not cover for another. */
+    private static String group(Op op) {
+        int at = op.shard().indexOf('@');
+        return at < 0 ? "the group" : op.shard().substring(at + 1);
     }
 
     private static void set(Map<String, Op> sends, List<Op> done, List<Finding> findings) {
@@ -53,7 +61,8 @@ public final class GroupChecker implements Checker {
                 .map(Op::value)
                 .filter(value -> !processed.contains(value))
                 .collect(Collectors.toCollection(TreeSet::new));
-        missing.forEach(value -> findings.add(new Finding("unprocessed", value + " was acknowledged, nobody got it")));
+        missing.forEach(value -> findings.add(new Finding(
+                "unprocessed", value + " was acknowledged, but no worker of " + group(done.get(0)) + " got it")));
         for (String value : processed) {
             Op send = sends.get(value);
             if (send == null) {

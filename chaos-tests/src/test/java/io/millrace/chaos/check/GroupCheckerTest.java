@@ -32,6 +32,13 @@ class GroupCheckerTest {
     }
 
     @Test
+    void oneGroupDoesNotCoverForAnother() {
+        history.sent("a:1", "s0", 10).started("w1", "s0@first").started("w2", "s0@second");
+        history.processed("w1", "s0@first", "10=a:1");
+        assertThat(kinds()).containsExactly("unprocessed");
+    }
+
+    @Test
     void findsRecordsThatWereNotWritten() {
         history.refused("a:1").started("w1", "s0").processed("w1", "s0", "10=a:1", "11=z:9");
         assertThat(kinds()).containsExactly("phantom", "phantom");
