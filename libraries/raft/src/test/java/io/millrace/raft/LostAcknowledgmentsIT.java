@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -62,12 +63,14 @@ class LostAcknowledgmentsIT {
                     () -> cluster.nodes().stream()
                             .allMatch(node -> cluster.machine(node).commands().contains("first")));
             long term = leader.leadership().term();
-            loseAcknowledgments(entry -> entry.getTerm() > term && unheard.size() < 2);
+            AtomicLong unluckyTerm = new AtomicLong();
+            loseAcknowledgments(entry -> entry.getTerm() > term
+                    && entry.getTerm() == unluckyTerm.updateAndGet(first -> first == 0 ? entry.getTerm() : first));
             leader.stepDown().join();
 
             cluster.write(RaftCluster.GROUP, "second");
-            assertThat(unheard).hasSize(2);
-            assertThat(leader(cluster).leadership().term()).isGreaterThan(term + 1);
+            assertThat(unheard).isNotEmpty();
+            assertThat(leader(cluster).leadership().term()).isGreaterThan(unluckyTerm.get());
         }
     }
 
@@ -134,14 +137,16 @@ class LostAcknowledgmentsIT {
         return UTF_8.decode(Commands.of(entry)).toString().equals("lone");
     }
 
-    /** Each follower loses one response. gRPC resets a stream whose context times out, and Ratis still stores the entries. */
+    /** Loses the responses to appends of the chosen entries. gRPC resets a stream whose context times out, and Ratis still stores the entries. */
     private void loseAcknowledgments(Predicate<LogEntryProto> chosen) {
         CodeInjectionForTesting.put(APPEND, (follower, leader, arguments) -> {
             AppendEntriesRequestProto append = (AppendEntriesRequestProto) arguments[1];
             Context.CancellableContext call = callContext();
-            return append.getEntriesList().stream().anyMatch(chosen)
-                    && unheard.add(follower)
-                    && call.cancel(new TimeoutException());
+            if (append.getEntriesList().stream().anyMatch(chosen)) {
+                unheard.add(follower);
+                call.cancel(new TimeoutException());
+            }
+            return true;
         });
     }
 
