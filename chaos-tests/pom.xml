@@ -11,6 +11,11 @@
   <name>Millrace :: Chaos tests</name>
   <description>Scenarios against real clusters.</description>
 
+  <properties>
+    <!-- One JVM runs all tests of this module, which takes almost half an hour on two slow cores. -->
+    <test.timeout-seconds>3600</test.timeout-seconds>
+  </properties>
+
   <dependencies>
     <!-- Histories and their checkers; they know nothing of the product. -->
     <dependency>
