@@ -21,7 +21,7 @@ public interface FatalHandler {
      * Ends a process whose threads may be stuck in the kernel. Such a process keeps its sockets open even after it has
      * halted, so they should be closed first. This may block for seconds.
      */
-    default void hung(String message) {
+    public default void hung(String message) {
         fatal(message, null);
     }
 }

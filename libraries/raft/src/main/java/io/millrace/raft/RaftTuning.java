@@ -3,7 +3,7 @@ package io.millrace.raft;
 import java.time.Duration;
 
 /**
- * Sizes and times of a {@link RaftHost}. The defaults are argued for in {@link RatisSettings}.
+ * Sizes and times of a {@link RaftHost}. The defaults are argued for in {@code RatisSettings}.
  *
  * @param timeouts elections
  * @param sizes of log and proposals; the largest command may grow over the life of a data directory, never shrink
@@ -98,7 +98,7 @@ public record RaftTuning(
         public static final Sizes DEFAULT = new Sizes(11 << 20, 40L << 20, 16L << 20);
 
         /** Space that Raft adds to a command, generously. */
-        static final int ENVELOPE = 64 << 10;
+        public static final int ENVELOPE = 64 << 10;
 
         public Sizes {
             if (maxCommandBytes < 64 << 10 || maxCommandBytes > 64 << 20) {

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * entry is to come. This module brings classes of the same names that do without, and puts them in the place of Ratis' before those are loaded,
  * whatever comes first on the class path. Files are the same: where this fails, only time is lost.
  */
-final class ReplacedClasses {
+public final class ReplacedClasses {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplacedClasses.class);
     private static final String THIS = "io/millrace/raft/ReplacedClasses.class";
@@ -22,7 +22,7 @@ final class ReplacedClasses {
     private ReplacedClasses() {}
 
     /** Before Ratis opens a log; again without effect. */
-    static void load() {
+    public static void load() {
         replace("org/apache/ratis/util/PureJavaCrc32C.class", SizeInBytes.class);
         replace("org/apache/ratis/server/raftlog/segmented/BufferedWriteChannel.class", LogSegmentPath.class);
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
+import io.millrace.raft.log.LogFiles;
 import io.millrace.testkit.BackgroundFailures;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -10,6 +10,8 @@ import io.millrace.common.id.NodeId;
 import io.millrace.common.log.LogFile;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.LogReader;
+import io.millrace.raft.log.EntryFile;
+import io.millrace.raft.log.LogFiles;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.RecordingStateMachine;
 import java.io.IOException;

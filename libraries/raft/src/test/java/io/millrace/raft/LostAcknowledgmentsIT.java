@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.CommandLog;
+import io.millrace.raft.log.Commands;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
+import io.millrace.raft.log.CommitMark;
+import io.millrace.raft.log.LogFiles;
 import io.millrace.testkit.BackgroundFailures;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

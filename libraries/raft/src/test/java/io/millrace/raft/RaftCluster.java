@@ -12,6 +12,7 @@ import io.millrace.common.grpc.Channels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.CommandLog;
+import io.millrace.raft.log.GroupUuid;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.BackgroundFailures;
 import io.millrace.testkit.LogCluster;

@@ -2,6 +2,7 @@ package io.millrace.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.raft.log.EntryFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;

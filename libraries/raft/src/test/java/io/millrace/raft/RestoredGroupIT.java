@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.LogPosition;
+import io.millrace.raft.log.RestoredGroups;
 import io.millrace.testkit.BackgroundFailures;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.millrace.common.file.DurableFiles;
 import io.millrace.common.log.LogFile;
-import io.millrace.raft.EntryFile;
+import io.millrace.raft.log.EntryFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package io.millrace.node.store;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.millrace.node.store.BlockCursor.RawBlock;
 import io.millrace.proto.storage.v1.ShardRow;
-import io.millrace.raft.EntryFile;
+import io.millrace.raft.log.EntryFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

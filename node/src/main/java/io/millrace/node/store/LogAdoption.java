@@ -7,7 +7,7 @@ import io.millrace.common.file.DurableFiles;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.node.store.BlockCursor.RawBlock;
 import io.millrace.proto.storage.v1.GroupCommand;
-import io.millrace.raft.EntryFile;
+import io.millrace.raft.log.EntryFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

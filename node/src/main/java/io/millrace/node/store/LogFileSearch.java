@@ -1,6 +1,6 @@
 package io.millrace.node.store;
 
-import io.millrace.raft.EntryFile;
+import io.millrace.raft.log.EntryFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.millrace.node.store;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.log.LogReader;
 import io.millrace.common.record.BlockHeader;
-import io.millrace.raft.EntryFile;
+import io.millrace.raft.log.EntryFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

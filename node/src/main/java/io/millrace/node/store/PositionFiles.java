@@ -2,7 +2,7 @@ package io.millrace.node.store;
 
 import io.millrace.common.file.DurableFiles;
 import io.millrace.common.file.FileTree;
-import io.millrace.raft.EntryFile;
+import io.millrace.raft.log.EntryFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -17,7 +17,7 @@ import io.millrace.node.store.StorageFailedException;
 import io.millrace.node.store.StoreConfig;
 import io.millrace.proto.storage.v1.BlockAppend;
 import io.millrace.proto.storage.v1.GroupCommand;
-import io.millrace.raft.EntryFile;
+import io.millrace.raft.log.EntryFile;
 import io.prometheus.client.CollectorRegistry;
 import java.io.File;
 import java.io.IOException;

@@ -33,7 +33,7 @@ import io.millrace.node.store.StoreConfig;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.proto.storage.v1.TransactionOutcome;
 import io.millrace.proto.storage.v1.TransactionPhase;
-import io.millrace.raft.RestoredGroups;
+import io.millrace.raft.log.RestoredGroups;
 import io.millrace.server.config.Role;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.data.DataDirectory;

@@ -18,7 +18,7 @@ import io.millrace.node.replica.NodeStorage;
 import io.millrace.node.replica.OfflineReplica;
 import io.millrace.node.replica.SalvagedGroup;
 import io.millrace.node.store.GroupStore;
-import io.millrace.raft.StoppedLog;
+import io.millrace.raft.log.StoppedLog;
 import io.millrace.server.data.StoppedDirectory;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package org.apache.ratis.server.raftlog.segmented;
 
-import io.millrace.raft.SyncMark;
+import io.millrace.raft.log.SyncMark;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;

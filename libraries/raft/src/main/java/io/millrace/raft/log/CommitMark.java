@@ -1,0 +1,55 @@
+package io.millrace.raft.log;
+
+import io.millrace.common.log.LogPosition;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Remembers across a crash how far a group was committed. Raft forgets this, and the state is flushed only about once a
+ * minute. The mark is never synced, so it is a lower bound. Thread-safe.
+ *
+ * <p>The file is {@code log-committed} in the group's directory. It holds a term (8 bytes), an index (8 bytes) and the
+ * CRC-32C of both. Earlier versions ignore it.
+ */
+public final class CommitMark {
+    private static final Logger LOG = LoggerFactory.getLogger(CommitMark.class);
+
+    private final Path file;
+    private volatile LogPosition position = LogPosition.NONE;
+    private boolean closed;
+
+    public CommitMark(Path groupDir) {
+        file = groupDir.resolve("log-committed");
+        try {
+            position = CheckedPair.read(file, LogPosition::new).orElse(LogPosition.NONE);
+        } catch (IOException e) {
+            LOG.warn("{} cannot be read and is ignored: {}", file, e.toString());
+        }
+    }
+
+    public LogPosition get() {
+        return position;
+    }
+
+    public synchronized void advance(LogPosition committed) {
+        if (closed || committed.index() <= position.index()) {
+            return;
+        }
+        position = committed;
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            CheckedPair.write(channel, committed.term(), committed.index());
+        } catch (IOException e) {
+            // The log reports a disk that fails.
+            LOG.debug("{} was not written", file, e);
+        }
+    }
+
+    /** Stops writing, so that the directory can be deleted. */
+    public synchronized void close() {
+        closed = true;
+    }
+}

@@ -1,0 +1,161 @@
+package io.millrace.raft.log;
+
+import io.millrace.common.log.LogPosition;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Validates a group's log before Ratis opens it. Ratis takes any early end of a file for an interrupted write and
+ * truncates the file in place, so it must never see a corrupt one. The check changes nothing.
+ *
+ * <p>Only the end of the open file may be incomplete, and only if all of this holds: it looks like an interrupted write,
+ * no intact entry follows, and the {@link SyncMark} does not cover it. Such a tail was never acknowledged.
+ */
+public final class LogCheck {
+    private final Path groupDir;
+    private final Optional<SyncMark.Synced> synced;
+
+    private Optional<String> corruption = Optional.empty();
+    private LogPosition last = LogPosition.NONE;
+    private @Nullable Tail tail;
+
+    /** The part of the open file that an interrupted write left behind. */
+    private record Tail(Path file, long position, long bytes) {}
+
+    private LogCheck(Path groupDir, Optional<SyncMark.Synced> synced) {
+        this.groupDir = groupDir;
+        this.synced = synced;
+    }
+
+    /** Checks the log of a group that is not running. The directory need not exist. */
+    public static LogCheck of(Path groupDir, LogFiles files) throws IOException {
+        LogCheck check = new LogCheck(groupDir, SyncMark.read(groupDir));
+        for (LogFiles.Segment segment : files.segments()) {
+            check.corruption = check.check(segment);
+            if (check.corruption.isPresent()) {
+                return check;
+            }
+        }
+        check.corruption = check.missingFile(files);
+        if (check.corruption.isEmpty()) {
+            check.corruption = check.staleTerm();
+        }
+        return check;
+    }
+
+    /** Checks one closed file, which may belong to a running log, and returns what is wrong with it. */
+    public static Optional<String> ofClosedFile(Path groupDir, LogFiles.Segment segment) throws IOException {
+        return new LogCheck(groupDir, Optional.empty()).check(segment);
+    }
+
+    /** Describes the first corruption that was found. */
+    public Optional<String> corruption() {
+        return corruption;
+    }
+
+    /** Returns the index of the last entry, or -1 if the log has none. */
+    public long lastIndex() {
+        return last.index();
+    }
+
+    /** Truncates what an interrupted write left at the end of an otherwise intact log, and returns its size. */
+    public long truncateTornTail() throws IOException {
+        Tail torn = tail;
+        if (torn == null) {
+            return 0;
+        }
+        try (FileChannel channel = FileChannel.open(torn.file(), StandardOpenOption.WRITE)) {
+            channel.truncate(torn.position());
+            channel.force(true);
+        }
+        return torn.bytes();
+    }
+
+    private Optional<String> check(LogFiles.Segment segment) throws IOException {
+        Path path = segment.in(groupDir);
+        SegmentBytes file = SegmentBytes.read(path);
+        long before = last.index();
+        long next = segment.first();
+        int position = file.headerBytes();
+        if (position == SegmentBytes.HEADER.length) {
+            SegmentBytes.Entry entry = file.entryAt(position);
+            while (entry != null && entry.index() == next && next <= segment.last()) {
+                last = new LogPosition(entry.term(), next++);
+                position = entry.end();
+                entry = file.entryAt(position);
+            }
+        }
+        if (next > segment.first() && before >= 0 && segment.first() != before + 1) {
+            return Optional.of(path.getFileName() + " does not follow log index " + before);
+        }
+        if (segment.closed() ? next <= segment.last() : !isTorn(file, position, next)) {
+            return Optional.of(path.getFileName() + " is corrupt at byte " + position + ", log index " + next);
+        }
+        if (segment.closed()) {
+            return Optional.empty();
+        }
+        long syncedBytes = syncedBytes(segment.first());
+        if (position < syncedBytes && syncedBytes > SegmentBytes.HEADER.length) {
+            return Optional.of(
+                    path.getFileName() + " has " + position + " intact bytes, but " + syncedBytes + " were synced");
+        }
+        if (position < file.size()) {
+            tail = new Tail(path, position, file.size() - position);
+        }
+        return Optional.empty();
+    }
+
+    /** An interrupted write leaves a file that ends inside an entry, or that contains only zeros from some point inside an entry. */
+    private static boolean isTorn(SegmentBytes file, int position, long nextIndex) {
+        int zeros = file.zerosFrom();
+        if (zeros <= position) {
+            return true;
+        }
+        return position >= SegmentBytes.HEADER.length
+                && file.claimedEnd(position) > zeros
+                && !file.endsWithWrongLength(position)
+                && file.search(position, nextIndex - 1, nextIndex + file.size()) == null;
+    }
+
+    private long syncedBytes(long firstIndex) {
+        return synced.filter(mark -> mark.firstIndex() == firstIndex)
+                .map(SyncMark.Synced::bytes)
+                .orElse(0L);
+    }
+
+    /** The file that the mark names may only be gone if a later file or an installed checkpoint replaced it. */
+    private Optional<String> missingFile(LogFiles files) {
+        LogStart start = new LogStart(groupDir);
+        start.load();
+        return synced.filter(mark -> mark.bytes() > SegmentBytes.HEADER.length)
+                .map(SyncMark.Synced::firstIndex)
+                .filter(first -> first > start.get().index())
+                .filter(first -> files.segments().stream().noneMatch(segment -> segment.first() >= first))
+                .map(first -> "the file that starts at log index " + first + " is missing");
+    }
+
+    /** Ratis stores the current term without a checksum. A replica whose term decreased could vote twice. */
+    private Optional<String> staleTerm() throws IOException {
+        if (last.index() < 0) {
+            return Optional.empty();
+        }
+        Properties meta = new Properties();
+        try (InputStream in = Files.newInputStream(groupDir.resolve("current").resolve("raft-meta"))) {
+            meta.load(in);
+            if (Long.parseLong(meta.getProperty("term", "")) >= last.term()) {
+                return Optional.empty();
+            }
+        } catch (NoSuchFileException | IllegalArgumentException unusable) {
+            return Optional.of("raft-meta is missing or has no term");
+        }
+        return Optional.of("raft-meta has a lower term than the last log entry");
+    }
+}

@@ -1,0 +1,151 @@
+package io.millrace.raft.log;
+
+import io.millrace.common.log.LogPosition;
+import io.millrace.raft.RaftTuning;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The log files of one group as they lie on disk. Read without Ratis, by their names. */
+public record LogFiles(List<Segment> segments) {
+
+    private static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");
+    private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)");
+
+    /**
+     * One file.
+     *
+     * @param last last index; of the open file: unknown, the largest number
+     */
+    public record Segment(long first, long last, long bytes, long modifiedMillis) {
+        public boolean closed() {
+            return last != Long.MAX_VALUE;
+        }
+
+        /** Where the file is. */
+        public Path in(Path groupDir) {
+            return groupDir.resolve("current")
+                    .resolve(closed() ? "log_" + first + "-" + last : "log_inprogress_" + first);
+        }
+    }
+
+    /** Lists a group's directory; empty when there is none. Files may come and go meanwhile. */
+    public static LogFiles list(Path groupDir) throws IOException {
+        Path current = groupDir.resolve("current");
+        if (!Files.isDirectory(current)) {
+            return new LogFiles(List.of());
+        }
+        List<Segment> segments = new ArrayList<>();
+        try (Stream<Path> files = Files.list(current)) {
+            for (Path file : files.toList()) {
+                add(segments, file);
+            }
+        }
+        segments.sort(Comparator.comparingLong(Segment::first));
+        return new LogFiles(List.copyOf(segments));
+    }
+
+    /** True for the file that entries are appended to. */
+    public static boolean isOpenSegment(Path file) {
+        return OPEN.matcher(file.getFileName().toString()).matches();
+    }
+
+    /** Returns the index of the first entry of the file that entries are appended to. */
+    static long firstIndexOfOpen(Path file) {
+        Matcher name = OPEN.matcher(String.valueOf(file.getFileName()));
+        if (!name.matches()) {
+            throw new IllegalArgumentException(file + " is not an open log file");
+        }
+        return Long.parseLong(name.group(1));
+    }
+
+    private static void add(List<Segment> segments, Path file) throws IOException {
+        String name = file.getFileName().toString();
+        Matcher closed = CLOSED.matcher(name);
+        Matcher open = OPEN.matcher(name);
+        try {
+            if (closed.matches()) {
+                segments.add(segment(file, Long.parseLong(closed.group(1)), Long.parseLong(closed.group(2))));
+            } else if (open.matches()) {
+                segments.add(segment(file, Long.parseLong(open.group(1)), Long.MAX_VALUE));
+            }
+        } catch (NoSuchFileException purgedMeanwhile) {
+            return;
+        }
+    }
+
+    private static Segment segment(Path file, long first, long last) throws IOException {
+        return new Segment(
+                first, last, Files.size(file), Files.getLastModifiedTime(file).toMillis());
+    }
+
+    public long bytes() {
+        return segments.stream().mapToLong(Segment::bytes).sum();
+    }
+
+    public OptionalLong firstIndex() {
+        return segments.stream().mapToLong(Segment::first).findFirst();
+    }
+
+    /** True when the log does not reach back to the state: entries in between are gone. */
+    public boolean beginsAfter(LogPosition state) {
+        OptionalLong first = firstIndex();
+        return first.isPresent() && first.getAsLong() > state.index() + 1;
+    }
+
+    /** Returns the end of the last closed and durable file that begins at or before an entry, or -1 if there is none. */
+    public long discardUpTo(long index, long durable) {
+        return segments.stream()
+                .filter(segment -> segment.first() <= index && segment.last() <= durable)
+                .mapToLong(Segment::last)
+                .max()
+                .orElse(-1);
+    }
+
+    /**
+     * Index up to which the log may go: durable in the state machine, and beyond what is kept for members that were away.
+     *
+     * @return -1 for nothing
+     */
+    public long purgeUpTo(long durable, RaftTuning.FlushPolicy policy, long nowMillis) {
+        long kept = bytes();
+        long upTo = -1;
+        for (Segment segment : segments) {
+            boolean tooMany = kept - segment.bytes() >= policy.keepLogBytes();
+            boolean tooOld =
+                    nowMillis - segment.modifiedMillis() > policy.keepLogAge().toMillis();
+            if (!segment.closed() || segment.last() > durable || !(tooMany || tooOld)) {
+                return upTo;
+            }
+            kept -= segment.bytes();
+            upTo = segment.last();
+        }
+        return upTo;
+    }
+
+    /**
+     * Returns whether the entries after an index are worth keeping for a member: they are all here, and within the limits.
+     *
+     * @param reached the last index that the member is known to have, or -1 if nothing is known
+     */
+    public boolean canServe(long reached, long maxEntries, RaftTuning.FlushPolicy policy, long nowMillis) {
+        List<Segment> needed =
+                segments.stream().filter(segment -> segment.last() > reached).toList();
+        if (needed.isEmpty()) {
+            return false;
+        }
+        Segment oldest = needed.get(0);
+        return (reached < 0 || oldest.first() <= reached + 1)
+                && new LogFiles(needed).bytes() <= policy.catchUpLogBytes()
+                && needed.get(needed.size() - 1).first() - oldest.first() <= maxEntries
+                && nowMillis - oldest.modifiedMillis() <= policy.keepLogAge().toMillis();
+    }
+}

@@ -1,0 +1,118 @@
+package io.millrace.raft.member;
+
+import io.millrace.common.id.NodeId;
+import io.millrace.common.log.LogPosition;
+import io.millrace.proto.internal.v1.DescribeReplicaResponse;
+import io.millrace.raft.Founding;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Decides how a replica without a log enters its group. An empty directory looks the same on a new cluster and after a
+ * disk was replaced, and only the other members can tell which it is. A majority of empty replicas that simply started
+ * would elect a leader and begin a second, empty history. Pure; one instance follows one replica until it runs.
+ */
+public final class Admission {
+    /** What the replica does next. */
+    enum Step {
+        WAIT,
+        /** The group has never run, and the replica is one of its first voters. */
+        FOUND,
+        /** The group counts this server as a voter, and the others have all that it may have acknowledged. */
+        REJOIN,
+        /** The group runs without this server, which has no vote until the leader adds it. */
+        JOIN
+    }
+
+    /** @param reason completes the sentence "The replica waits, because" */
+    record Decision(Step step, String reason) {}
+
+    private final NodeId self;
+    private final Rejoin rejoin;
+    private volatile Founding founding;
+
+    /** @param state the position of the replica's stored state */
+    Admission(NodeId self, LogPosition state, Founding founding) {
+        this.self = self;
+        this.founding = founding;
+        rejoin = new Rejoin(state);
+    }
+
+    /** Returns whether nothing has shown yet that the group exists. Thread-safe. */
+    public boolean mayFound() {
+        return founding != Founding.NEVER;
+    }
+
+    /** @param answers those of the other members that responded */
+    Decision next(List<NodeId> others, Map<NodeId, DescribeReplicaResponse> answers) {
+        List<NodeId> silent = others.stream()
+                .filter(id -> {
+                    DescribeReplicaResponse answer = answers.get(id);
+                    return answer == null || !(answer.getRunning() || answer.getWaiting());
+                })
+                .toList();
+        if (answers.values().stream().anyMatch(Admission::showsHistory)) {
+            founding = Founding.NEVER;
+        }
+        if (mayFound()) {
+            boolean permitted = founding == Founding.UNLESS_HISTORY_IS_SEEN && 2 * silent.size() < others.size() + 1;
+            return silent.isEmpty() || permitted
+                    ? new Decision(Step.FOUND, "")
+                    : new Decision(
+                            Step.WAIT,
+                            "it is empty, and " + silent
+                                    + " may have the cluster's data and have not responded; start all controllers");
+        }
+        List<DescribeReplicaResponse> running = answers.values().stream()
+                .filter(DescribeReplicaResponse::getRunning)
+                .toList();
+        if (isOutsider(running)) {
+            return new Decision(Step.JOIN, "");
+        }
+        if (running.stream().anyMatch(other -> majorityRuns(other.getMembersList(), answers))
+                && running.stream().noneMatch(other -> other.getMembersList().contains(self.value()))) {
+            return new Decision(Step.WAIT, "it is new, and joins when the other members have a leader");
+        }
+        if (!silent.isEmpty()) {
+            return new Decision(Step.WAIT, "it has no log, and rejoins only when " + silent + " run too");
+        }
+
+        if (2 * running.size() <= others.size() + 1) {
+            return new Decision(
+                    Step.WAIT,
+                    "it has no log, and the members that have one are not a majority. Their data directories hold the last copy, so keep them, and follow docs/operate/recovery.md#two-servers-are-lost");
+        }
+        return rejoin.isSafe(running)
+                ? new Decision(Step.REJOIN, "")
+                : new Decision(
+                        Step.WAIT,
+                        "it has no log, and rejoins when the other members have a leader and have caught up");
+    }
+
+    private static boolean majorityRuns(List<String> voters, Map<NodeId, DescribeReplicaResponse> answers) {
+        long running = answers.entrySet().stream()
+                .filter(answer -> answer.getValue().getRunning()
+                        && voters.contains(answer.getKey().value()))
+                .count();
+        return 2 * running > voters.size();
+    }
+
+    private static boolean showsHistory(DescribeReplicaResponse answer) {
+        return answer.getLastLogTerm() > 0
+                || answer.getAppliedIndex() > 0
+                || (answer.getWaiting() && !answer.getUnused());
+    }
+
+    /** Only the leader of the latest term knows the voters. */
+    private boolean isOutsider(List<DescribeReplicaResponse> running) {
+        long term = running.stream()
+                .mapToLong(DescribeReplicaResponse::getTerm)
+                .max()
+                .orElse(0);
+        return running.stream()
+                .anyMatch(other -> other.getLeads()
+                        && other.getTerm() == term
+                        && other.getVoter()
+                        && !other.getMembersList().contains(self.value()));
+    }
+}

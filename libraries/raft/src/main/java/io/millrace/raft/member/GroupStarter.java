@@ -1,0 +1,346 @@
+package io.millrace.raft.member;
+
+import io.millrace.common.env.Environment;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.file.DurableFiles;
+import io.millrace.common.id.GroupId;
+import io.millrace.common.id.NodeId;
+import io.millrace.common.log.LogPosition;
+import io.millrace.common.log.ReplicatedStateMachine.OnDamage;
+import io.millrace.raft.Founding;
+import io.millrace.raft.RaftHostConfig;
+import io.millrace.raft.RaftMember;
+import io.millrace.raft.log.ForgottenLogs;
+import io.millrace.raft.log.FoundFiles;
+import io.millrace.raft.log.LogCheck;
+import io.millrace.raft.log.LogFailure;
+import io.millrace.raft.log.LogFiles;
+import io.millrace.raft.log.RestoredGroups;
+import io.millrace.raft.replica.HostedGroup;
+import io.millrace.raft.transport.ForkGuard;
+import io.millrace.raft.transport.PeerProbe;
+import io.millrace.raft.transport.RatisServer;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Starts groups so that a corrupt one does not keep the others from starting. A log that fails the {@link LogCheck}, or
+ * that does not match the state, is moved aside. The replica then rejoins its group with an empty log, which the leader
+ * fills.
+ *
+ * <p>Such a replica has forgotten what it once acknowledged ({@link ForgottenLogs}), so it rejoins only when all other
+ * members run and have those entries ({@link Admission}). The stored state is kept: it holds only committed entries, and
+ * saves the transfer if the leader's log still reaches back to it.
+ *
+ * <p>A group with one replica has nobody to copy from. Its files stay where they are, and the start fails.
+ */
+public final class GroupStarter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GroupStarter.class);
+
+    private final RatisServer server;
+    private final Path storageDir;
+    private final Path quarantine;
+    private final NodeId self;
+    private final Environment env;
+    private final PeerProbe probe;
+    private final BiFunction<NodeId, List<RaftMember>, Optional<String>> endpoints;
+    private final Map<HostedGroup<?>, Admission> waiting = new ConcurrentHashMap<>();
+    private final MemberFiles memberFiles;
+    private final RestoredGroups restored;
+    private final ForgottenLogs forgotten;
+    private final FoundFiles found = new FoundFiles(DurableFiles::sync, DurableFiles::rewrite);
+
+    public GroupStarter(
+            RatisServer server,
+            RaftHostConfig config,
+            MemberFiles memberFiles,
+            Environment env,
+            PeerProbe probe,
+            BiFunction<NodeId, List<RaftMember>, Optional<String>> endpoints) {
+        this.server = server;
+        this.memberFiles = memberFiles;
+        this.storageDir = config.storageDir();
+        this.quarantine = storageDir.resolve("quarantine");
+        this.restored = new RestoredGroups(storageDir);
+        this.forgotten = new ForgottenLogs(storageDir);
+        this.self = config.self();
+        this.env = env;
+        this.probe = probe;
+        this.endpoints = endpoints;
+    }
+
+    /** What a start decides by a file's being there must be so after a loss of power too. Before the first start. */
+    public void makeNamesDurable() throws IOException {
+        found.makeNamesDurable(storageDir);
+    }
+
+    /**
+     * Starts a replica, new or stored. Its member file is written only once it has a log or is marked as forgotten, so a
+     * member file without a log means that the log was lost.
+     *
+     * @param founding present if the members come from the settings; otherwise the caller knows whether the group is new
+     */
+    public void start(HostedGroup<?> group, Optional<Founding> founding) throws IOException {
+        ForkGuard.requireNoFork(storageDir, group.group());
+        boolean hasRun = memberFiles.contains(group.group());
+        LogFiles files = LogFiles.list(group.progress().directory());
+        LogCheck check = LogCheck.of(group.progress().directory(), files);
+        LogPosition state = open(group, files, check);
+        // All members of a restored group begin with the state of the backup: nobody has forgotten anything.
+        boolean remembers = hasLog(group, files, check) || restored.contains(group.group(), state.index());
+        if (!remembers && (state.index() >= 0 || (hasRun && !forgotten.contains(group.group())))) {
+            String gone = "the log at " + group.progress().directory() + " is gone";
+            requireOthers(group, gone);
+            LOG.error("{}: {}", group.group(), gone);
+            waitForOthers(group, state);
+        } else if (!remembers && forgotten.contains(group.group())) {
+            requireOthers(group, "its log and its records are gone");
+            waitForOthers(group, state);
+        } else if (!remembers && founding.isPresent() && (hasOthers(group) || founding.get() == Founding.NEVER)) {
+            requireOthers(group, "the data directory belongs to a cluster, but the metadata is gone");
+            waiting.put(group, new Admission(self, state, founding.get()));
+            return;
+        } else {
+            Optional<String> problem =
+                    check.corruption().isPresent() ? check.corruption() : mismatch(group, state, files, check);
+            if (problem.isPresent()) {
+                moveAside(group, state, problem.get());
+            } else {
+                tryToStart(group, state, check);
+                noteLogStart(group, state, files);
+            }
+        }
+        if (!hasRun) {
+            recordMembers(group);
+        }
+    }
+
+    /** Ratis would format an emptied directory, and vote as if it had never acknowledged anything. */
+    private static boolean hasLog(HostedGroup<?> group, LogFiles files, LogCheck check) {
+        return !files.segments().isEmpty()
+                || check.corruption().isPresent()
+                || Files.exists(group.progress().directory().resolve("current").resolve("raft-meta"));
+    }
+
+    private void recordMembers(HostedGroup<?> group) throws IOException {
+        Path log = group.progress().directory();
+        if (Files.isDirectory(log)) {
+            found.makeNamesDurable(log);
+            DurableFiles.sync(log.resolve(".."));
+        }
+        memberFiles.write(group.group(), group.members());
+    }
+
+    /** An entry is applied only after it is in the log, so the log must reach from the state's position onwards. */
+    private Optional<String> mismatch(HostedGroup<?> group, LogPosition state, LogFiles files, LogCheck check)
+            throws IOException {
+        String stateEnd = "the state ends at log index " + state.index();
+        if (files.beginsAfter(state)) {
+            return Optional.of(
+                    stateEnd + ", but the log begins at " + files.firstIndex().orElse(-1));
+        }
+        long end = check.lastIndex() >= 0
+                ? check.lastIndex()
+                : group.machine().beforeLog().index();
+        return end < state.index() && !restored.contains(group.group(), state.index())
+                ? Optional.of(stateEnd + ", but the log ends at " + end)
+                : Optional.empty();
+    }
+
+    /** A corrupt state is given up only where somebody has another copy of it. */
+    private LogPosition open(HostedGroup<?> group, LogFiles files, LogCheck check) throws IOException {
+        boolean logHasAll =
+                check.corruption().isEmpty() && files.firstIndex().isPresent() && !files.beginsAfter(LogPosition.NONE);
+        try {
+            return group.machine().open(hasOthers(group) || logHasAll ? OnDamage.BEGIN_ANEW : OnDamage.KEEP_FILES);
+        } catch (MillraceException e) {
+            if (e.code() == ErrorCode.CORRUPT) {
+                requireOthers(group, String.valueOf(e.getMessage()));
+                throw new IOException(
+                        group.group() + ": " + e.getMessage()
+                                + ". This may be the last copy, so do not delete it. If 'millrace cluster status' shows that the other"
+                                + " members run, move that file elsewhere (the metadata snapshot is in the directory metadata) and"
+                                + " start this server again; it then copies theirs",
+                        e);
+            }
+            throw e;
+        }
+    }
+
+    private boolean hasOthers(HostedGroup<?> group) {
+        return group.members().stream().anyMatch(member -> !member.id().equals(self));
+    }
+
+    /**
+     * Ends the start when nobody could fill this replica again: whatever is left of it is here. The groups that are well do not go on
+     * either, for a restore would take back what they acknowledge meanwhile.
+     */
+    private void requireOthers(HostedGroup<?> group, String damage) throws IOException {
+        if (!hasOthers(group)) {
+            throw new IOException(
+                    group.group() + ": " + damage + ". There is no other replica to copy it from. Nothing was moved"
+                            + " or deleted. A restore loses what was written after its backup, so keep the files of this server, and"
+                            + " restore the last backup into another directory (`millrace cluster restore`)");
+        }
+    }
+
+    /** Of a log that begins right behind the state, as that of a restored group does, followers that stand there must hear. */
+    private void noteLogStart(HostedGroup<?> group, LogPosition state, LogFiles files) throws IOException {
+        if (isWaiting(group)) {
+            return;
+        }
+
+        if (state.index() >= 0 && files.firstIndex().orElse(state.index() + 1) == state.index() + 1) {
+            group.machine().cutAfter(state);
+        }
+        restored.remove(group.group());
+        forgotten.remove(group.group());
+    }
+
+    private void tryToStart(HostedGroup<?> group, LogPosition state, LogCheck check) throws IOException {
+        long torn = check.truncateTornTail();
+        if (torn > 0) {
+            LOG.warn(
+                    "{}: truncated {} bytes of an interrupted, unacknowledged write at the end of the log",
+                    group.group(),
+                    torn);
+        }
+        found.makeDurable(group.progress().directory());
+        giveFiles(group, state);
+        try {
+            server.add(group);
+        } catch (IOException e) {
+            if (isNotTheLogsFault(e)) {
+                throw e;
+            }
+            moveAside(group, state, "it cannot be read: " + rootOf(e));
+        }
+    }
+
+    /** Ratis drops a log that ends before the state does: its entries may be all that is left of records. */
+    private static void giveFiles(HostedGroup<?> group, LogPosition state) throws IOException {
+        if (state.index() >= 0) {
+            group.machine().keptFiles().giveAll(LogFiles.list(group.progress().directory()), state.index());
+        }
+    }
+
+    /** Full or locked disks, missing rights, too many open files: moving the log aside would make it worse. */
+    private static boolean isNotTheLogsFault(Throwable failure) {
+        for (Throwable t = failure; t != null; t = t.getCause()) {
+            String text = String.valueOf(t.getMessage());
+            boolean files = t instanceof AccessDeniedException
+                    || (t instanceof FileSystemException && text.contains("Too many open files"));
+            if (files || t instanceof Error || text.contains("in_use.lock") || LogFailure.isDiskFull(t)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static Throwable rootOf(Throwable failure) {
+        Throwable root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        return root;
+    }
+
+    private void moveAside(HostedGroup<?> group, LogPosition state, String why) throws IOException {
+        requireOthers(group, "the log at " + group.progress().directory() + " cannot be used: " + why);
+        giveFiles(group, state);
+        // The mark comes first: without it and without a log, the next start would take the replica for a new one.
+        forgotten.add(group.group());
+        Files.createDirectories(quarantine);
+        Path target = quarantine.resolve(group.group() + "-" + env.time().wallMillis());
+        Files.move(group.progress().directory(), target);
+        LOG.error(
+                "{}: the log at {} was moved to {}, because {}. The replica rejoins with an empty log when the other"
+                        + " members are healthy. It may hold the last copy of records, so keep the moved log until"
+                        + " 'millrace cluster status' reports no problem",
+                group.group(),
+                group.progress().directory(),
+                target,
+                why);
+        waitForOthers(group, state);
+    }
+
+    private void waitForOthers(HostedGroup<?> group, LogPosition state) throws IOException {
+        forgotten.add(group.group());
+        group.machine().recordsMayBeLost();
+        waiting.put(group, new Admission(self, state, Founding.NEVER));
+    }
+
+    /** The group has run elsewhere, and its replica here begins anew. Before {@link #start}. */
+    public void beginsAnew(GroupId group) throws IOException {
+        forgotten.add(group);
+    }
+
+    /** Groups that wait for the other members. */
+    public boolean isWaiting(HostedGroup<?> group) {
+        return waiting.containsKey(group);
+    }
+
+    /** Is present while a replica waits. */
+    public Optional<Admission> admission(HostedGroup<?> group) {
+        return Optional.ofNullable(waiting.get(group));
+    }
+
+    public void forget(HostedGroup<?> group) throws IOException {
+        waiting.remove(group);
+        forgotten.remove(group.group());
+    }
+
+    /** Tries to start the waiting replicas, on the maintenance thread. */
+    public synchronized void run() {
+        waiting.forEach(this::tryToAdmit);
+    }
+
+    private void tryToAdmit(HostedGroup<?> group, Admission admission) {
+        List<RaftMember> others = group.members().stream()
+                .filter(member -> !member.id().equals(self))
+                .toList();
+        List<NodeId> ids = others.stream().map(RaftMember::id).toList();
+        Admission.Decision decision = admission.next(
+                ids,
+                probe.describeAll(ids, id -> endpoints.apply(id, others), group.group())
+                        .join());
+        // Waiting is a normal part of a controller's first start.
+        Level level = forgotten.contains(group.group()) ? Level.WARN : Level.INFO;
+        if (decision.step() == Admission.Step.WAIT) {
+            if (group.lag().waits(decision.reason())) {
+                LOG.atLevel(level).log("{}: the replica waits, because {}", group.group(), decision.reason());
+            }
+            return;
+        }
+        try {
+            if (decision.step() == Admission.Step.JOIN) {
+                group.membership().replace(others);
+                memberFiles.write(group.group(), others);
+            }
+            group.machine().logIsLost();
+            server.add(group);
+            forget(group);
+            recordMembers(group);
+            LOG.atLevel(level)
+                    .log(
+                            "{}: {} as an empty replica",
+                            group.group(),
+                            decision.step() == Admission.Step.REJOIN ? "rejoined" : "started");
+        } catch (IOException e) {
+            LOG.error("{}: cannot join again", group.group(), e);
+        }
+    }
+}

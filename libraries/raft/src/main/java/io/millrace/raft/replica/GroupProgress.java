@@ -1,0 +1,108 @@
+package io.millrace.raft.replica;
+
+import io.millrace.common.env.TimeSource;
+import io.millrace.common.log.LogPosition;
+import io.millrace.raft.RaftTuning;
+import io.millrace.raft.checkpoint.CopyStatus;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * How far one replica is. Written by the updater thread and the host's maintenance thread, read by anybody.
+ */
+public final class GroupProgress {
+
+    private final Path directory;
+    private final TimeSource time;
+    private long unflushedBytes;
+    private long oldestUnflushedNanos;
+    private LogPosition applied = LogPosition.NONE;
+    private LogPosition durable = LogPosition.NONE;
+    private boolean failed;
+    private boolean flushSoon;
+    private long discardThrough = -1;
+    private Optional<CopyStatus> copy = Optional.empty();
+
+    public GroupProgress(Path directory, TimeSource time) {
+        this.directory = directory;
+        this.time = time;
+    }
+
+    /** Where the log is stored. */
+    public Path directory() {
+        return directory;
+    }
+
+    synchronized void applied(LogPosition position, int bytes) {
+        if (applied.index() <= durable.index()) {
+            oldestUnflushedNanos = time.monotonicNanos();
+        }
+        applied = position;
+        unflushedBytes += bytes;
+    }
+
+    public synchronized void durable(LogPosition position) {
+        durable = position.index() > durable.index() ? position : durable;
+        applied = durable.index() > applied.index() ? durable : applied;
+    }
+
+    /** Called before a flush begins: what is applied from now on counts for the next one. */
+    public synchronized void flushBegins() {
+        unflushedBytes = 0;
+        oldestUnflushedNanos = time.monotonicNanos();
+        flushSoon = false;
+    }
+
+    /** Asks for a flush in the next round, whatever the policy says. */
+    synchronized void flushSoon() {
+        flushSoon = true;
+    }
+
+    /** Asks for the log to be cut after the file that has this entry, whatever the policy says. */
+    public synchronized void discardThrough(long index) {
+        discardThrough = Math.max(discardThrough, index);
+        flushSoon = true;
+    }
+
+    /** Returns the last entry that the log was asked to discard, or -1. */
+    public synchronized long discardThrough() {
+        return discardThrough;
+    }
+
+    public synchronized void copying(CopyStatus status) {
+        copy = Optional.of(status);
+    }
+
+    synchronized void copyEnded() {
+        copy = Optional.empty();
+    }
+
+    /** Is present from when the replica learns that it needs a checkpoint until it has installed one, or has caught up without. */
+    public synchronized Optional<CopyStatus> copy() {
+        return copy;
+    }
+
+    /** Notes that this replica is broken. True the first time: the one to report. */
+    public synchronized boolean failed() {
+        boolean first = !failed;
+        failed = true;
+        return first;
+    }
+
+    public synchronized boolean hasFailed() {
+        return failed;
+    }
+
+    public synchronized LogPosition durable() {
+        return durable;
+    }
+
+    /** True when enough or old enough state would have to be replayed after a crash. */
+    public synchronized boolean wantsFlush(RaftTuning.FlushPolicy policy) {
+        return applied.index() > durable.index()
+                && (flushSoon
+                        || unflushedBytes >= policy.flushBytes()
+                        || time.monotonicNanos() - oldestUnflushedNanos
+                                >= policy.flushAge().toNanos());
+    }
+}

@@ -1,0 +1,105 @@
+package io.millrace.raft.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.common.id.NodeId;
+import io.millrace.common.log.LogPosition;
+import io.millrace.proto.internal.v1.DescribeReplicaResponse;
+import io.millrace.raft.Founding;
+import io.millrace.raft.member.Admission.Step;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class AdmissionTest {
+    private static final DescribeReplicaResponse SILENT = DescribeReplicaResponse.getDefaultInstance();
+    private static final DescribeReplicaResponse WITHOUT_LOG =
+            SILENT.toBuilder().setWaiting(true).build();
+    private static final DescribeReplicaResponse UNUSED =
+            WITHOUT_LOG.toBuilder().setUnused(true).build();
+    private static final DescribeReplicaResponse FOUNDER = SILENT.toBuilder()
+            .setRunning(true)
+            .setVoter(true)
+            .setAppliedIndex(-1)
+            .build();
+    private static final DescribeReplicaResponse FOLLOWER = FOUNDER.toBuilder()
+            .setTerm(2)
+            .setLastLogTerm(2)
+            .setLastLogIndex(9)
+            .setAppliedIndex(9)
+            .build();
+    private static final DescribeReplicaResponse LEADER =
+            FOLLOWER.toBuilder().setLeads(true).addMembers("self").build();
+
+    @Test
+    void foundsOnlyIfAllAreKnownToBeEmpty() {
+        assertThat(step(Founding.IF_ALL_ARE_EMPTY, UNUSED, FOUNDER)).isEqualTo(Step.FOUND);
+        assertThat(step(Founding.NEVER, UNUSED, FOUNDER)).isEqualTo(Step.WAIT);
+        for (DescribeReplicaResponse third : List.of(SILENT, FOLLOWER, WITHOUT_LOG)) {
+            assertThat(step(Founding.IF_ALL_ARE_EMPTY, UNUSED, third)).isEqualTo(Step.WAIT);
+        }
+    }
+
+    @Test
+    void theOperatorCanVouchForASilentMinorityUntilItShowsAHistory() {
+        assertThat(step(Founding.UNLESS_HISTORY_IS_SEEN, UNUSED, SILENT)).isEqualTo(Step.FOUND);
+        assertThat(step(Founding.UNLESS_HISTORY_IS_SEEN, SILENT, SILENT)).isEqualTo(Step.WAIT);
+        Admission admission = admission(Founding.UNLESS_HISTORY_IS_SEEN);
+        assertThat(step(admission, UNUSED, FOLLOWER)).isEqualTo(Step.WAIT);
+        assertThat(step(admission, UNUSED, SILENT)).isEqualTo(Step.WAIT);
+    }
+
+    @Test
+    void aVoterRejoinsOnlyBesideAMajorityWithLogs() {
+        assertThat(step(Founding.NEVER, LEADER, FOLLOWER)).isEqualTo(Step.REJOIN);
+        assertThat(step(Founding.NEVER, LEADER, FOLLOWER, FOLLOWER, WITHOUT_LOG))
+                .isEqualTo(Step.REJOIN);
+        assertThat(step(Founding.NEVER, LEADER, SILENT)).isEqualTo(Step.WAIT);
+        assertThat(step(Founding.NEVER, LEADER, WITHOUT_LOG)).isEqualTo(Step.WAIT);
+    }
+
+    @Test
+    void aServerThatIsNoVoterJoins() {
+        assertThat(step(
+                        Founding.IF_ALL_ARE_EMPTY,
+                        LEADER.toBuilder().setMembers(0, "n0").build(),
+                        SILENT))
+                .isEqualTo(Step.JOIN);
+    }
+
+    @Test
+    void anAddedServerDoesNotTakeAnElectionForALostMajority() {
+        assertThat(reasonBeside("n0")).contains("leader").doesNotContain("two-servers-are-lost");
+        assertThat(reasonBeside("n0", "n1", "self")).contains("two-servers-are-lost");
+        assertThat(reasonBeside("n0", "n1", "gone")).contains("two-servers-are-lost");
+    }
+
+    /** Only n0 has a log, which names these voters. */
+    private static String reasonBeside(String... voters) {
+        Map<NodeId, DescribeReplicaResponse> answers = Map.of(
+                new NodeId("n0"),
+                FOLLOWER.toBuilder().addAllMembers(List.of(voters)).build(),
+                new NodeId("n1"),
+                UNUSED);
+        return admission(Founding.IF_ALL_ARE_EMPTY)
+                .next(List.copyOf(answers.keySet()), answers)
+                .reason();
+    }
+
+    private static Admission admission(Founding founding) {
+        return new Admission(new NodeId("self"), LogPosition.NONE, founding);
+    }
+
+    private static Step step(Founding founding, DescribeReplicaResponse... others) {
+        return step(admission(founding), others);
+    }
+
+    private static Step step(Admission admission, DescribeReplicaResponse... others) {
+        Map<NodeId, DescribeReplicaResponse> answers = new TreeMap<>();
+        for (DescribeReplicaResponse other : others) {
+            answers.put(new NodeId("n" + answers.size()), other);
+        }
+        return admission.next(List.copyOf(answers.keySet()), answers).step();
+    }
+}
