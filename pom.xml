@@ -28,6 +28,7 @@
     <module>proto</module>
     <module>libraries/common</module>
     <module>libraries/access</module>
+    <module>libraries/ratis</module>
     <module>libraries/raft</module>
     <module>libraries/object-store</module>
     <module>libraries/web</module>
@@ -283,6 +284,11 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-access</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-ratis</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -574,11 +580,6 @@
       <dependency>
         <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-server-api</artifactId>
-        <version>${ratis.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.ratis</groupId>
-        <artifactId>ratis-server</artifactId>
         <version>${ratis.version}</version>
       </dependency>
       <dependency>
@@ -1404,21 +1405,6 @@
                           <artifactId>parquet-hadoop</artifactId>
                           <ignoreClasses>
                             <ignoreClass>shaded.parquet.it.unimi.dsi.fastutil.*</ignoreClass>
-                          </ignoreClasses>
-                        </dependency>
-                        <!-- Module raft replaces two classes. -->
-                        <dependency>
-                          <groupId>org.apache.ratis</groupId>
-                          <artifactId>ratis-common</artifactId>
-                          <ignoreClasses>
-                            <ignoreClass>org.apache.ratis.util.PureJavaCrc32C</ignoreClass>
-                          </ignoreClasses>
-                        </dependency>
-                        <dependency>
-                          <groupId>org.apache.ratis</groupId>
-                          <artifactId>ratis-server</artifactId>
-                          <ignoreClasses>
-                            <ignoreClass>org.apache.ratis.server.raftlog.segmented.BufferedWriteChannel</ignoreClass>
                           </ignoreClasses>
                         </dependency>
                       </dependencies>

@@ -41,7 +41,7 @@ updates:
       - dependency-name: com.google.j2objc:j2objc-annotations
       # The Kafka port uses classes that are not a supported API, and the tests use the codecs that Kafka names.
       - dependency-name: org.apache.kafka:*
-      # libraries/raft replaces two classes of Ratis, which have to be compared with each new version.
+      # libraries/ratis patches Ratis. docs/internals/ratis.md explains how to upgrade it.
       - dependency-name: org.apache.ratis:*
       # Compatibility is tested with specific versions of Amazon's libraries.
       - dependency-name: com.amazonaws:*

@@ -87,8 +87,8 @@ public final class ThirdParty {
         Map<String, Path> jars = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         for (String element : String.join(File.pathSeparator, classPaths).split(File.pathSeparator)) {
             String name = new File(element).getName();
-            // The module orc consists of third-party classes.
-            if (name.endsWith(".jar") && (!name.startsWith("millrace-") || name.startsWith("millrace-orc-"))) {
+            // The modules orc and ratis consist of third-party classes.
+            if (name.endsWith(".jar") && (!name.startsWith("millrace-") || name.matches("millrace-(orc|ratis)-.*"))) {
                 jars.put(name, Path.of(element));
             }
         }

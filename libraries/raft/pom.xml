@@ -10,7 +10,7 @@
 
   <artifactId>millrace-raft</artifactId>
   <name>Millrace :: Raft</name>
-  <description>The replicated log on Apache Ratis; the only module that imports Ratis.</description>
+  <description>The replicated log on Apache Ratis.</description>
 
   <properties>
     <it.forks>3</it.forks>
@@ -34,8 +34,8 @@
       <artifactId>ratis-server-api</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-server</artifactId>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-ratis</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>

@@ -212,6 +212,10 @@ class ArchitectureTest {
             .beFreeOfCycles();
 
     @ArchTest
+    static final ArchRule packagesOfRaftFormLayers =
+            slices().matching("io.millrace.raft.(*)..").should().beFreeOfCycles();
+
+    @ArchTest
     static final ArchRule topLevelPackagesOfTheNodeFormLayers =
             slices().matching("io.millrace.node.(*)..").should().beFreeOfCycles();
 

@@ -20,7 +20,7 @@ final class SnapshotFile implements SnapshotStore {
     @Override
     public Optional<byte[]> read() {
         try {
-            Files.createDirectories(directory);
+            DurableFiles.createDirectories(directory);
             Path file = directory.resolve(MetadataStateMachine.FILE);
             return Files.exists(file) ? Optional.of(Files.readAllBytes(file)) : Optional.empty();
         } catch (IOException e) {

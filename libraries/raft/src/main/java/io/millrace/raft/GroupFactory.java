@@ -65,8 +65,8 @@ final class GroupFactory {
         MemberList membership = new MemberList(members);
         CheckpointSource source = (id, from, minIndex) -> fetcher.fetch(
                 id, () -> endpoint(from, membership.current()), minIndex, state.reuse(), progress::copying);
-        RatisStateMachine<R> machine = new RatisStateMachine<>(
-                group, state, leadership, progress, source, fatal, membership, threads.flushing());
+        RatisStateMachine<R> machine =
+                new RatisStateMachine<>(group, state, leadership, progress, source, fatal, membership);
         LeadershipCheck check = new LeadershipCheck(
                 group, self, handle::quorums, config.tuning().timeouts(), env.time());
         machine.onMembersChanged(check::membersChanged);

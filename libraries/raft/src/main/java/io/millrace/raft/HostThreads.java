@@ -53,11 +53,6 @@ final class HostThreads {
         return task -> execute(connect, task);
     }
 
-    /** For tasks that wait for disks. */
-    Executor flushing() {
-        return task -> execute(flush, task);
-    }
-
     /** For the task that measures the disk. */
     Executor probing() {
         return task -> execute(probe, task);

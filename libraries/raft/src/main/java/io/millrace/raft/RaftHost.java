@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.millrace.common.env.Environment;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.file.DurableFiles;
 import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.id.GroupId;
@@ -34,7 +35,6 @@ import io.millrace.raft.transport.PeersOnly;
 import io.millrace.raft.transport.RatisServer;
 import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -347,7 +347,7 @@ public final class RaftHost implements AutoCloseable {
      * @throws IOException if the port is in use or the directory is unusable
      */
     public synchronized void start() throws IOException {
-        Files.createDirectories(config.storageDir());
+        DurableFiles.createDirectories(config.storageDir());
         fetcher.recover(groups.keySet());
         starter.makeNamesDurable();
         server.start(deadLeaders::suspect, new PeersOnly(this::peerAddresses), forks);

@@ -55,7 +55,7 @@ class LostAcknowledgmentsIT {
     }
 
     @Test
-    void aLeaderWhoseFirstEntryIsNotAcknowledgedIsReplaced() {
+    void aLeaderWhoseFirstAcknowledgmentsAreLostBecomesReady() {
         try (RaftCluster cluster = RaftCluster.start(directory)) {
             cluster.write(RaftCluster.GROUP, "first");
             CommandLog<String> leader = leader(cluster);
@@ -71,7 +71,7 @@ class LostAcknowledgmentsIT {
 
             cluster.write(RaftCluster.GROUP, "second");
             assertThat(unheard).isNotEmpty();
-            assertThat(leader(cluster).leadership().term()).isGreaterThan(unluckyTerm.get());
+            assertThat(leader(cluster).leadership().term()).isEqualTo(unluckyTerm.get());
         }
     }
 

@@ -31,9 +31,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToIntFunction;
 
 /** Three real hosts in this JVM, on loopback ports, each with one group (or more). */
 final class RaftCluster implements LogCluster {
@@ -52,12 +54,13 @@ final class RaftCluster implements LogCluster {
             .withSizes(new RaftTuning.Sizes(1 << 20, 8 << 20, 64 << 10))
             .withFlush(new RaftTuning.FlushPolicy(100 << 10, Duration.ofSeconds(60), 0, Duration.ofHours(1)));
 
+    private final ToIntFunction<RaftMember> listenPorts;
     private final RaftTls tls;
     private final Path dir;
     private final RaftTuning tuning;
     private final List<GroupId> groups;
     private final List<RaftMember> members = new ArrayList<>();
-    private final Map<NodeId, Node> nodes = new TreeMap<>();
+    private final Map<NodeId, Node> nodes = new ConcurrentSkipListMap<>();
     private final SystemEnvironment env = new SystemEnvironment();
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
@@ -71,6 +74,23 @@ final class RaftCluster implements LogCluster {
 
     /** One host is a cluster without other replicas. */
     RaftCluster(Path dir, RaftTuning tuning, List<GroupId> groups, RaftTls tls, int hosts) {
+        this(dir, tuning, groups, tls, hosts, member -> port(member.raftAddress()));
+        nodes.values().parallelStream().forEach(Node::start);
+    }
+
+    /** Creates three hosts without starting them. They listen on the given ports, so that a relay can take their addresses. */
+    static RaftCluster stopped(Path dir, RaftTuning tuning, ToIntFunction<RaftMember> listenPorts) {
+        return new RaftCluster(dir, tuning, List.of(GROUP), null, 3, listenPorts);
+    }
+
+    private RaftCluster(
+            Path dir,
+            RaftTuning tuning,
+            List<GroupId> groups,
+            RaftTls tls,
+            int hosts,
+            ToIntFunction<RaftMember> listenPorts) {
+        this.listenPorts = listenPorts;
         this.tls = tls;
         this.dir = dir;
         this.tuning = tuning;
@@ -79,7 +99,6 @@ final class RaftCluster implements LogCluster {
             members.add(newMember(i));
         }
         members.forEach(member -> nodes.put(member.id(), new Node(member)));
-        nodes.values().parallelStream().forEach(Node::start);
     }
 
     /** A host without groups. */
@@ -101,6 +120,20 @@ final class RaftCluster implements LogCluster {
     void join(NodeId id, List<RaftMember> others) {
         Node node = node(id);
         node.logs.put(GROUP, node.host.join(GROUP, others, node.machine(GROUP)));
+    }
+
+    /** Deletes a host's replica of {@link #GROUP}, which is no longer a member. */
+    void leave(NodeId id) {
+        Node node = node(id);
+        node.first = List.of();
+        node.logs.remove(GROUP);
+        node.host.remove(GROUP);
+        disk(id, GROUP).wipe();
+    }
+
+    /** Closes the port on which a host serves checkpoints. */
+    void stopServing(NodeId node) {
+        node(node).server.shutdownNow();
     }
 
     static RaftCluster start(Path dir) {
@@ -203,13 +236,23 @@ final class RaftCluster implements LogCluster {
 
     /** Waits until whoever leads the group has stored the command. */
     void write(GroupId group, String command) {
+        AtomicBoolean proposed = new AtomicBoolean();
         await(
                 command + " is stored",
                 () -> nodes.values().stream()
                         .filter(node -> node.server != null)
                         .anyMatch(node -> {
                             CommandLog<String> log = node.logs.get(group);
-                            return log != null && log.leadership().ready() && succeeds(log, command);
+                            if (log == null || !log.leadership().ready()) {
+                                return false;
+                            }
+                            // A proposal that failed with its leader may have been stored.
+                            return (proposed.getAndSet(true)
+                                            && node.machines
+                                                    .get(group)
+                                                    .commands()
+                                                    .contains(command))
+                                    || succeeds(log, command);
                         }));
     }
 
@@ -234,6 +277,10 @@ final class RaftCluster implements LogCluster {
         env.close();
     }
 
+    static int port(String endpoint) {
+        return Integer.parseInt(endpoint.substring(endpoint.indexOf(':') + 1));
+    }
+
     private Channel channel(String endpoint) {
         return channels.computeIfAbsent(endpoint, target -> {
             String[] hostPort = target.split(":");
@@ -252,8 +299,8 @@ final class RaftCluster implements LogCluster {
         private List<GroupId> first = groups;
         private boolean hasRun;
         private CollectorRegistry metrics = new CollectorRegistry();
-        private RaftHost host;
-        private Server server;
+        private volatile RaftHost host;
+        private volatile Server server;
 
         Node(RaftMember member) {
             this.member = member;
@@ -261,7 +308,7 @@ final class RaftCluster implements LogCluster {
         }
 
         void start() {
-            int port = port(member.raftAddress());
+            int port = listenPorts.applyAsInt(member);
             RaftHostConfig config = new RaftHostConfig(
                     "test", member.id(), "127.0.0.1", port, member.raftAddress(), storage(member.id()), tuning, tls);
             Channels toOthers = RaftCluster.this::channel;
@@ -270,7 +317,7 @@ final class RaftCluster implements LogCluster {
                     config,
                     env,
                     toOthers,
-                    node -> Optional.empty(),
+                    id -> Optional.ofNullable(node(id)).map(other -> other.member.grpcEndpoint()),
                     metrics,
                     SpaceBudget.UNLIMITED,
                     BackgroundFailures::report);
@@ -301,10 +348,6 @@ final class RaftCluster implements LogCluster {
             RecordingStateMachine machine = new RecordingStateMachine(disks.get(group));
             machines.put(group, machine);
             return machine;
-        }
-
-        private static int port(String endpoint) {
-            return Integer.parseInt(endpoint.substring(endpoint.indexOf(':') + 1));
         }
 
         void stop(java.util.function.Consumer<RaftHost> how) {

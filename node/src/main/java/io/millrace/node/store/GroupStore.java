@@ -2,6 +2,7 @@ package io.millrace.node.store;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.file.DurableFiles;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.id.ProducerId;
 import io.millrace.common.log.FileReuse;
@@ -132,6 +133,11 @@ public final class GroupStore implements AutoCloseable {
 
     private void opened() {
         database.run("reading the last log position", log::load);
+        // RocksDB does not sync the name of a directory that it creates.
+        database.call("syncing its directory", db -> {
+            DurableFiles.sync(directory());
+            return db;
+        });
         database.call("deleting unfinished packs", db -> {
             db.packFiles().settle(db.packs());
             return db;

@@ -69,7 +69,7 @@ final class StoreDirectories {
 
     /** Ends an interrupted swap and removes what nobody needs any more. Only while the store is not open. */
     void recover() throws IOException {
-        Files.createDirectories(base);
+        DurableFiles.createDirectories(base);
         if (Files.exists(next())) {
             swap();
         }

@@ -8,15 +8,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 
 /**
- * Drops what Ratis reports as an error while a replica starts and its leader is already calling, when a leader calls that was just
- * followed by another one, and when a copy ends.
+ * Drops what Ratis reports as an error while a replica starts and its leader is already calling, and when a leader calls that was just
+ * followed by another one.
  */
 final class StartNoise extends TurboFilter {
 
     private static final String OUTRUN = "{}: Failed to recognize {} as leader ";
-
-    /** Even a successful copy ends this way, and our own lines report those that fail. */
-    private static final String COPY_ENDED = "{}: Failed to notify StateMachine to InstallSnapshot.";
 
     private static final String NOT_READY = "org.apache.ratis.protocol.exceptions.ServerNotReadyException";
 
@@ -30,9 +27,7 @@ final class StartNoise extends TurboFilter {
             @Nullable Throwable failure) {
         Throwable thrown = failure == null ? lastOf(parameters) : failure;
         boolean drop = thrown != null && thrown.getClass().getName().equals(NOT_READY);
-        return drop || (format != null && (format.startsWith(OUTRUN) || format.startsWith(COPY_ENDED)))
-                ? FilterReply.DENY
-                : FilterReply.NEUTRAL;
+        return drop || (format != null && format.startsWith(OUTRUN)) ? FilterReply.DENY : FilterReply.NEUTRAL;
     }
 
     /** A throwable behind the parameters of a message is only told apart from them after the filters. */

@@ -88,6 +88,15 @@ public final class DurableFiles {
         }
     }
 
+    /** Creates a directory and its missing parents, and syncs the names of those that it creates. */
+    public static void createDirectories(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            createDirectories(directoryOf(directory));
+            Files.createDirectories(directory);
+            sync(directoryOf(directory));
+        }
+    }
+
     /** Syncs what is in a file, or the names in a directory. */
     public static void sync(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {

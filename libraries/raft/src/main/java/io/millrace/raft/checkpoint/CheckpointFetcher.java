@@ -8,7 +8,6 @@ import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
-import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.FileReuse;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,7 +43,7 @@ public final class CheckpointFetcher implements AutoCloseable {
     private final ExecutorService executor;
 
     /** The transfers that are queued or running. Guarded by this. */
-    private final Map<GroupId, CompletableFuture<Checkpoint>> transfers = new HashMap<>();
+    private final Map<GroupId, CompletableFuture<FetchedCheckpoint>> transfers = new HashMap<>();
 
     /**
      * Creates a fetcher without starting a transfer.
@@ -77,9 +76,9 @@ public final class CheckpointFetcher implements AutoCloseable {
      * @param status receives the progress, on any thread
      * @return a complete {@link DirectoryCheckpoint} that is synced to disk; closing it deletes the files
      */
-    public synchronized CompletableFuture<Checkpoint> fetch(
+    public synchronized CompletableFuture<FetchedCheckpoint> fetch(
             GroupId group, Source source, long minIndex, FileReuse reuse, Consumer<CopyStatus> status) {
-        CompletableFuture<Checkpoint> result = new CompletableFuture<>();
+        CompletableFuture<FetchedCheckpoint> result = new CompletableFuture<>();
         if (transfers.putIfAbsent(group, result) != null) {
             return failLater(
                     new MillraceException(
@@ -93,7 +92,7 @@ public final class CheckpointFetcher implements AutoCloseable {
             status.accept(now);
         });
         executor.execute(() -> {
-            CompletableFuture<Checkpoint> outcome;
+            CompletableFuture<FetchedCheckpoint> outcome;
             try {
                 outcome = CompletableFuture.completedFuture(transfer.run(source, minIndex, reuse));
                 status.accept(CopyStatus.INSTALLING);
@@ -120,24 +119,24 @@ public final class CheckpointFetcher implements AutoCloseable {
                 outcome = failLater(e, 1);
             }
             ended(group, result);
-            var unused = outcome.whenComplete((checkpoint, failure) -> {
+            var unused = outcome.whenComplete((fetched, failure) -> {
                 if (failure != null) {
                     result.completeExceptionally(failure);
-                } else if (!result.complete(checkpoint)) {
-                    checkpoint.close();
+                } else if (!result.complete(fetched)) {
+                    fetched.checkpoint().close();
                 }
             });
         });
         return result;
     }
 
-    private CompletableFuture<Checkpoint> failLater(Throwable failure, int pauses) {
-        CompletableFuture<Checkpoint> later = new CompletableFuture<>();
+    private CompletableFuture<FetchedCheckpoint> failLater(Throwable failure, int pauses) {
+        CompletableFuture<FetchedCheckpoint> later = new CompletableFuture<>();
         shared.timers().after(shared.pause().multipliedBy(pauses), () -> later.completeExceptionally(failure));
         return later;
     }
 
-    private synchronized void ended(GroupId group, CompletableFuture<Checkpoint> transfer) {
+    private synchronized void ended(GroupId group, CompletableFuture<FetchedCheckpoint> transfer) {
         transfers.remove(group);
         if (transfer.isCancelled()) {
             discard(group);
@@ -146,7 +145,7 @@ public final class CheckpointFetcher implements AutoCloseable {
 
     /** Cancels a group's transfer, if it has one, and deletes the files from which the next would resume. */
     public synchronized void discard(GroupId group) {
-        CompletableFuture<Checkpoint> running = transfers.get(group);
+        CompletableFuture<FetchedCheckpoint> running = transfers.get(group);
         if (running != null) {
             running.cancel(false);
         } else {

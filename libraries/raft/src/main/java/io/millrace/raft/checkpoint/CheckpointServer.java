@@ -111,6 +111,7 @@ public final class CheckpointServer extends CheckpointServiceImplBase implements
         }
         OpenCheckpointResponse.Builder response = OpenCheckpointResponse.newBuilder()
                 .setCheckpointId(holder.id())
+                .setConfiguration(replicas.configuration(new GroupId(request.getGroup())))
                 .setTerm(checkpoint.position().term())
                 .setIndex(checkpoint.position().index());
         checkpoint

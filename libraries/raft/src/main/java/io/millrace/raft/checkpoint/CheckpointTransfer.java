@@ -71,7 +71,7 @@ final class CheckpointTransfer {
     }
 
     /** Blocks until the checkpoint is synced to disk, or until several attempts in a row have made no progress. */
-    Checkpoint run(CheckpointFetcher.Source source, long minIndex, FileReuse reuse)
+    FetchedCheckpoint run(CheckpointFetcher.Source source, long minIndex, FileReuse reuse)
             throws IOException, SpaceBudget.NoSpaceException {
         while (true) {
             try {
@@ -115,7 +115,7 @@ final class CheckpointTransfer {
         }
     }
 
-    private Checkpoint attempt(CheckpointFetcher.Source source, long minIndex, FileReuse reuse)
+    private FetchedCheckpoint attempt(CheckpointFetcher.Source source, long minIndex, FileReuse reuse)
             throws IOException, SpaceBudget.NoSpaceException {
         String endpoint = source.endpoint()
                 .orElseThrow(() -> new MillraceException(ErrorCode.UNAVAILABLE, "no endpoint of the leader is known"));
@@ -141,7 +141,8 @@ final class CheckpointTransfer {
                 endpoint,
                 totalBytes,
                 opened.files().stream().mapToLong(Checkpoint.File::size).sum());
-        return new DirectoryCheckpoint(complete.dir(), opened.position(), complete::delete);
+        return new FetchedCheckpoint(
+                new DirectoryCheckpoint(complete.dir(), opened.position(), complete::delete), opened.configuration());
     }
 
     /** Leaves only files of this checkpoint, or their substitutes, in the staging directory, and returns the others. */

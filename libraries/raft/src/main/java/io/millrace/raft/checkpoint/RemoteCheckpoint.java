@@ -1,5 +1,6 @@
 package io.millrace.raft.checkpoint;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
@@ -45,6 +46,7 @@ public final class RemoteCheckpoint implements CheckpointSource, AutoCloseable {
     private final CheckpointServiceBlockingStub stub;
     private final String id;
     private final LogPosition position;
+    private final ByteString configuration;
     private final List<Checkpoint.File> files;
 
     private RemoteCheckpoint(Channel channel, GroupId group, OpenCheckpointRequest.Builder request) {
@@ -58,6 +60,7 @@ public final class RemoteCheckpoint implements CheckpointSource, AutoCloseable {
             throw GrpcErrors.fromStatus(e);
         }
         id = opened.getCheckpointId();
+        configuration = opened.getConfiguration();
         position = new LogPosition(opened.getTerm(), opened.getIndex());
         files = opened.getFilesList().stream()
                 .map(file -> new Checkpoint.File(file.getName(), file.getSize()))
@@ -89,6 +92,10 @@ public final class RemoteCheckpoint implements CheckpointSource, AutoCloseable {
                         .setNodeId(replica.value())
                         .setReplacesEarlier(true)
                         .setMinIndex(index));
+    }
+
+    ByteString configuration() {
+        return configuration;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.raft.checkpoint;
 
+import com.google.protobuf.ByteString;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.proto.internal.v1.DescribeReplicaResponse;
@@ -38,5 +39,10 @@ public interface Replicas {
     /** Identifies the proposal behind an entry, or returns empty if the log does not have it. This may read a file. */
     default Optional<String> origin(GroupId group, long index) {
         return Optional.empty();
+    }
+
+    /** Returns a replica's latest Raft configuration. */
+    default ByteString configuration(GroupId group) {
+        return ByteString.EMPTY;
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.raft.log;
 
 import io.millrace.common.log.LogPosition;
+import io.millrace.raft.ratis.CheckedPair;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;

@@ -18,12 +18,10 @@ import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
-import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the commands lie in a file of Ratis' log, read without Ratis. The format is that of Ratis 3: 8 bytes "RaftLog1", then for each
- * entry its length as a varint, the entry and a CRC32C; a zero ends the file early. Commands are found by the lengths alone: whoever
+ * Where the commands lie in a file of Ratis' log, read without Ratis. Commands are found by the lengths alone: whoever
  * reads one checks its contents. Immutable.
  */
 public final class EntryFile {
@@ -32,9 +30,6 @@ public final class EntryFile {
 
     /** Position of an entry that is corrupt. */
     private static final long MISSING = -1;
-
-    /** Enough for an entry's length, term and index, and what stands before the command. */
-    private static final int HEAD = 64;
 
     private static final int WINDOW = 64 << 10;
 
@@ -231,12 +226,12 @@ public final class EntryFile {
             int end = file.zerosFrom();
             SegmentBytes.Entry entry = file.search(MAGIC.length, -1, Long.MAX_VALUE);
             while (entry != null) {
-                Head head = head(entry.position());
+                EntryHead head = head(entry.position());
                 if (head != null) {
-                    while (count > 0 && first + count < head.index) {
+                    while (count > 0 && first + count < head.index()) {
                         add(first + count, MISSING, 0);
                     }
-                    add(head.index, entry.position() + head.command, head.length);
+                    add(head.index(), entry.position() + head.commandOffset(), head.commandLength());
                 }
                 entry = entry.end() < end
                         ? file.search(entry.end(), entry.index(), entry.index() + size / Long.BYTES)
@@ -246,12 +241,12 @@ public final class EntryFile {
 
         /** Notes the entry at a position; returns that of the next one, or -1 if there is no entry. */
         private long take(long at) throws IOException {
-            Head head = head(at);
-            if (head == null || (count > 0 && head.index != first + count)) {
+            EntryHead head = head(at);
+            if (head == null || (count > 0 && head.index() != first + count)) {
                 return -1;
             }
-            add(head.index, at + head.command, head.length);
-            return at + head.size;
+            add(head.index(), at + head.commandOffset(), head.commandLength());
+            return at + head.size();
         }
 
         private void add(long index, long position, int length) {
@@ -267,54 +262,15 @@ public final class EntryFile {
             count++;
         }
 
-        private @Nullable Head head(long at) throws IOException {
+        private @Nullable EntryHead head(long at) throws IOException {
             ByteBuffer bytes = bytes(at);
-            try {
-                CodedInputStream in = CodedInputStream.newInstance(
-                        bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
-                int entry = in.readRawVarint32();
-                long whole = in.getTotalBytesRead() + (long) entry + Integer.BYTES;
-                if (entry <= 0 || at + whole > size) {
-                    return null;
-                }
-                in.pushLimit(Math.min(entry, bytes.remaining() - in.getTotalBytesRead()));
-                return head(in, whole);
-            } catch (IOException damaged) {
-                return null;
-            }
-        }
-
-        private static Head head(CodedInputStream in, long whole) throws IOException {
-            long index = 0; // The default value is not written.
-            while (!in.isAtEnd()) {
-                int field = WireFormat.getTagFieldNumber(in.readTag());
-                if (field == LogEntryProto.TERM_FIELD_NUMBER) {
-                    in.readUInt64();
-                } else if (field == LogEntryProto.INDEX_FIELD_NUMBER) {
-                    index = in.readUInt64();
-                } else {
-                    return field == LogEntryProto.STATEMACHINELOGENTRY_FIELD_NUMBER
-                            ? command(in, index, whole)
-                            : new Head(index, 0, 0, whole);
-                }
-            }
-            return new Head(index, 0, 0, whole);
-        }
-
-        private static Head command(CodedInputStream in, long index, long whole) throws IOException {
-            int inside = in.readRawVarint32();
-            if (inside == 0
-                    || WireFormat.getTagFieldNumber(in.readTag()) != StateMachineLogEntryProto.LOGDATA_FIELD_NUMBER) {
-                return new Head(index, 0, 0, whole);
-            }
-            int length = in.readRawVarint32();
-            return new Head(index, in.getTotalBytesRead(), length, whole);
+            return EntryHead.parse(bytes.array(), bytes.position(), bytes.limit(), size - at);
         }
 
         /** The next bytes at a position, as many as a head needs, or as there are. */
         private ByteBuffer bytes(long at) throws IOException {
             long behind = at - windowAt;
-            if (behind < 0 || behind + Math.min(HEAD, size - at) > window.limit()) {
+            if (behind < 0 || behind + Math.min(EntryHead.MAX_BYTES, size - at) > window.limit()) {
                 window.clear();
                 while (window.hasRemaining() && channel.read(window, at + window.position()) > 0) {}
                 window.flip();
@@ -322,15 +278,7 @@ public final class EntryFile {
                 behind = 0;
             }
             int from = (int) behind;
-            return window.duplicate().position(from).limit(Math.min(window.limit(), from + HEAD));
+            return window.duplicate().position(from).limit(Math.min(window.limit(), from + EntryHead.MAX_BYTES));
         }
     }
-
-    /**
-     * What the beginning of an entry tells.
-     *
-     * @param command where its command begins, from where the entry does
-     * @param size bytes from one entry to the next
-     */
-    private record Head(long index, int command, int length, long size) {}
 }

@@ -28,10 +28,14 @@ public final class KeptFiles {
      * @return the last index up to which everything was given, or is in no file any more
      */
     public synchronized long give(LogFiles files, long applied) {
+        long next = files.firstIndex().orElse(0);
         for (LogFiles.Segment segment : files.segments()) {
-            if (!segment.closed() || segment.last() > applied) {
+            // A listing can miss a file that is being renamed.
+            boolean followsGap = segment.first() > Math.max(next, given + 1);
+            if (!segment.closed() || segment.last() > applied || followsGap) {
                 break;
             }
+            next = segment.last() + 1;
             if (segment.last() > given) {
                 state.logFileClosed(new LogFile(segment.in(groupDir), segment.first(), segment.last()));
                 given = segment.last();
@@ -45,6 +49,9 @@ public final class KeptFiles {
      * applied of it never changes, whatever becomes of the rest.
      */
     public synchronized void giveAll(LogFiles files, long applied) throws IOException {
+        if (new Installation(groupDir).isUnfinished()) {
+            return;
+        }
         give(files, applied);
         for (LogFiles.Segment segment : files.segments()) {
             Path path = segment.in(groupDir);
@@ -55,7 +62,7 @@ public final class KeptFiles {
         }
     }
 
-    /** A checkpoint has replaced the log up to an index. The old files must not be given, because they may have uncommitted entries. */
+    /** A checkpoint is replacing the log up to an index. The old files must not be given, because they may have uncommitted entries. */
     public synchronized void skipUpTo(long index) {
         given = Math.max(given, index);
     }

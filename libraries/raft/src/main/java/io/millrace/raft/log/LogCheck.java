@@ -1,13 +1,16 @@
 package io.millrace.raft.log;
 
+import io.millrace.common.file.DurableFiles;
 import io.millrace.common.log.LogPosition;
+import io.millrace.raft.ratis.LogDisk;
+import io.millrace.raft.ratis.SyncMark;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * Validates a group's log before Ratis opens it. Ratis takes any early end of a file for an interrupted write and
  * truncates the file in place, so it must never see a corrupt one. The check changes nothing.
  *
- * <p>Only the end of the open file may be incomplete, and only if all of this holds: it looks like an interrupted write,
- * no intact entry follows, and the {@link SyncMark} does not cover it. Such a tail was never acknowledged.
+ * <p>Only the end of the open file may be incomplete, and only beyond the {@link SyncMark}. Such a tail was never acknowledged. The
+ * mark is only a lower bound, so the tail must also look like an interrupted write. Either it ends early and no intact entry follows, or
+ * it has a hole: sectors of zeros, because unsynced pages reach the disk in any order.
  */
 public final class LogCheck {
     private final Path groupDir;
@@ -28,7 +32,7 @@ public final class LogCheck {
     private @Nullable Tail tail;
 
     /** The part of the open file that an interrupted write left behind. */
-    private record Tail(Path file, long position, long bytes) {}
+    private record Tail(Path file, int position, long bytes, boolean hasHole) {}
 
     private LogCheck(Path groupDir, Optional<SyncMark.Synced> synced) {
         this.groupDir = groupDir;
@@ -66,16 +70,25 @@ public final class LogCheck {
         return last.index();
     }
 
+    /** Copies a tail with a hole, because corruption could look the same. Returns false if there is no such tail. */
+    public boolean saveTailWithHole(Path copy) throws IOException {
+        Tail torn = tail;
+        if (torn == null || !torn.hasHole()) {
+            return false;
+        }
+        DurableFiles.createDirectories(Objects.requireNonNull(copy.getParent()));
+        byte[] bytes = Files.readAllBytes(torn.file());
+        LogDisk.replace(copy, Arrays.copyOfRange(bytes, torn.position(), bytes.length));
+        return true;
+    }
+
     /** Truncates what an interrupted write left at the end of an otherwise intact log, and returns its size. */
     public long truncateTornTail() throws IOException {
         Tail torn = tail;
         if (torn == null) {
             return 0;
         }
-        try (FileChannel channel = FileChannel.open(torn.file(), StandardOpenOption.WRITE)) {
-            channel.truncate(torn.position());
-            channel.force(true);
-        }
+        LogDisk.truncate(torn.file(), torn.position());
         return torn.bytes();
     }
 
@@ -96,7 +109,12 @@ public final class LogCheck {
         if (next > segment.first() && before >= 0 && segment.first() != before + 1) {
             return Optional.of(path.getFileName() + " does not follow log index " + before);
         }
-        if (segment.closed() ? next <= segment.last() : !isTorn(file, position, next)) {
+        boolean endsEarly = !segment.closed() && isTorn(file, position, next);
+        boolean marked =
+                synced.filter(mark -> mark.firstIndex() == segment.first()).isPresent();
+        boolean hasHole =
+                !endsEarly && marked && position >= SegmentBytes.HEADER.length && file.hasUnwrittenSector(position);
+        if (segment.closed() ? next <= segment.last() : !endsEarly && !hasHole) {
             return Optional.of(path.getFileName() + " is corrupt at byte " + position + ", log index " + next);
         }
         if (segment.closed()) {
@@ -108,7 +126,7 @@ public final class LogCheck {
                     path.getFileName() + " has " + position + " intact bytes, but " + syncedBytes + " were synced");
         }
         if (position < file.size()) {
-            tail = new Tail(path, position, file.size() - position);
+            tail = new Tail(path, position, file.size() - position, hasHole);
         }
         return Optional.empty();
     }

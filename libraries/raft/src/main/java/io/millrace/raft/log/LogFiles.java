@@ -2,6 +2,7 @@ package io.millrace.raft.log;
 
 import io.millrace.common.log.LogPosition;
 import io.millrace.raft.RaftTuning;
+import io.millrace.raft.ratis.LogDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -58,13 +59,34 @@ public record LogFiles(List<Segment> segments) {
         return OPEN.matcher(file.getFileName().toString()).matches();
     }
 
-    /** Returns the index of the first entry of the file that entries are appended to. */
-    static long firstIndexOfOpen(Path file) {
-        Matcher name = OPEN.matcher(String.valueOf(file.getFileName()));
-        if (!name.matches()) {
-            throw new IllegalArgumentException(file + " is not an open log file");
+    /**
+     * Lists a log that does not run, without the files that a purge has left before a gap. A purge does not sync its deletions, so a power
+     * failure can undo any of them.
+     */
+    static LogFiles listUnpurged(Path groupDir, LogPosition state) throws IOException {
+        LogStart start = new LogStart(groupDir);
+        start.load();
+        long purged = Math.min(start.get().index(), state.index());
+        List<Segment> all = list(groupDir).segments();
+        int from = 0;
+        for (int i = 0; i < all.size() && all.get(i).last() <= purged; i++) {
+            long next = i + 1 < all.size() ? all.get(i + 1).first() : purged + 1;
+            if (next != all.get(i).last() + 1) {
+                from = i + 1;
+            }
         }
-        return Long.parseLong(name.group(1));
+        return new LogFiles(all.subList(from, all.size()));
+    }
+
+    /** Deletes what {@link #listUnpurged} leaves out, and returns the rest. The state was given those files before the purge began. */
+    public static LogFiles finishPurge(Path groupDir, LogPosition state) throws IOException {
+        LogFiles kept = listUnpurged(groupDir, state);
+        for (Segment segment : list(groupDir).segments()) {
+            if (segment.first() < kept.firstIndex().orElse(Long.MAX_VALUE)) {
+                LogDisk.delete(segment.in(groupDir));
+            }
+        }
+        return kept;
     }
 
     private static void add(List<Segment> segments, Path file) throws IOException {

@@ -1,7 +1,7 @@
 package io.millrace.raft.log;
 
-import io.millrace.common.file.DurableFiles;
 import io.millrace.common.log.LogPosition;
+import io.millrace.raft.ratis.LogDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -18,8 +18,7 @@ import org.slf4j.LoggerFactory;
  * started after the cut. Written before the cut, so it may be ahead of the log for a moment or after a crash: then it is
  * of no use and does no harm, since Ratis compares the index.
  *
- * <p>Set by the host's flush thread and by Ratis' updater thread, which do not meet: nothing is cut while a checkpoint is
- * installed. Read by anybody.
+ * <p>It never moves back, because a purge on the host's flush thread may overlap an installation on the apply thread. Thread-safe.
  */
 public final class LogStart {
 
@@ -61,7 +60,10 @@ public final class LogStart {
     }
 
     public synchronized void set(LogPosition position) throws IOException {
-        DurableFiles.replace(
+        if (position.index() < before.index()) {
+            return;
+        }
+        LogDisk.replace(
                 groupDir.resolve(NAME), (position.term() + " " + position.index()).getBytes(StandardCharsets.UTF_8));
         before = position;
     }

@@ -7,27 +7,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The contents of one log file, in which entries are recognized by their checksums. The format is that of Ratis 3: the
- * header "RaftLog1", then for each entry its length as a varint, the entry, and the CRC-32C of both. Zeros may follow.
- */
+/** The contents of one log file, in which entries are recognized by their checksums. {@link EntryHead} has the format. */
 final class SegmentBytes {
     static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
 
-    private static final int CRC_BYTES = 4;
-    private static final int MAX_VARINT_BYTES = 5;
-    private static final int TERM_TAG = LogEntryProto.TERM_FIELD_NUMBER << 3;
-    private static final int INDEX_TAG = LogEntryProto.INDEX_FIELD_NUMBER << 3;
+    /** The smallest unit that a disk writes. */
+    private static final int SECTOR_BYTES = 512;
 
     private final byte[] bytes;
 
     /** An entry whose checksum is correct; {@code end} is the position after the checksum. */
-    record Entry(int position, int end, long term, long index) {}
+    record Entry(int position, int end, long term, long index, ByteBuffer command) {}
 
     SegmentBytes(byte[] bytes) {
         this.bytes = bytes;
@@ -74,23 +67,29 @@ final class SegmentBytes {
 
     /** Returns where the entry at a position claims to end, which may be beyond the file; -1 if it has no length. */
     long claimedEnd(int position) {
-        long length = 0;
-        for (int i = 0; i < MAX_VARINT_BYTES; i++) {
-            if (position + i >= size()) {
-                return Long.MAX_VALUE;
-            }
-            length |= (long) (bytes[position + i] & 0x7F) << (7 * i);
-            if (bytes[position + i] >= 0) {
-                return position + i + 1 + length + CRC_BYTES;
+        return EntryHead.claimedEnd(bytes, position, size());
+    }
+
+    /**
+     * Returns whether a sector of the entry at a position was never written. The first sector may have been synced with earlier entries,
+     * and then has zeros only from the position on.
+     */
+    boolean hasUnwrittenSector(int position) {
+        long end = Math.min(claimedEnd(position), size());
+        byte[] zeros = new byte[SECTOR_BYTES];
+        for (int from = position, to; from < end; from = to) {
+            to = (from / SECTOR_BYTES + 1) * SECTOR_BYTES;
+            if (to <= size() && Arrays.equals(bytes, from, to, zeros, 0, to - from)) {
+                return true;
             }
         }
-        return -1;
+        return false;
     }
 
     /** Returns whether the rest of the file is one complete entry of which only the length is wrong. */
     boolean endsWithWrongLength(int position) {
-        for (int lengthBytes = 1; lengthBytes <= MAX_VARINT_BYTES; lengthBytes++) {
-            int length = size() - position - lengthBytes - CRC_BYTES;
+        for (int lengthBytes = 1; lengthBytes <= EntryHead.MAX_VARINT_BYTES; lengthBytes++) {
+            int length = size() - position - lengthBytes - EntryHead.CRC_BYTES;
             if (length > 0 && CodedOutputStream.computeUInt32SizeNoTag(length) == lengthBytes) {
                 byte[] corrected = Arrays.copyOfRange(bytes, position, size());
                 for (int i = 0; i < lengthBytes; i++) {
@@ -104,30 +103,19 @@ final class SegmentBytes {
 
     /** Checks the checksum last, because a search calls this at every position. */
     private @Nullable Entry entryWithin(int position, long minIndex, long maxIndex) {
-        long end = claimedEnd(position);
-        if (end < 0 || end > size()) {
+        EntryHead head = EntryHead.parse(bytes, position, size(), size() - position);
+        if (head == null || head.index() < minIndex || head.index() > maxIndex) {
             return null;
         }
-        int body = position;
-        while (bytes[body] < 0) {
-            body++;
-        }
-        body++;
-        int checksum = (int) end - CRC_BYTES;
-        if (body == checksum || bytes[body] != TERM_TAG) {
-            return null;
-        }
-        try {
-            CodedInputStream in = CodedInputStream.newInstance(bytes, body + 1, checksum - body - 1);
-            long term = in.readUInt64();
-            // Index 0 is the default value, which is not written.
-            long index = !in.isAtEnd() && in.readRawByte() == INDEX_TAG ? in.readUInt64() : 0;
-            return index >= minIndex && index <= maxIndex && hasChecksum(position, checksum)
-                    ? new Entry(position, (int) end, term, index)
-                    : null;
-        } catch (IOException malformed) {
-            return null;
-        }
+        int end = position + (int) head.size();
+        return hasChecksum(position, end - EntryHead.CRC_BYTES)
+                ? new Entry(
+                        position,
+                        end,
+                        head.term(),
+                        head.index(),
+                        ByteBuffer.wrap(bytes).slice(position + head.commandOffset(), head.commandLength()))
+                : null;
     }
 
     private boolean hasChecksum(int position, int checksum) {

@@ -9,8 +9,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 
 /**
  * The log of one group on a stopped server, which is read without Ratis and never changed.
@@ -20,7 +18,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
  */
 public final class StoppedLog {
     private final Path groupDir;
-    private final LogFiles files;
+
     private final boolean forgotten;
 
     /**
@@ -31,10 +29,9 @@ public final class StoppedLog {
      */
     public record Replayed(LogPosition position, Optional<String> fault) {}
 
-    private StoppedLog(Path groupDir, boolean forgotten) throws IOException {
+    private StoppedLog(Path groupDir, boolean forgotten) {
         this.forgotten = forgotten;
         this.groupDir = groupDir;
-        files = LogFiles.list(groupDir);
     }
 
     /** Finds a group's log in the directory of a Raft host. It is empty if there is none. */
@@ -60,14 +57,17 @@ public final class StoppedLog {
         if (!exists()) {
             return new Replayed(applied, Optional.of("its log " + groupDir + " is missing"));
         }
-        giveFiles(state, applied.index(), scratch);
+        LogFiles files = LogFiles.listUnpurged(groupDir, applied);
+        if (new Installation(groupDir).hasReplaced(files, applied)) {
+            return new Replayed(applied, Optional.empty());
+        }
+        giveFiles(files, state, applied.index(), scratch);
         LogPosition at = applied;
         for (LogFiles.Segment segment : files.segments()) {
             if (segment.last() <= at.index()) {
                 continue;
             }
-            byte[] bytes = Files.readAllBytes(segment.in(groupDir));
-            SegmentBytes file = new SegmentBytes(bytes);
+            SegmentBytes file = SegmentBytes.read(segment.in(groupDir));
             for (SegmentBytes.Entry entry = file.search(0, at.index(), at.index() + 1);
                     entry != null
                             && entry.index() == at.index() + 1
@@ -75,9 +75,7 @@ public final class StoppedLog {
                             && entry.term() >= at.term();
                     entry = file.entryAt(entry.end())) {
                 at = new LogPosition(entry.term(), entry.index());
-                ByteBuffer command = Commands.of(LogEntryProto.parseFrom(
-                        CodedInputStream.newInstance(bytes, entry.position(), entry.end() - entry.position())
-                                .readByteArray()));
+                ByteBuffer command = entry.command();
                 if (command.hasRemaining()) {
                     var unused = state.apply(at, command);
                 } else {
@@ -97,7 +95,8 @@ public final class StoppedLog {
     }
 
     /** The state links the files that it refers to. It gets copies of those that the server would change if it ran again. */
-    private void giveFiles(ReplicatedStateMachine<?> state, long applied, Path scratch) throws IOException {
+    private void giveFiles(LogFiles files, ReplicatedStateMachine<?> state, long applied, Path scratch)
+            throws IOException {
         for (LogFiles.Segment segment : files.segments()) {
             if (segment.last() <= applied) {
                 state.logFileClosed(new LogFile(segment.in(groupDir), segment.first(), segment.last()));

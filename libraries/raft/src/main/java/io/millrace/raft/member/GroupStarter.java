@@ -99,6 +99,12 @@ public final class GroupStarter {
         LogFiles files = LogFiles.list(group.progress().directory());
         LogCheck check = LogCheck.of(group.progress().directory(), files);
         LogPosition state = open(group, files, check);
+        group.machine().recoverInstallation();
+        LogFiles remaining = LogFiles.finishPurge(group.progress().directory(), state);
+        if (!remaining.equals(files)) {
+            files = remaining;
+            check = LogCheck.of(group.progress().directory(), files);
+        }
         // All members of a restored group begin with the state of the backup: nobody has forgotten anything.
         boolean remembers = hasLog(group, files, check) || restored.contains(group.group(), state.index());
         if (!remembers && (state.index() >= 0 || (hasRun && !forgotten.contains(group.group())))) {
@@ -152,9 +158,11 @@ public final class GroupStarter {
             return Optional.of(
                     stateEnd + ", but the log begins at " + files.firstIndex().orElse(-1));
         }
-        long end = check.lastIndex() >= 0
-                ? check.lastIndex()
-                : group.machine().beforeLog().index();
+        long beforeLog = group.machine().beforeLog().index();
+        if (hasOthers(group) && beforeLog > Math.max(state.index(), check.lastIndex())) {
+            return Optional.of(stateEnd + ", but the log begins at " + (beforeLog + 1));
+        }
+        long end = check.lastIndex() >= 0 ? check.lastIndex() : beforeLog;
         return end < state.index() && !restored.contains(group.group(), state.index())
                 ? Optional.of(stateEnd + ", but the log ends at " + end)
                 : Optional.empty();
@@ -211,6 +219,13 @@ public final class GroupStarter {
     }
 
     private void tryToStart(HostedGroup<?> group, LogPosition state, LogCheck check) throws IOException {
+        Path copy = quarantine.resolve(group.group() + "-tail-" + env.time().wallMillis());
+        if (check.saveTailWithHole(copy)) {
+            LOG.warn(
+                    "{}: a power failure has left a hole in the last write to the log, whose remains are saved in {}",
+                    group.group(),
+                    copy);
+        }
         long torn = check.truncateTornTail();
         if (torn > 0) {
             LOG.warn(

@@ -76,7 +76,7 @@ public final class MemberFiles {
     }
 
     public synchronized void write(GroupId group, List<RaftMember> members) throws IOException {
-        Files.createDirectories(dir);
+        DurableFiles.createDirectories(dir);
         List<String> lines = members.stream()
                 .map(m -> m.id() + " " + m.raftAddress() + " " + m.grpcEndpoint())
                 .toList();

@@ -1,5 +1,6 @@
 package io.millrace.raft.monitor;
 
+import com.google.protobuf.ByteString;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
@@ -38,11 +39,20 @@ public record HostedReplicas(
 
     @Override
     public Checkpoint checkpoint(GroupId group) {
+        return running(group).machine().checkpoint();
+    }
+
+    @Override
+    public ByteString configuration(GroupId group) {
+        return ByteString.copyFrom(running(group).handle().configuration().toByteArray());
+    }
+
+    private HostedGroup<?> running(GroupId group) {
         HostedGroup<?> hosted = groups.get(group);
         if (hosted == null || hosted.handle().division() == null) {
             throw new MillraceException(ErrorCode.RESOURCE_NOT_FOUND, group + " is not running on this server");
         }
-        return hosted.machine().checkpoint();
+        return hosted;
     }
 
     @Override

@@ -86,6 +86,8 @@ public final class LogKeeper {
     }
 
     private void purge(HostedGroup<?> group) throws IOException {
+        // This is read first, because a listed file that is not applied yet may be truncated.
+        long applied = group.machine().applied().index();
         LogFiles files = LogFiles.list(group.progress().directory());
         group.handle().logBytes(files.bytes());
         Division division = group.handle().division();
@@ -95,9 +97,7 @@ public final class LogKeeper {
             group.machine().recordsMayBeLost();
         }
         group.machine().publishDurable();
-        long given = group.machine()
-                .keptFiles()
-                .give(files, group.machine().applied().index());
+        long given = group.machine().keptFiles().give(files, applied);
         if (division == null || !group.machine().hasSnapshot()) {
             return;
         }

@@ -36,7 +36,7 @@ public final class Watchdog {
     private final FatalHandler fatal;
     private final RemovalCheck removals;
     private final StuckCommits commits;
-    private final LostAcknowledgments acknowledgments;
+
     /** Closed divisions that were asked about; a host sees few of them. */
     private final Set<Division> asked = Collections.newSetFromMap(new WeakHashMap<>());
 
@@ -51,7 +51,6 @@ public final class Watchdog {
         this.fatal = fatal;
         this.removals = removals;
         commits = new StuckCommits(time, timeouts.stuckCommit());
-        acknowledgments = new LostAcknowledgments(timeouts);
     }
 
     /** One round over all groups. */
@@ -74,7 +73,7 @@ public final class Watchdog {
         }
         refresh(group, info);
         group.lag().sample(division);
-        acknowledgments.check(group, division);
+
         boolean waiting = info.isLeader() && group.log().pendingBytes() > 0;
         if (commits.isStuck(group.group(), waiting, division.getRaftLog().getLastCommittedIndex())
                 && group.progress().failed()) {

@@ -2,7 +2,7 @@ package io.millrace.raft.replica;
 
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
-import io.millrace.common.log.Checkpoint;
+import io.millrace.raft.checkpoint.FetchedCheckpoint;
 import java.util.concurrent.CompletableFuture;
 
 /** Brings a checkpoint of a group from another member. */
@@ -13,5 +13,5 @@ public interface CheckpointSource {
      *
      * @param minIndex log index that the checkpoint must hold at least
      */
-    CompletableFuture<Checkpoint> fetch(GroupId group, NodeId from, long minIndex);
+    CompletableFuture<FetchedCheckpoint> fetch(GroupId group, NodeId from, long minIndex);
 }

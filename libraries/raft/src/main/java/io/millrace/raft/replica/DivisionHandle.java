@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
@@ -35,6 +36,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
@@ -254,12 +256,22 @@ public final class DivisionHandle implements LogReader {
         }
     }
 
+    /** Returns the latest configuration, which need not be committed. */
+    public RaftConfigurationProto configuration() {
+        return LogProtoUtils.toRaftConfigurationProtoBuilder(available().getRaftConf())
+                .build();
+    }
+
     private RaftLog log() {
+        return available().getRaftLog();
+    }
+
+    private Division available() {
         Division running = division;
         if (running == null) {
             throw new MillraceException(ErrorCode.UNAVAILABLE, "the log of " + id + " is not running");
         }
-        return running.getRaftLog();
+        return running;
     }
 
     private Division running() throws IOException {

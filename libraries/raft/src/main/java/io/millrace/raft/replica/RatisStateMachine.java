@@ -1,7 +1,5 @@
 package io.millrace.raft.replica;
 
-import io.millrace.common.error.ErrorCode;
-import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.Checkpoint;
@@ -10,30 +8,27 @@ import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.ReplicatedStateMachine;
 import io.millrace.common.log.ReplicatedStateMachine.OnDamage;
 import io.millrace.raft.FatalHandler;
-import io.millrace.raft.checkpoint.CopyStatus;
 import io.millrace.raft.log.Commands;
+import io.millrace.raft.log.Installation;
 import io.millrace.raft.log.KeptFiles;
 import io.millrace.raft.log.LogFailure;
 import io.millrace.raft.log.LogStart;
-import io.millrace.raft.log.ReplacedLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
-import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.SnapshotControl;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -53,27 +48,21 @@ import org.slf4j.LoggerFactory;
  * set from what is durable, for Ratis replays from there, and empty for a replica that lost its log, so that Ratis
  * counts it as an empty voter until the leader brings it up again.
  */
-public final class RatisStateMachine<R> extends BaseStateMachine {
+public final class RatisStateMachine<R> extends BaseStateMachine implements SnapshotControl.Installer {
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisStateMachine.class);
 
     private final GroupId group;
     private final ReplicatedStateMachine<R> state;
     private final LeadershipTracker leadership;
-    private final CheckpointSource checkpoints;
+    private final CheckpointInstaller installer;
     private final FatalHandler fatal;
     private final MemberList membership;
     private final GroupProgress progress;
-    private final Executor flushThread;
-    private final AtomicReference<@Nullable Checkpoint> staged = new AtomicReference<>();
+    private final Installation installation;
 
-    /** A checkpoint that Ratis has not been told of yet; see {@link #arrived}. */
-    private final AtomicReference<@Nullable Checkpoint> unclaimed = new AtomicReference<>();
-
-    private volatile CompletableFuture<?> transfer = CompletableFuture.completedFuture(null);
-
-    /** Where the log ended when the last transfer began, or -1 if this process has had none. */
-    private volatile long endBeforeTransfer = -1;
+    /** A checkpoint must not be taken from a new state beside the old log. */
+    private final Object installing = new Object();
 
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile LogPosition applied = LogPosition.NONE;
@@ -90,16 +79,15 @@ public final class RatisStateMachine<R> extends BaseStateMachine {
             GroupProgress progress,
             CheckpointSource checkpoints,
             FatalHandler fatal,
-            MemberList membership,
-            Executor flushThread) {
-        this.flushThread = flushThread;
+            MemberList membership) {
+        this.installation = new Installation(progress.directory());
         this.logStart = new LogStart(progress.directory());
         this.keptFiles = new KeptFiles(state, progress.directory());
         this.group = group;
         this.state = state;
         this.leadership = leadership;
         this.progress = progress;
-        this.checkpoints = checkpoints;
+        this.installer = new CheckpointInstaller(group, this::applied, progress, checkpoints);
         this.fatal = fatal;
         this.membership = membership;
     }
@@ -116,6 +104,14 @@ public final class RatisStateMachine<R> extends BaseStateMachine {
         progress.durable(applied);
         snapshot = applied.index() < 0 ? null : new Position(applied);
         return applied;
+    }
+
+    /** Finishes or abandons an installation that a crash has interrupted. Call it after {@link #open}. */
+    public void recoverInstallation() throws IOException {
+        if (installation.isUnfinished()) {
+            installation.recover(state.flush());
+            logStart.load();
+        }
     }
 
     /** The log is lost, the state is not: begin as an empty member, and skip what the state holds already. */
@@ -146,7 +142,7 @@ public final class RatisStateMachine<R> extends BaseStateMachine {
     }
 
     /** Lets Ratis know what is durable, once Ratis itself has got that far (it begins behind when the log was lost). */
-    public void publishDurable() {
+    public synchronized void publishDurable() {
         LogPosition durable = progress.durable();
         SnapshotInfo known = snapshot;
         boolean news = known == null || known.getIndex() < durable.index();
@@ -168,7 +164,9 @@ public final class RatisStateMachine<R> extends BaseStateMachine {
     }
 
     public Checkpoint checkpoint() {
-        return state.checkpoint();
+        synchronized (installing) {
+            return state.checkpoint();
+        }
     }
 
     @Override
@@ -297,120 +295,14 @@ public final class RatisStateMachine<R> extends BaseStateMachine {
     }
 
     @Override
-    public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(RoleInfoProto role, TermIndex firstInLog) {
-        LogPosition have = applied;
-        long lastInLog = lastInLog();
-        if (have.index() + 1 >= firstInLog.getIndex() && have.index() >= 0) {
-            return lastInLog > have.index() ? alreadyHere() : installedAlready(have);
-        }
-        Optional<Checkpoint> fetched = claim(Math.max(have.index(), lastInLog - 1));
-        if (fetched.isPresent()) {
-            return CompletableFuture.completedFuture(stage(fetched.get()));
-        }
-        NodeId leader = new NodeId(
-                role.getFollowerInfo().getLeaderInfo().getId().getId().toStringUtf8());
-        LOG.info(
-                "{}: the log of {} starts at {}, this replica is at {}: fetching a checkpoint",
-                group,
-                leader,
-                firstInLog.getIndex(),
-                have.index());
-
-        endBeforeTransfer = Math.max(have.index(), lastInLog);
-        if (progress.copy().isEmpty()) {
-            progress.copying(CopyStatus.STARTING);
-        }
-        CompletableFuture<TermIndex> result = checkpoints
-                .fetch(group, leader, Math.max(firstInLog.getIndex() - 1, lastInLog))
-                .thenApplyAsync(this::arrived, flushThread);
-        transfer = result;
-        return result;
+    public CompletableFuture<?> catchUp(
+            SnapshotControl control, RaftPeerId leader, TermIndex firstInLog, RaftConfigurationProto members) {
+        return installer.catchUp(control, leader, firstInLog, members);
     }
 
-    /** Takes the unclaimed checkpoint, or deletes it if it does not reach beyond an index. */
-    private Optional<Checkpoint> claim(long afterIndex) {
-        Checkpoint checkpoint = unclaimed.getAndSet(null);
-        if (checkpoint != null && checkpoint.position().index() <= afterIndex) {
-            checkpoint.close();
-            return Optional.empty();
-        }
-        return Optional.ofNullable(checkpoint);
-    }
-
-    /**
-     * Ratis rejects entries until a leader collects the result of an installation, which a new leader with a longer log never does.
-     * So a transfer ends as a failure. Whoever leads can then send entries, or ask again and collect the checkpoint in the same call.
-     */
-    private TermIndex arrived(Checkpoint checkpoint) {
-        if (checkpoint.position().index() <= applied.index()) {
-            return stage(checkpoint);
-        }
-        unclaimed.set(checkpoint);
-        throw new MillraceException(
-                ErrorCode.UNAVAILABLE, "The copy is complete, and is installed when the leader asks again.");
-    }
-
-    /** Gives up an unfinished copy if a leader has sent the entries after all. On the flush thread. */
+    /** Gives up an unfinished copy if a leader has sent the entries after all. */
     public void dropUnneededCopy() {
-        if (transfer.isDone() && staged.get() == null && applied.index() > endBeforeTransfer) {
-            var unused = claim(Long.MAX_VALUE);
-            progress.copyEnded();
-        }
-    }
-
-    /** Ratis now begins its log anew behind this position. */
-    private CompletableFuture<TermIndex> installedAlready(LogPosition position) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    prepareToDropLog(position);
-                    return TermIndex.valueOf(position.term(), position.index());
-                },
-                flushThread);
-    }
-
-    /** Once Ratis has dropped the log, a crash must find the applied entries in the state. */
-    private void prepareToDropLog(LogPosition position) {
-        try {
-            keptFiles.logIsCut(position);
-            flush();
-        } catch (RuntimeException e) {
-            LOG.error("{}: the state could not be made durable before its log is dropped", group, e);
-            throw e;
-        }
-    }
-
-    /**
-     * The notification is late: entries follow already. Answered as an installation it would make Ratis drop the writes of
-     * those entries that are still queued, after which the log cannot go on. So there is nothing to install; once the state
-     * is durable, which is soon, Ratis answers by itself that it is there.
-     */
-    private CompletableFuture<@Nullable TermIndex> alreadyHere() {
-        progress.flushSoon();
-        return CompletableFuture.completedFuture(null);
-    }
-
-    /** Of a log that has entries, else -1. */
-    private long lastInLog() {
-        try {
-            TermIndex last =
-                    getServer().join().getDivision(getGroupId()).getRaftLog().getLastEntryTermIndex();
-            return last == null ? -1 : last.getIndex();
-        } catch (IOException closing) {
-            return -1;
-        }
-    }
-
-    private TermIndex stage(Checkpoint checkpoint) {
-        if (checkpoint.position().index() <= applied.index()) {
-            // It will not be installed, and Ratis drops the log all the same.
-            prepareToDropLog(applied);
-        }
-        Checkpoint before = staged.getAndSet(checkpoint);
-        if (before != null) {
-            before.close();
-        }
-        return TermIndex.valueOf(
-                checkpoint.position().term(), checkpoint.position().index());
+        installer.dropUnneededCopy();
     }
 
     @Override
@@ -422,44 +314,37 @@ public final class RatisStateMachine<R> extends BaseStateMachine {
     /** On the updater thread, after {@link #pause}: nothing is applied meanwhile. */
     @Override
     public void reinitialize() {
-        Checkpoint checkpoint = staged.getAndSet(null);
-        if (checkpoint != null) {
-            install(checkpoint);
-        }
-        snapshot = new Position(applied);
-        beginLogHere();
-        setLastAppliedTermIndex(TermIndex.valueOf(applied.term(), applied.index()));
-        progress.copyEnded();
-        getLifeCycle().startAndTransition(() -> {});
-    }
-
-    /** Ratis begins an empty log after what was installed. */
-    private void beginLogHere() {
+        CheckpointInstaller.Job job = installer.take().orElseThrow();
         try {
-            logStart.set(applied);
-        } catch (IOException e) {
-            throw broken("recording where the log begins", e);
-        }
-    }
-
-    private void install(Checkpoint checkpoint) {
-        try (checkpoint) {
-            if (checkpoint.position().index() > applied.index()) {
-                new ReplacedLog(
-                                progress.directory(),
-                                applied.index(),
-                                checkpoint.position().index())
-                        .awaitDeletion();
-                LogPosition installed = state.install(checkpoint);
-                keptFiles.skipUpTo(installed.index());
-                applied = installed;
-                progress.durable(applied);
-                progress.applied(applied, 0);
-                LOG.info("{}: installed a checkpoint at log index {}", group, applied.index());
+            synchronized (installing) {
+                install(job);
             }
         } catch (IOException | RuntimeException | Error e) {
+            // The job stays open, so that the log takes no entries before the process ends.
             throw broken("installing a checkpoint", e);
         }
+        getLifeCycle().startAndTransition(() -> {});
+        job.done().complete(null);
+    }
+
+    /** Takes the steps that {@link Installation} explains. */
+    private void install(CheckpointInstaller.Job job) throws IOException {
+        Optional<Checkpoint> checkpoint = job.checkpoint();
+        if (checkpoint.isEmpty()) {
+            keptFiles.logIsCut(applied);
+        }
+        keptFiles.skipUpTo(job.configuration().getIndex());
+        installation.begin(job.configuration());
+        if (checkpoint.isPresent()) {
+            applied = state.install(checkpoint.get());
+            LOG.info("{}: installed a checkpoint at log index {}", group, applied.index());
+        }
+        logStart.set(applied);
+        progress.durable(applied);
+        setLastAppliedTermIndex(TermIndex.valueOf(applied.term(), applied.index()));
+        publishDurable();
+        job.control().replaceLog(job.configuration());
+        installation.finish();
     }
 
     @Override
@@ -501,11 +386,7 @@ public final class RatisStateMachine<R> extends BaseStateMachine {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        Checkpoint unused = staged.getAndSet(null);
-        if (unused != null) {
-            unused.close();
-        }
-        var unusedClaim = claim(Long.MAX_VALUE);
+        installer.take().ifPresent(job -> job.done().cancel(false));
         state.close();
     }
 

@@ -3,8 +3,8 @@ package io.millrace.raft.transport;
 import io.millrace.common.id.GroupId;
 import io.millrace.raft.RaftHostConfig;
 import io.millrace.raft.RaftMember;
-import io.millrace.raft.ReplacedClasses;
 import io.millrace.raft.log.GroupUuid;
+import io.millrace.raft.ratis.PatchCheck;
 import io.millrace.raft.replica.HostedGroup;
 import io.millrace.raft.replica.LagMonitor;
 import io.millrace.raft.replica.LeadershipCheck;
@@ -77,7 +77,7 @@ public final class RatisServer {
     /** @param ended hears when a leader's stream of appends ends */
     public synchronized void start(EndedStreams.Heard ended, PeersOnly peers, ForkGuard forks) throws IOException {
         keepRatisFromEndingTheProcess();
-        ReplacedClasses.load();
+        PatchCheck.requirePatches(RaftServer.class.getClassLoader());
         Files.createDirectories(logs());
         RaftProperties properties = RatisSettings.properties(config);
         RatisSettings.storageDir(properties, config.storageDir().resolve("none"));
@@ -86,8 +86,7 @@ public final class RatisServer {
                 config,
                 peers,
                 new EndedStreams(ended, this::monitor),
-                new LeaderGate((id, message) -> objection(id, message, forks)),
-                new DurableAcknowledgments(this::flushedIndex));
+                new LeaderGate((id, message) -> objection(id, message, forks)));
         ObservedGrpc.checks(parameters, checks);
         RaftServer built = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(config.self().value()))
@@ -104,12 +103,6 @@ public final class RatisServer {
             throw new IOException("cannot listen for Raft on " + config.listenHost() + ":" + config.listenPort(), e);
         }
         server = built;
-    }
-
-    private long flushedIndex(RaftGroupId id) {
-        HostedGroup<?> hosted = added.get(id);
-        RaftServer.Division division = hosted == null ? null : hosted.handle().division();
-        return division == null ? -1 : division.getRaftLog().getFlushIndex();
     }
 
     private @Nullable LagMonitor monitor(RaftGroupId id) {

@@ -52,20 +52,12 @@ public final class RatisSettings {
         RaftServerConfigKeys.setRemovedGroupsDir(p, dir.toFile());
     }
 
-    static Parameters parameters(
-            RaftHostConfig config,
-            PeersOnly peers,
-            EndedStreams appends,
-            LeaderGate gate,
-            DurableAcknowledgments acknowledgments) {
+    static Parameters parameters(RaftHostConfig config, PeersOnly peers, EndedStreams appends, LeaderGate gate) {
         Parameters parameters = new Parameters();
         RaftTls tls = config.tls();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             // The last one is asked first.
-            builder.intercept(acknowledgments)
-                    .intercept(gate)
-                    .intercept(appends)
-                    .intercept(peers);
+            builder.intercept(gate).intercept(appends).intercept(peers);
             return aged(builder, tls);
         });
         if (tls != null) {
@@ -115,6 +107,8 @@ public final class RatisSettings {
         Log.setPreallocatedSize(p, SizeInBytes.valueOf(0));
         // Checked on read too: a lower value later would make stored logs unreadable.
         Log.Appender.setBufferByteLimit(p, SizeInBytes.valueOf(entry));
+        // An append must fit into the follower's queue, or it would wait for the disk under the server's lock.
+        Log.Appender.setBufferElementLimit(p, ELEMENT_LIMIT / 2);
         // A direct buffer per group; Ratis demands the entry limit and 8 bytes.
         Log.setWriteBufferSize(p, SizeInBytes.valueOf(entry + 64L));
         // Pipelined appends on followers: half of the flushes, twice the entries per second.

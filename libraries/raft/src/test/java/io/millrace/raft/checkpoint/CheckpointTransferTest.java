@@ -416,6 +416,7 @@ class CheckpointTransferTest {
 
     private Checkpoint fetch() {
         return fetcher.fetch(GROUP, () -> Optional.of("there:1"), POSITION.index(), FileReuse.NONE, statuses::add)
+                .thenApply(FetchedCheckpoint::checkpoint)
                 .join();
     }
 

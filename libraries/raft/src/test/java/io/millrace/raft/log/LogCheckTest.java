@@ -2,6 +2,7 @@ package io.millrace.raft.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.raft.ratis.SyncMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -96,6 +97,43 @@ class LogCheckTest {
             int complete = ends.stream().filter(end -> end <= written).reduce(0, Math::max);
             assertThat(open).hasBinaryContent(Arrays.copyOf(intact, complete));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aLostSectorIsATornWriteOnlyBeyondTheSyncMark(int sector) throws IOException {
+        try (SegmentedRaftLogOutputStream log = writer()) {
+            Random random = new Random(1);
+            for (int index = 7; index < 40; index++) {
+                log.write(entry(index, random));
+            }
+        }
+        int synced = ends.get(1);
+        byte[] bytes = Files.readAllBytes(open);
+        Arrays.fill(bytes, Math.max(synced, 512 * sector), 512 * (sector + 1), (byte) 0);
+        Files.write(open, bytes);
+        assertThat(check().corruption()).as("within the mark").isPresent();
+        forgetSyncMark();
+        assertThat(check().corruption()).as("without a mark").isPresent();
+
+        SyncMark.start(open, synced).close();
+        LogCheck check = check();
+        assertThat(check.corruption()).isEmpty();
+        Path saved = groupDir.resolve("quarantine").resolve("tail");
+        assertThat(check.saveTailWithHole(saved)).isTrue();
+        int kept = bytes.length - (int) check.truncateTornTail();
+
+        assertThat(kept).isBetween(synced, Math.max(synced, 512 * sector));
+        assertThat(open).hasBinaryContent(Arrays.copyOf(bytes, kept));
+        assertThat(saved).hasBinaryContent(Arrays.copyOfRange(bytes, kept, bytes.length));
+    }
+
+    @Test
+    void otherDamageBeyondTheSyncMarkIsCorrupt() throws IOException {
+        SyncMark.start(open, ends.get(0)).close();
+        Arrays.fill(intact, ends.get(1), ends.get(2), (byte) 0);
+        Files.write(open, intact);
+        assertThat(check().corruption()).isPresent();
     }
 
     @Test

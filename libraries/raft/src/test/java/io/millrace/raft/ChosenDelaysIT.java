@@ -1,0 +1,238 @@
+package io.millrace.raft;
+
+import static io.millrace.raft.ScriptedGroup.SELF;
+import static io.millrace.raft.ScriptedGroup.at;
+import static io.millrace.raft.ScriptedGroup.entries;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.raft.ratis.LogDisk.Step;
+import io.millrace.testkit.Await;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One replica gets messages in the orders in which the original Ratis breaks a rule of Raft. */
+class ChosenDelaysIT {
+
+    private static final Duration SOON = Duration.ofMillis(200);
+
+    private final CompletableFuture<Void> resumed = new CompletableFuture<>();
+
+    @TempDir
+    private Path directory;
+
+    private ScriptedGroup group;
+
+    @AfterEach
+    void stop() {
+        resumed.complete(null);
+        group.close();
+    }
+
+    /** Starts a replica that has the uncommitted entries 0 to 5 of term 1. */
+    private void start() throws IOException {
+        group = new ScriptedGroup(directory);
+        assertThat(group.append(1, null, entries(1, 0, 5)).join().getMatchIndex())
+                .isEqualTo(5);
+    }
+
+    @Test
+    void anAppendThatWaitedDuringAVoteIsRejected() throws IOException {
+        start();
+        group.handOver(at(1, 5));
+        Await.until("the replica asks for votes", () -> group.voteRequests.get() == 2);
+        CompletableFuture<AppendEntriesReplyProto> late = CompletableFuture.supplyAsync(
+                () -> group.append(2, at(1, 5), entries(2, 6, 6)).join());
+        Await.until(
+                "the append ends the candidacy", () -> group.replica().getInfo().isFollower());
+
+        assertThat(group.vote("n2", 3, at(1, 5))).isTrue();
+        group.votes.complete(null);
+
+        assertThat(late.join().getResult()).isEqualTo(AppendResult.NOT_LEADER);
+        assertThat(group.replica().getRaftLog().getLastEntryTermIndex()).isEqualTo(at(1, 5));
+    }
+
+    @Test
+    void aFullQueueDoesNotBlockHeartbeats() throws Exception {
+        start();
+        CompletableFuture<Void> stalled = group.disk.stall(Step.SYNC, resumed);
+        group.append(1, at(1, 5), entries(1, 6, 6));
+        assertThat(stalled).succeedsWithin(Await.LIMIT);
+        group.append(1, at(1, 6), entries(1, 7, 4000));
+        CompletableFuture<?> overflow = CompletableFuture.supplyAsync(
+                () -> group.append(1, at(1, 4000), entries(1, 4001, 4200)).join());
+        Await.until(
+                "the append waits for room",
+                () -> threads()
+                        .anyMatch(thread -> thread.getThreadState() == Thread.State.TIMED_WAITING
+                                && Arrays.toString(thread.getStackTrace()).contains("appendEntriesAsync")));
+
+        assertThat(CompletableFuture.supplyAsync(() -> acknowledged(1, at(1, 4000))))
+                .succeedsWithin(Await.LIMIT)
+                .isEqualTo(5L);
+        resumed.complete(null);
+        assertThat(overflow).succeedsWithin(Await.LIMIT);
+    }
+
+    @Test
+    void nothingIsAcknowledgedWhileATruncationIsQueued() throws IOException {
+        start();
+        CompletableFuture<Void> stalled = group.disk.stall(Step.TRUNCATE, resumed);
+        group.append(2, at(1, 2), entries(2, 3, 3));
+        assertThat(stalled).succeedsWithin(Await.LIMIT);
+
+        CompletableFuture<Boolean> repeated = isSyncedAtResponse(at(1, 2), at(2, 3));
+
+        assertThat(acknowledged(2, at(2, 3))).isEqualTo(2);
+        resumed.complete(null);
+        assertThat(repeated.join()).isTrue();
+        assertThat(acknowledged(2, at(2, 3))).isEqualTo(3);
+    }
+
+    @Test
+    void anEntryAfterATruncationWaitsForItsOwnSync() throws IOException {
+        start();
+        CompletableFuture<Void> queued = new CompletableFuture<>();
+        CompletableFuture<Void> written = new CompletableFuture<>();
+        group.disk.beforeEachStep((step, path) -> {
+            if (step == Step.TRUNCATE) {
+                queued.join();
+            } else if (step == Step.SYNC
+                    && path.endsWith("log_inprogress_3")
+                    && path.toFile().length() > Long.BYTES) {
+                written.complete(null);
+                resumed.join();
+            }
+        });
+        // The second entry postpones the sync of the first.
+        CompletableFuture<Boolean> first = isSyncedAtResponse(at(1, 2), at(2, 3));
+        group.append(2, at(2, 3), entries(2, 4, 4));
+        queued.complete(null);
+        assertThat(written).succeedsWithin(Await.LIMIT);
+
+        assertThat(acknowledged(2, at(2, 4))).isEqualTo(2);
+        resumed.complete(null);
+        assertThat(first.join()).isTrue();
+    }
+
+    @Test
+    void neitherATruncationNorAnOldMessageTakesAChangeOfMembersBack() throws IOException {
+        start();
+        group.append(2, at(1, 2), List.of(entries(2, 3, 3).get(0), group.members(at(2, 4), "01", "012")))
+                .join();
+        assertThat(group.voters()).as("after a truncation").containsExactly("n0", "n1");
+
+        group.append(2, at(1, 2), entries(2, 3, 3)).join();
+        assertThat(group.voters()).as("after a repeated append").containsExactly("n0", "n1");
+
+        assertThat(group.askToInstall(1, at(1, 4)).getResult()).isEqualTo(InstallSnapshotResult.NOT_LEADER);
+        assertThat(group.voters()).as("after a deposed leader's request").containsExactly("n0", "n1");
+    }
+
+    @Test
+    void aNewLeaderKeepsAnUncommittedJointConfiguration() throws IOException {
+        start();
+        group.append(1, at(1, 5), List.of(group.members(at(1, 6), "0", "012"))).join();
+        group.votes.complete(null);
+        group.handOver(at(1, 6));
+        Await.until("the leader has written its first entry", () -> group.disk.hasSynced(at(2, 7)));
+
+        assertThat(group.replica().getRaftLog().get(7).getConfigurationEntry().getOldPeersList())
+                .hasSize(3);
+        assertThat(group.replica().getRaftLog().getLastCommittedIndex()).isNegative();
+    }
+
+    @Test
+    void aLeavingMemberVotesUntilItIsRemoved() throws IOException {
+        group = new ScriptedGroup(directory, SOON);
+        group.append(1, null, List.of(group.members(at(1, 0), "12", "012"))).join();
+        group.restartOn(group.disk.afterKill());
+        group.votes.complete(null);
+        int before = group.voteRequests.get();
+        Await.until("it has missed its leader several times", () -> group.voteRequests.get() > before + 4);
+
+        assertThat(group.vote("n2", 2, at(1, 0))).isTrue();
+    }
+
+    @Test
+    void aCandidateRaisesItsTermOnlyUnderTheLockOfVotes() throws IOException {
+        group = new ScriptedGroup(directory, SOON);
+        Await.until("a pre-vote begins", () -> group.voteRequests.get() > 0);
+        Division replica = group.replica();
+        String self = Thread.currentThread().getName();
+        synchronized (replica) {
+            group.votes.complete(null);
+            Await.until(
+                    "the candidate waits for the lock",
+                    () -> threads().anyMatch(thread -> self.equals(thread.getLockOwnerName())));
+            assertThat(replica.getInfo().getCurrentTerm()).isZero();
+        }
+        Await.until("it goes on", () -> replica.getInfo().getCurrentTerm() > 0);
+    }
+
+    @Test
+    void anAppendWithoutAPreviousEntryCommitsOnlyItsOwn() throws IOException {
+        start();
+        assertThat(group.append(2, null, List.of(), 9).join().getFollowerCommit())
+                .isEqualTo(-1);
+        assertThat(group.append(2, null, entries(1, 0, 2), 9).join().getFollowerCommit())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void aDeposedLeaderDoesNotSpeakInItsSuccessorsTerm() throws IOException {
+        start();
+        FollowerInfo follower = (FollowerInfo) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {FollowerInfo.class},
+                (proxy, method, arguments) -> method.getName().equals("getId") ? RaftPeerId.valueOf("n1") : "n1");
+        LogAppender appender = LogAppender.newLogAppenderDefault(group.replica(), null, follower);
+        assertThat(group.vote("n2", 2, at(1, 5))).isTrue();
+
+        assertThat(appender.newInstallSnapshotNotificationRequest(at(1, 0)).getLeaderTerm())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void aLateRequestToInstallKeepsAcknowledgedEntries() throws IOException {
+        start();
+        Await.until(
+                "it reports its state", () -> group.askToInstall(1, at(1, 3)).getSnapshotIndex() == 2);
+
+        assertThat(group.cluster.machine(SELF).commands()).containsExactly("1-0", "1-1", "1-2");
+        assertThat(group.replica().getRaftLog().getLastEntryTermIndex()).isEqualTo(at(1, 5));
+    }
+
+    private CompletableFuture<Boolean> isSyncedAtResponse(TermIndex previous, TermIndex entry) {
+        return group.append(entry.getTerm(), previous, entries(entry.getTerm(), entry.getIndex(), entry.getIndex()))
+                .thenApply(reply -> reply.getMatchIndex() == entry.getIndex() && group.disk.hasSynced(entry));
+    }
+
+    /** Returns the index that the response to a heartbeat acknowledges. */
+    private long acknowledged(long term, TermIndex previous) {
+        return group.append(term, previous, List.of()).join().getMatchIndex();
+    }
+
+    private static Stream<ThreadInfo> threads() {
+        return Stream.of(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false));
+    }
+}

@@ -1,0 +1,288 @@
+package io.millrace.raft;
+
+import io.millrace.common.id.NodeId;
+import io.millrace.testkit.TestPorts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.RaftServerProtocolServiceStub;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+
+/**
+ * Relays Raft's messages, and delays, repeats and loses them. As with TCP, the messages of one call stay in order, a loss breaks the call,
+ * and what is under way may still arrive. The {@link RaftRules} see each message as soon as it has left its sender. Thread-safe.
+ */
+final class FaultyNetwork implements AutoCloseable {
+
+    /** The chance of each fault for one message, and the longest delay. */
+    record Weather(double delays, double repeats, double losses, int maxDelayMillis) {
+        static final Weather CALM = new Weather(0, 0, 0, 1);
+    }
+
+    private final Random random;
+    private final RaftRules rules;
+    private final ScheduledExecutorService wire = Executors.newSingleThreadScheduledExecutor();
+    private final Map<NodeId, Relay> relays = new ConcurrentHashMap<>();
+    private final Set<String> cutOff = ConcurrentHashMap.newKeySet();
+
+    private volatile Weather weather = Weather.CALM;
+
+    FaultyNetwork(Random random, RaftRules rules) {
+        this.random = random;
+        this.rules = rules;
+    }
+
+    /** Takes over a member's address, and returns the port on which that member must listen. */
+    int listenPort(RaftMember member) {
+        return relays.computeIfAbsent(member.id(), id -> new Relay(member)).port;
+    }
+
+    void set(Weather next) {
+        weather = next;
+    }
+
+    void cutOff(NodeId node) {
+        cutOff.add(node.value());
+    }
+
+    void reconnect(NodeId node) {
+        cutOff.remove(node.value());
+    }
+
+    private boolean happens(double chance, String fault) {
+        boolean happens = random.nextDouble() < chance;
+        if (happens) {
+            rules.count(fault);
+        }
+        return happens;
+    }
+
+    private Executor afterDelay() {
+        return CompletableFuture.delayedExecutor(random.nextInt(weather.maxDelayMillis()), TimeUnit.MILLISECONDS, wire);
+    }
+
+    @Override
+    public void close() {
+        for (Relay relay : relays.values()) {
+            relay.server.shutdownNow();
+            relay.channel.shutdownNow();
+        }
+        wire.shutdownNow();
+    }
+
+    /** One direction of a call. */
+    private final class Lane {
+        private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+
+        /** A delivery to a call that has ended fails, and so do the later ones. */
+        synchronized void send(Runnable delivery) {
+            Executor arrival = happens(weather.delays(), "delays") ? afterDelay() : Runnable::run;
+            last = last.runAfterBothAsync(CompletableFuture.runAsync(() -> {}, arrival), delivery, wire);
+        }
+    }
+
+    /** How to read the headers of one method's messages, and how to call it. */
+    private record Method<Q, A>(
+            Function<Q, RaftRpcRequestProto> request,
+            Function<A, RaftRpcReplyProto> reply,
+            Function<StreamObserver<A>, StreamObserver<Q>> open) {}
+
+    /** One call. A repeated message travels in a call of its own, whose responses only the rules see. */
+    private final class Call<Q, A> implements StreamObserver<Q> {
+        private final Method<Q, A> method;
+        private final Optional<StreamObserver<A>> caller;
+        private final Lane requests = new Lane();
+        private final Lane responses = new Lane();
+        private final Map<Long, Q> unanswered = new ConcurrentHashMap<>();
+        private StreamObserver<Q> callee;
+        private volatile Q latest;
+
+        Call(Method<Q, A> method, Optional<StreamObserver<A>> caller) {
+            this.method = method;
+            this.caller = caller;
+            wire.execute(() -> callee = method.open()
+                    .apply(observer(
+                            this::respond,
+                            this::fail,
+                            () -> responses.send(() -> caller.ifPresent(StreamObserver::onCompleted)))));
+        }
+
+        @Override
+        public void onNext(Q request) {
+            if (isLost(request)) {
+                return;
+            }
+            rules.checkRequest(request);
+            forward(request);
+            if (happens(weather.repeats(), "repeats")) {
+                afterDelay().execute(() -> new Call<>(method, Optional.empty()).forward(request));
+            }
+        }
+
+        private void forward(Q request) {
+            latest = request;
+            unanswered.put(method.request().apply(request).getCallId(), request);
+            requests.send(() -> callee.onNext(request));
+        }
+
+        private void respond(A response) {
+            // Only the responses to appends repeat the call's ID, and only appends share a call.
+            Q request = Objects.requireNonNullElse(
+                    unanswered.remove(method.reply().apply(response).getCallId()), latest);
+            if (!isLost(request)) {
+                rules.checkResponse(request, response);
+                responses.send(() -> caller.ifPresentOrElse(it -> it.onNext(response), this::onCompleted));
+            }
+        }
+
+        private boolean isLost(Q request) {
+            RaftRpcRequestProto header = method.request().apply(request);
+            boolean lost = cutOff.contains(header.getRequestorId().toStringUtf8())
+                    || cutOff.contains(header.getReplyId().toStringUtf8())
+                    || happens(weather.losses(), "losses");
+            if (lost) {
+                fail(Status.UNAVAILABLE.asException());
+            }
+            return lost;
+        }
+
+        private void fail(Throwable failure) {
+            responses.send(() -> caller.ifPresent(it -> it.onError(failure)));
+            onCompleted();
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            onCompleted();
+        }
+
+        @Override
+        public void onCompleted() {
+            requests.send(() -> callee.onCompleted());
+        }
+    }
+
+    private static <T> StreamObserver<T> observer(Consumer<T> next, Consumer<Throwable> failed, Runnable completed) {
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(T value) {
+                next.accept(value);
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                failed.accept(failure);
+            }
+
+            @Override
+            public void onCompleted() {
+                completed.run();
+            }
+        };
+    }
+
+    private final class Relay extends RaftServerProtocolServiceImplBase {
+        private final int port = TestPorts.next();
+        private final ManagedChannel channel =
+                NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
+        private final Server server;
+
+        Relay(RaftMember member) {
+            try {
+                server = NettyServerBuilder.forAddress(new InetSocketAddress(
+                                InetAddress.getLoopbackAddress(), RaftCluster.port(member.raftAddress())))
+                        .addService(this)
+                        .build()
+                        .start();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        private RaftServerProtocolServiceStub stub() {
+            channel.resetConnectBackoff();
+            return RaftServerProtocolServiceGrpc.newStub(channel);
+        }
+
+        @Override
+        public StreamObserver<AppendEntriesRequestProto> appendEntries(StreamObserver<AppendEntriesReplyProto> caller) {
+            return new Call<>(
+                    new Method<>(
+                            AppendEntriesRequestProto::getServerRequest,
+                            AppendEntriesReplyProto::getServerReply,
+                            stub()::appendEntries),
+                    Optional.of(caller));
+        }
+
+        @Override
+        public StreamObserver<InstallSnapshotRequestProto> installSnapshot(
+                StreamObserver<InstallSnapshotReplyProto> caller) {
+            return new Call<>(
+                    new Method<>(
+                            InstallSnapshotRequestProto::getServerRequest,
+                            InstallSnapshotReplyProto::getServerReply,
+                            stub()::installSnapshot),
+                    Optional.of(caller));
+        }
+
+        @Override
+        public void requestVote(RequestVoteRequestProto request, StreamObserver<RequestVoteReplyProto> caller) {
+            new Call<>(
+                            new Method<>(
+                                    RequestVoteRequestProto::getServerRequest,
+                                    RequestVoteReplyProto::getServerReply,
+                                    unary(stub()::requestVote)),
+                            Optional.of(caller))
+                    .onNext(request);
+        }
+
+        @Override
+        public void startLeaderElection(
+                StartLeaderElectionRequestProto request, StreamObserver<StartLeaderElectionReplyProto> caller) {
+            new Call<>(
+                            new Method<>(
+                                    StartLeaderElectionRequestProto::getServerRequest,
+                                    StartLeaderElectionReplyProto::getServerReply,
+                                    unary(stub()::startLeaderElection)),
+                            Optional.of(caller))
+                    .onNext(request);
+        }
+
+        private static <Q, A> Function<StreamObserver<A>, StreamObserver<Q>> unary(
+                BiConsumer<Q, StreamObserver<A>> method) {
+            return responses -> observer(request -> method.accept(request, responses), failure -> {}, () -> {});
+        }
+    }
+}

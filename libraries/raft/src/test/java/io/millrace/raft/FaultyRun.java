@@ -1,0 +1,242 @@
+package io.millrace.raft;
+
+import static io.millrace.raft.RaftCluster.GROUP;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.common.id.NodeId;
+import io.millrace.common.log.CommandLog;
+import io.millrace.raft.FaultyNetwork.Weather;
+import io.millrace.raft.ratis.LogDisk.Step;
+import io.millrace.testkit.Await;
+import io.millrace.testkit.RecordingStateMachine.Applied;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.ratis.server.RaftServer.Division;
+
+/**
+ * Writes to a group of three on four real hosts, under the faults that a seed chooses. Ratis has its own threads and clocks, so a seed
+ * repeats the faults of each round, but not the order of messages.
+ */
+final class FaultyRun implements AutoCloseable {
+
+    private static final Duration TIMEOUT = Duration.ofMillis(200);
+    private static final RaftTuning TUNING = RaftCluster.TUNING
+            .withTimeouts(new RaftTuning.Timeouts(
+                    TIMEOUT, TIMEOUT.multipliedBy(2), TIMEOUT, TIMEOUT.multipliedBy(2), TIMEOUT, Await.LIMIT))
+            .withFlush(new RaftTuning.FlushPolicy(1000, Duration.ofSeconds(5), 0, Duration.ofHours(1)));
+    private static final int TICK_MILLIS = 25;
+    private static final int MIN_ROUNDS = 40;
+    private static final int MAX_ROUNDS = 400;
+
+    private final Random random;
+    private final Random stalls;
+    private final RaftRules rules;
+    private final FaultyNetwork network;
+    private final RaftCluster cluster;
+    private final Map<NodeId, FaultyDisk> disks = new ConcurrentHashMap<>();
+    private final Set<NodeId> dead = ConcurrentHashMap.newKeySet();
+    private final Set<Applied> acknowledged = ConcurrentHashMap.newKeySet();
+    private final ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
+    private final AtomicLong ticks = new AtomicLong();
+
+    /** The members that the group has, or is changing to. */
+    private List<RaftMember> members;
+
+    /** The fourth host, which is still leaving while {@link #changing}. */
+    private RaftMember spare;
+
+    private boolean changing;
+    private CompletableFuture<Boolean> change = CompletableFuture.completedFuture(false);
+    private volatile double stallChance;
+
+    FaultyRun(Path directory, long seed) {
+        random = new Random(seed);
+        stalls = new Random(random.nextLong());
+        rules = new RaftRules(disks::get, this::replica);
+        network = new FaultyNetwork(new Random(random.nextLong()), rules);
+        cluster = RaftCluster.stopped(directory, TUNING, network::listenPort);
+        members = List.copyOf(cluster.members());
+        spare = cluster.addHost();
+        for (NodeId node : cluster.nodes()) {
+            disks.put(node, new FaultyDisk(cluster, node));
+            disks.get(node).beforeEachStep(this::diskStep);
+        }
+        members.forEach(member -> cluster.restart(member.id()));
+    }
+
+    /** Runs rounds of about a second until all these events have happened, checks the records, and returns the counts of all events. */
+    Map<String, Long> run(Set<String> events) throws IOException {
+        writer.scheduleWithFixedDelay(this::write, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        for (int round = 0;
+                round < MIN_ROUNDS
+                        || (round < MAX_ROUNDS && !rules.counts().keySet().containsAll(events));
+                round++) {
+            round();
+        }
+        network.set(Weather.CALM);
+        stallChance = 0;
+        cluster.await("the change of members ends", this::continueChange);
+        writer.shutdown();
+        cluster.write(GROUP, "last");
+        for (RaftMember member : members) {
+            cluster.await(
+                    member.id() + " has every acknowledged record",
+                    () -> Set.copyOf(cluster.machine(member.id()).applied()).containsAll(acknowledged));
+        }
+        check();
+        return rules.counts();
+    }
+
+    private void round() throws IOException {
+        network.set(
+                new Weather(oneOf(0, 0.05, 0.3, 0.7), oneOf(0.05, 0.3), oneOf(0, 0, 0.03), (int) oneOf(100, 600, 900)));
+        stallChance = oneOf(0, 0.03, 0.15);
+        NodeId victim = members.get(random.nextInt(members.size())).id();
+        switch (random.nextInt(12)) {
+            case 0 -> crash(victim, FaultyDisk::afterKill);
+            case 1 -> crash(leaders().findFirst().orElse(victim), FaultyDisk::afterPowerFailure);
+            case 2, 3 -> leaders().forEach(network::cutOff);
+            case 4 -> network.cutOff(victim);
+            case 5, 6 -> leaders().forEach(leader -> cluster.host(leader).handOver(GROUP, victim));
+            case 7 -> replace(victim);
+            default -> {}
+        }
+        continueChange();
+        long end = ticks.get() + 15 + random.nextInt(40);
+        cluster.await("the round's writes are sent", () -> ticks.get() >= end);
+        cluster.nodes().forEach(network::reconnect);
+        check();
+    }
+
+    private void check() {
+        for (RaftMember member : members) {
+            cluster.machine(member.id()).applied().forEach(this::isCommitted);
+        }
+        assertThat(rules.violations()).isEmpty();
+    }
+
+    private void isCommitted(Applied entry) {
+        rules.requireOne("the committed entry " + entry.position().index(), entry);
+    }
+
+    /** Writes to everyone who believes that it leads. */
+    private void write() {
+        long tick = ticks.incrementAndGet();
+        for (NodeId node : cluster.nodes()) {
+            CommandLog<String> log = cluster.logOrNull(node);
+            String command = node + "-" + tick;
+            if (log != null && log.leadership().ready()) {
+                log.propose(UTF_8.encode(command)).thenAccept(committed -> {
+                    if (!dead.contains(node)) {
+                        Applied entry = new Applied(committed.position(), command);
+                        isCommitted(entry);
+                        acknowledged.add(entry);
+                        rules.count("records");
+                    }
+                });
+            }
+        }
+    }
+
+    private void diskStep(Step step, Path path) {
+        if (step == Step.TRUNCATE) {
+            rules.count("truncations");
+        } else if (step == Step.RENAME && path.endsWith("installation")) {
+            rules.count("installations");
+        }
+        if (stalls.nextDouble() < stallChance) {
+            rules.count("stalls");
+            new CompletableFuture<Void>()
+                    .completeOnTimeout(null, stalls.nextInt(400), TimeUnit.MILLISECONDS)
+                    .join();
+        }
+    }
+
+    /** Nobody hears the host between its image and its end. */
+    private void crash(NodeId node, Function<FaultyDisk, FaultyDisk.Image> kind) throws IOException {
+        dead.add(node);
+        network.cutOff(node);
+        cluster.stopServing(node);
+        change = CompletableFuture.completedFuture(false);
+        FaultyDisk.Image image = disks.get(node).crash(kind);
+        cluster.crash(node);
+        disks.get(node).restore(image);
+        cluster.restart(node);
+        assertThat(cluster.host(node).waitingGroups())
+                .as("groups of %s that lost their log", node)
+                .isEmpty();
+        dead.remove(node);
+        network.reconnect(node);
+        rules.count("crashes");
+    }
+
+    private void replace(NodeId victim) {
+        if (!changing) {
+            RaftMember joining = spare;
+            cluster.join(joining.id(), members);
+            spare = members.stream()
+                    .filter(member -> member.id().equals(victim))
+                    .findFirst()
+                    .orElseThrow();
+            members = members.stream()
+                    .map(member -> member.equals(spare) ? joining : member)
+                    .toList();
+            change = CompletableFuture.completedFuture(false);
+            changing = true;
+        }
+    }
+
+    /** Does what the controller would, and returns whether no change is left. */
+    private boolean continueChange() {
+        if (changing && change.getNow(false)) {
+            members.forEach(member -> cluster.host(member.id()).membersAre(GROUP, members));
+            network.cutOff(spare.id());
+            cluster.leave(spare.id());
+            rules.count("changes of members");
+            changing = false;
+        } else if (changing && change.isDone()) {
+            leaders()
+                    .findFirst()
+                    .ifPresent(leader -> change =
+                            cluster.host(leader).setMembers(GROUP, members).handle((done, failure) -> failure == null));
+        }
+        return !changing;
+    }
+
+    private Stream<NodeId> leaders() {
+        return cluster.nodes().stream()
+                .filter(node -> cluster.logOrNull(node) != null
+                        && cluster.log(node).leadership().ready());
+    }
+
+    private Division replica(NodeId node) {
+        return cluster.host(node).division(GROUP);
+    }
+
+    private double oneOf(double... values) {
+        return values[random.nextInt(values.length)];
+    }
+
+    @Override
+    public void close() {
+        writer.shutdown();
+        disks.values().forEach(FaultyDisk::close);
+        cluster.close();
+        network.close();
+        rules.close();
+    }
+}

@@ -1,0 +1,59 @@
+package io.millrace.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.testkit.Seeds;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The rules of Raft hold under delayed, repeated and lost messages, stalled disks, crashes and changes of members. */
+class RaftRulesIT {
+
+    private static final Set<String> EVENTS = Set.of(
+            "records",
+            "acknowledgments",
+            "votes",
+            "delays",
+            "repeats",
+            "losses",
+            "stalls",
+            "crashes",
+            "truncations",
+            "installations",
+            "changes of members");
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void oneSeed() throws IOException {
+        run(Seeds.shifted(1));
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void manySeeds(int seed) throws IOException {
+        run(seed);
+    }
+
+    static IntStream seeds() {
+        return IntStream.range(0, Integer.getInteger("raft.seeds", 40)).map(seed -> Seeds.shifted(100 + seed));
+    }
+
+    private void run(int seed) throws IOException {
+        try (FaultyRun run = new FaultyRun(directory, seed)) {
+            Map<String, Long> covered = run.run(EVENTS);
+            System.out.println("Seed " + seed + " has covered " + covered);
+            assertThat(covered.keySet()).containsAll(EVENTS);
+        }
+    }
+}
