@@ -214,8 +214,9 @@ public final class MetadataStateMachine implements ReplicatedStateMachine<Metada
         }
         synchronized (fileLock) {
             store.write(bytes);
+            // A flush that waits for the lock must not write the old state over this one.
+            applied = snapshot;
         }
-        applied = snapshot;
         listener.imageChanged(List.of(), snapshot.image());
         return snapshot.position();
     }

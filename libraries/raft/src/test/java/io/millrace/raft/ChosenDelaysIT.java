@@ -4,7 +4,9 @@ import static io.millrace.raft.ScriptedGroup.SELF;
 import static io.millrace.raft.ScriptedGroup.at;
 import static io.millrace.raft.ScriptedGroup.entries;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.common.log.Leadership;
 import io.millrace.raft.ratis.LogDisk.Step;
 import io.millrace.testkit.Await;
 import java.io.IOException;
@@ -162,15 +164,52 @@ class ChosenDelaysIT {
     }
 
     @Test
-    void aLeavingMemberVotesUntilItIsRemoved() throws IOException {
-        group = new ScriptedGroup(directory, SOON);
-        group.append(1, null, List.of(group.members(at(1, 0), "12", "012"))).join();
+    void aLeavingMemberLeadsUntilTheOthersHaveItsLog() throws IOException {
+        start();
+        group.append(1, at(1, 5), List.of(group.members(at(1, 6), "1", "01"))).join();
         group.restartOn(group.disk.afterKill());
+        group.acknowledging = true;
         group.votes.complete(null);
-        int before = group.voteRequests.get();
-        Await.until("it has missed its leader several times", () -> group.voteRequests.get() > before + 4);
+        group.handOver(at(1, 6));
 
-        assertThat(group.vote("n2", 2, at(1, 0))).isTrue();
+        Await.until(
+                "it has committed its log and stepped down",
+                () -> group.replica().getInfo().getLastAppliedIndex() == 7
+                        && group.replica().getInfo().isFollower());
+        assertThat(group.cluster.machine(SELF).leaderships()).noneMatch(Leadership::ready);
+        assertThat(group.vote("n1", 3, at(2, 7))).isTrue();
+    }
+
+    @Test
+    void aJoiningMemberVotesAndKeepsRunning() throws IOException {
+        group = new ScriptedGroup(directory);
+        group.cluster.leave(SELF);
+        group.cluster.join(SELF, group.cluster.members().subList(1, 3));
+        assertThatThrownBy(() -> group.vote("n2", 1, at(0, 0)))
+                .as("a vote of an empty replica")
+                .hasMessageContaining("STARTING");
+        group.append(1, null, List.of(group.members(at(1, 0), "1", ""))).join();
+        group.restartOn(group.disk.afterKill());
+        assertThat(group.vote("n2", 2, at(1, 0)))
+                .as("a vote for an unknown member")
+                .isTrue();
+
+        group.append(3, at(1, 0), entries(3, 1, 1)).join();
+        group.handOver(at(3, 1));
+        Await.until(
+                "it gives up, because it is no member",
+                () -> group.replica().getInfo().isFollower());
+
+        group.append(5, at(3, 1), List.of(group.members(at(5, 2), "01", "1"))).join();
+        group.dismissing = true;
+        group.votes.complete(null);
+        group.handOver(at(5, 2));
+        Await.until(
+                "it gives up, because the change was abandoned",
+                () -> group.replica().getInfo().isFollower());
+        assertThat(group.voteRequests).hasValue(1);
+        assertThat(group.append(7, at(3, 1), entries(7, 2, 2)).join().getMatchIndex())
+                .isEqualTo(2);
     }
 
     @Test

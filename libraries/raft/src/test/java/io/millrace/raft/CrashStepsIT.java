@@ -151,6 +151,7 @@ class CrashStepsIT {
         group.restartOn(group.disk.afterKill());
         assertThat(group.append(3, at(3, 8), entries(3, 9, 9)).join().getMatchIndex())
                 .isEqualTo(9);
+        Await.until("the purge is finished", () -> !Files.exists(file("log_3-5")));
     }
 
     @Test

@@ -51,11 +51,17 @@ final class FaultyNetwork implements AutoCloseable {
         static final Weather CALM = new Weather(0, 0, 0, 1);
     }
 
+    /** A freeze lasts about as long as an election takes to begin. */
+    private static final int MIN_FREEZE_MILLIS = 300;
+
+    private static final int MAX_FREEZE_MILLIS = 900;
+
     private final Random random;
     private final RaftRules rules;
     private final ScheduledExecutorService wire = Executors.newSingleThreadScheduledExecutor();
     private final Map<NodeId, Relay> relays = new ConcurrentHashMap<>();
     private final Set<String> cutOff = ConcurrentHashMap.newKeySet();
+    private final Map<String, Long> freezes = new ConcurrentHashMap<>();
 
     private volatile Weather weather = Weather.CALM;
 
@@ -75,6 +81,11 @@ final class FaultyNetwork implements AutoCloseable {
 
     void cutOff(NodeId node) {
         cutOff.add(node.value());
+    }
+
+    /** Stalls the open calls of a node. Each resumes at its own time, as after TCP's retransmissions. */
+    void freeze(NodeId node) {
+        freezes.merge(node.value(), 1L, Long::sum);
     }
 
     void reconnect(NodeId node) {
@@ -106,6 +117,13 @@ final class FaultyNetwork implements AutoCloseable {
     private final class Lane {
         private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
+        synchronized void freeze() {
+            last = last.thenRunAsync(
+                    () -> {},
+                    CompletableFuture.delayedExecutor(
+                            random.nextInt(MIN_FREEZE_MILLIS, MAX_FREEZE_MILLIS), TimeUnit.MILLISECONDS, wire));
+        }
+
         /** A delivery to a call that has ended fails, and so do the later ones. */
         synchronized void send(Runnable delivery) {
             Executor arrival = happens(weather.delays(), "delays") ? afterDelay() : Runnable::run;
@@ -128,6 +146,7 @@ final class FaultyNetwork implements AutoCloseable {
         private final Map<Long, Q> unanswered = new ConcurrentHashMap<>();
         private StreamObserver<Q> callee;
         private volatile Q latest;
+        private long seenFreezes;
 
         Call(Method<Q, A> method, Optional<StreamObserver<A>> caller) {
             this.method = method;
@@ -152,6 +171,12 @@ final class FaultyNetwork implements AutoCloseable {
         }
 
         private void forward(Q request) {
+            long count = freezes.getOrDefault(
+                    method.request().apply(request).getRequestorId().toStringUtf8(), 0L);
+            if (latest != null && count > seenFreezes) {
+                requests.freeze();
+            }
+            seenFreezes = count;
             latest = request;
             unanswered.put(method.request().apply(request).getCallId(), request);
             requests.send(() -> callee.onNext(request));
@@ -194,7 +219,7 @@ final class FaultyNetwork implements AutoCloseable {
         }
     }
 
-    private static <T> StreamObserver<T> observer(Consumer<T> next, Consumer<Throwable> failed, Runnable completed) {
+    static <T> StreamObserver<T> observer(Consumer<T> next, Consumer<Throwable> failed, Runnable completed) {
         return new StreamObserver<>() {
             @Override
             public void onNext(T value) {

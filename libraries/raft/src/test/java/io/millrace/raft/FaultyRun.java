@@ -62,11 +62,12 @@ final class FaultyRun implements AutoCloseable {
     private boolean changing;
     private CompletableFuture<Boolean> change = CompletableFuture.completedFuture(false);
     private volatile double stallChance;
+    private volatile double pauseChance;
 
     FaultyRun(Path directory, long seed) {
         random = new Random(seed);
         stalls = new Random(random.nextLong());
-        rules = new RaftRules(disks::get, this::replica);
+        rules = new RaftRules(disks::get, this::replica, () -> stall(pauseChance, "pauses"));
         network = new FaultyNetwork(new Random(random.nextLong()), rules);
         cluster = RaftCluster.stopped(directory, TUNING, network::listenPort);
         members = List.copyOf(cluster.members());
@@ -89,6 +90,7 @@ final class FaultyRun implements AutoCloseable {
         }
         network.set(Weather.CALM);
         stallChance = 0;
+        pauseChance = 0;
         cluster.await("the change of members ends", this::continueChange);
         writer.shutdown();
         cluster.write(GROUP, "last");
@@ -102,18 +104,23 @@ final class FaultyRun implements AutoCloseable {
     }
 
     private void round() throws IOException {
-        network.set(
-                new Weather(oneOf(0, 0.05, 0.3, 0.7), oneOf(0.05, 0.3), oneOf(0, 0, 0.03), (int) oneOf(100, 600, 900)));
+        network.set(new Weather(
+                oneOf(0.05, 0.3, 0.7), oneOf(0.02, 0.2), oneOf(0, 0, 0.03), (int) oneOf(100, 150, 200, 900)));
         stallChance = oneOf(0, 0.03, 0.15);
+        pauseChance = 0.02;
         NodeId victim = members.get(random.nextInt(members.size())).id();
-        switch (random.nextInt(12)) {
+        switch (random.nextInt(16)) {
             case 0 -> crash(victim, FaultyDisk::afterKill);
             case 1 -> crash(leaders().findFirst().orElse(victim), FaultyDisk::afterPowerFailure);
             case 2, 3 -> leaders().forEach(network::cutOff);
             case 4 -> network.cutOff(victim);
             case 5, 6 -> leaders().forEach(leader -> cluster.host(leader).handOver(GROUP, victim));
             case 7 -> replace(victim);
-            default -> {}
+            case 8 -> {}
+            default -> {
+                leaders().forEach(network::freeze);
+                pauseChance = 0.7;
+            }
         }
         continueChange();
         long end = ticks.get() + 15 + random.nextInt(40);
@@ -158,8 +165,13 @@ final class FaultyRun implements AutoCloseable {
         } else if (step == Step.RENAME && path.endsWith("installation")) {
             rules.count("installations");
         }
-        if (stalls.nextDouble() < stallChance) {
-            rules.count("stalls");
+        // The rare steps would otherwise hardly ever be slow.
+        stall(step == Step.WRITE || step == Step.SYNC ? stallChance : 0.5, "stalls");
+    }
+
+    private void stall(double chance, String kind) {
+        if (stalls.nextDouble() < chance) {
+            rules.count(kind);
             new CompletableFuture<Void>()
                     .completeOnTimeout(null, stalls.nextInt(400), TimeUnit.MILLISECONDS)
                     .join();

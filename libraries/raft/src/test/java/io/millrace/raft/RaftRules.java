@@ -33,8 +33,11 @@ final class RaftRules implements AutoCloseable {
     /** Facts that may have only one value, such as the leader of a term. */
     private final Map<String, Object> facts = new ConcurrentHashMap<>();
 
-    /** @param replicas returns null for a replica that does not run */
-    RaftRules(Function<NodeId, FaultyDisk> disks, Function<NodeId, Division> replicas) {
+    /**
+     * @param replicas returns null for a replica that does not run
+     * @param pause may suspend a thread that handles an append, as a scheduler can
+     */
+    RaftRules(Function<NodeId, FaultyDisk> disks, Function<NodeId, Division> replicas, Runnable pause) {
         this.disks = disks;
         // A response does not show when its entries were appended, so that is checked on the follower's thread.
         ThreadLocal<AppendEntriesRequestProto> current = new ThreadLocal<>();
@@ -46,6 +49,9 @@ final class RaftRules implements AutoCloseable {
             AppendEntriesRequestProto append = current.get();
             Division follower = append == null ? null : replicas.apply(receiver(append.getServerRequest()));
             if (follower != null) {
+                if (entry.equals(TermIndex.valueOf(append.getEntries(0)))) {
+                    pause.run();
+                }
                 long term = follower.getInfo().getCurrentTerm();
                 require(
                         term == append.getLeaderTerm(),

@@ -64,6 +64,12 @@ final class ScriptedGroup implements AutoCloseable {
 
     final AtomicInteger voteRequests = new AtomicInteger();
 
+    /** Whether the peers acknowledge appends. */
+    volatile boolean acknowledging;
+
+    /** Whether the peers tell a candidate that it has been removed. */
+    volatile boolean dismissing;
+
     private final SystemEnvironment environment = new SystemEnvironment();
     private final List<Runnable> closers = new ArrayList<>();
 
@@ -81,7 +87,7 @@ final class ScriptedGroup implements AutoCloseable {
         disk = new FaultyDisk(cluster, SELF);
         for (RaftMember peer : cluster.members().subList(1, 3)) {
             Server server = NettyServerBuilder.forAddress(socket(peer.raftAddress()))
-                    .addService(new Voter())
+                    .addService(new Peer())
                     .build()
                     .start();
             closers.add(server::shutdownNow);
@@ -238,13 +244,29 @@ final class ScriptedGroup implements AutoCloseable {
         environment.close();
     }
 
-    private final class Voter extends RaftServerProtocolServiceImplBase {
+    private final class Peer extends RaftServerProtocolServiceImplBase {
+        @Override
+        public StreamObserver<AppendEntriesRequestProto> appendEntries(
+                StreamObserver<AppendEntriesReplyProto> responses) {
+            return FaultyNetwork.observer(
+                    append -> responses.onNext(AppendEntriesReplyProto.newBuilder()
+                            .setServerReply(RaftRpcReplyProto.newBuilder()
+                                    .setCallId(append.getServerRequest().getCallId()))
+                            .setIsHearbeat(append.getEntriesCount() == 0)
+                            .setMatchIndex(
+                                    acknowledging ? append.getPreviousLog().getIndex() + append.getEntriesCount() : -1)
+                            .build()),
+                    failure -> {},
+                    responses::onCompleted);
+        }
+
         @Override
         public void requestVote(RequestVoteRequestProto request, StreamObserver<RequestVoteReplyProto> response) {
             voteRequests.incrementAndGet();
             votes.thenRun(() -> {
                 response.onNext(RequestVoteReplyProto.newBuilder()
                         .setTerm(request.getCandidateTerm())
+                        .setShouldShutdown(dismissing)
                         .setServerReply(RaftRpcReplyProto.newBuilder()
                                 .setReplyId(request.getServerRequest().getReplyId())
                                 .setSuccess(true))

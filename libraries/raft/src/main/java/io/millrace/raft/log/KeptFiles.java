@@ -62,8 +62,12 @@ public final class KeptFiles {
         }
     }
 
-    /** A checkpoint is replacing the log up to an index. The old files must not be given, because they may have uncommitted entries. */
-    public synchronized void skipUpTo(long index) {
+    /**
+     * A checkpoint is about to replace the log up to an index. The applied files are given, because the old state may survive a crash. The
+     * others are never given, because they may have uncommitted entries.
+     */
+    public synchronized void logIsReplaced(long applied, long index) throws IOException {
+        give(LogFiles.list(groupDir), applied);
         given = Math.max(given, index);
     }
 

@@ -222,7 +222,7 @@ public final class GroupStarter {
         Path copy = quarantine.resolve(group.group() + "-tail-" + env.time().wallMillis());
         if (check.saveTailWithHole(copy)) {
             LOG.warn(
-                    "{}: a power failure has left a hole in the last write to the log, whose remains are saved in {}",
+                    "{}: the end of the log has a hole, as a power failure can leave; it is saved in {}, which you should keep until an audit has passed",
                     group.group(),
                     copy);
         }

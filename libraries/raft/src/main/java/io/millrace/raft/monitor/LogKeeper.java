@@ -105,12 +105,15 @@ public final class LogKeeper {
         division.getRaftLog().updateSnapshotIndex(group.machine().takeSnapshot());
         long safe =
                 Math.min(Math.min(durable, given), needed.apply(group.group()).orElse(Long.MAX_VALUE));
+        // An interrupted purge is finished, because nobody knows any longer what precedes its files.
+        long unwanted = Math.max(
+                group.progress().discardThrough(), group.machine().beforeLog().index());
         long upTo = Math.max(
                 files.purgeUpTo(
                         Math.min(safe, reachedByAll(group, division, files)),
                         policy,
                         env.time().wallMillis()),
-                files.discardUpTo(group.progress().discardThrough(), safe));
+                files.discardUpTo(unwanted, safe));
         if (corrupt <= safe) {
             upTo = Math.max(upTo, corrupt);
         }
@@ -147,9 +150,10 @@ public final class LogKeeper {
         assert unused != null;
     }
 
-    /** A group that was removed meanwhile fails here too, and that is no news. */
+    /** A group that was removed meanwhile fails here too, and the watchdog reports one that has closed itself. */
     private void report(HostedGroup<?> group, Exception e) {
-        if (group.handle().division() != null && group.progress().failed()) {
+        Division division = group.handle().division();
+        if (division != null && division.getInfo().isAlive() && group.progress().failed()) {
             String what = LogFailure.isDiskFull(e)
                     ? LogFailure.describe(group.group(), group.progress().directory(), e)
                     : "making the state of " + group.group() + " durable failed: check the disk and restart";

@@ -13,6 +13,7 @@ import io.millrace.raft.log.Installation;
 import io.millrace.raft.log.KeptFiles;
 import io.millrace.raft.log.LogFailure;
 import io.millrace.raft.log.LogStart;
+import io.millrace.raft.ratis.Joining;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -48,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * set from what is durable, for Ratis replays from there, and empty for a replica that lost its log, so that Ratis
  * counts it as an empty voter until the leader brings it up again.
  */
-public final class RatisStateMachine<R> extends BaseStateMachine implements SnapshotControl.Installer {
+public final class RatisStateMachine<R> extends BaseStateMachine implements SnapshotControl.Installer, Joining {
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisStateMachine.class);
 
@@ -300,6 +301,11 @@ public final class RatisStateMachine<R> extends BaseStateMachine implements Snap
         return installer.catchUp(control, leader, firstInLog, members);
     }
 
+    @Override
+    public boolean isJoining() {
+        return !membership.ids().contains(new NodeId(getId().toString()));
+    }
+
     /** Gives up an unfinished copy if a leader has sent the entries after all. */
     public void dropUnneededCopy() {
         installer.dropUnneededCopy();
@@ -333,7 +339,7 @@ public final class RatisStateMachine<R> extends BaseStateMachine implements Snap
         if (checkpoint.isEmpty()) {
             keptFiles.logIsCut(applied);
         }
-        keptFiles.skipUpTo(job.configuration().getIndex());
+        keptFiles.logIsReplaced(applied.index(), job.configuration().getIndex());
         installation.begin(job.configuration());
         if (checkpoint.isPresent()) {
             applied = state.install(checkpoint.get());

@@ -28,12 +28,13 @@ class KeptFilesTest {
 
     /** Its last entries may never have been committed, and would hide the checkpoint's. */
     @Test
-    void theLogThatACheckpointReplacesIsNotGiven() throws IOException {
+    void ofAReplacedLogOnlyTheAppliedFilesAreGiven() throws IOException {
         KeptFiles kept = new KeptFiles(state, directory);
-        kept.skipUpTo(5);
+        add("log_0-2", "log_3-4");
+        kept.logIsReplaced(3, 5);
 
-        assertThat(kept.give(add("log_0-2", "log_6-7"), 7)).isEqualTo(7);
-        assertThat(state.logFiles().keySet()).extracting(LogFile::first).containsExactly(6L);
+        assertThat(kept.give(add("log_6-7"), 7)).isEqualTo(7);
+        assertThat(state.logFiles().keySet()).extracting(LogFile::first).containsExactly(0L, 6L);
     }
 
     private LogFiles add(String... names) throws IOException {
