@@ -30,6 +30,7 @@ import io.millrace.raft.monitor.Watchdog;
 import io.millrace.raft.replica.HostedGroup;
 import io.millrace.raft.replica.RatisStateMachine;
 import io.millrace.raft.transport.ForkGuard;
+import io.millrace.raft.transport.PeerCheck;
 import io.millrace.raft.transport.PeerProbe;
 import io.millrace.raft.transport.PeersOnly;
 import io.millrace.raft.transport.RatisServer;
@@ -281,6 +282,11 @@ public final class RaftHost implements AutoCloseable {
      */
     public void admit(Supplier<Stream<String>> addresses) {
         registered = addresses;
+    }
+
+    /** Checks the sender of every Raft request before a replica sees it. Without this call, all senders are admitted. */
+    public void checkPeers(PeerCheck check) {
+        server.checkPeers(check);
     }
 
     private Stream<String> peerAddresses() {

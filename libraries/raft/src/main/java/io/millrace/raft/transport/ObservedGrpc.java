@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -26,9 +28,9 @@ final class ObservedGrpc implements RpcType {
 
     private static final String CHECKS = "millrace.leadership-checks";
 
-    /** The check of each group that runs, for the factory that Ratis makes with these parameters. */
-    static void checks(Parameters parameters, Map<RaftGroupId, LeadershipCheck> checks) {
-        parameters.put(CHECKS, new Checks(checks), Checks.class);
+    /** The check of each group that runs and the gate, for the factory that Ratis makes with these parameters. */
+    static void checks(Parameters parameters, Map<RaftGroupId, LeadershipCheck> checks, PeerGate gate) {
+        parameters.put(CHECKS, new Checks(checks, gate), Checks.class);
     }
 
     @Override
@@ -41,7 +43,7 @@ final class ObservedGrpc implements RpcType {
         return new Factory(parameters, parameters.getNonNull(CHECKS, Checks.class));
     }
 
-    private record Checks(Map<RaftGroupId, LeadershipCheck> ofGroups) {}
+    private record Checks(Map<RaftGroupId, LeadershipCheck> ofGroups, PeerGate gate) {}
 
     private static final class Factory extends GrpcFactory {
 
@@ -53,13 +55,18 @@ final class ObservedGrpc implements RpcType {
         }
 
         @Override
+        public GrpcServices newRaftServerRpc(RaftServer server) {
+            return new StampedRpc((GrpcServicesImpl) super.newRaftServerRpc(server), checks.gate());
+        }
+
+        @Override
         public LogAppender newLogAppender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
             LeadershipCheck check = checks.ofGroups().get(division.getGroup().getGroupId());
             if (check == null) {
-                return super.newLogAppender(division, leader, follower); // The group is being removed.
+                return new StampedRpc.Appender(division, leader, follower); // The group is being removed.
             }
             LeadershipCheck.Member member = check.follows(leader, follower.getId());
-            LogAppender appender = super.newLogAppender(division, new ObservedLeader(leader, member), follower);
+            LogAppender appender = new StampedRpc.Appender(division, new ObservedLeader(leader, member), follower);
             member.askBy(appender::triggerHeartbeat);
             return appender;
         }

@@ -50,6 +50,7 @@ public final class RatisServer {
     private final Map<RaftGroupId, HostedGroup<?>> added = new ConcurrentHashMap<>();
 
     private final Set<RaftGroupId> starting = ConcurrentHashMap.newKeySet();
+    private final PeerGate strangers = new PeerGate();
     private final GroupUuid uuids;
     private final ClientId admin = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
@@ -59,6 +60,10 @@ public final class RatisServer {
         this.config = config;
         this.machines = machines;
         uuids = new GroupUuid(config.clusterName());
+    }
+
+    public void checkPeers(PeerCheck check) {
+        strangers.use(check);
     }
 
     public RaftGroupId ratisId(GroupId group) {
@@ -85,9 +90,10 @@ public final class RatisServer {
         Parameters parameters = RatisSettings.parameters(
                 config,
                 peers,
+                strangers,
                 new EndedStreams(ended, this::monitor),
                 new LeaderGate((id, message) -> objection(id, message, forks)));
-        ObservedGrpc.checks(parameters, checks);
+        ObservedGrpc.checks(parameters, checks, strangers);
         RaftServer built = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(config.self().value()))
                 .setStateMachineRegistry(id -> machines.apply(group(id)))

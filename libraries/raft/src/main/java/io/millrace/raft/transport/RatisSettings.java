@@ -52,12 +52,13 @@ public final class RatisSettings {
         RaftServerConfigKeys.setRemovedGroupsDir(p, dir.toFile());
     }
 
-    static Parameters parameters(RaftHostConfig config, PeersOnly peers, EndedStreams appends, LeaderGate gate) {
+    static Parameters parameters(
+            RaftHostConfig config, PeersOnly peers, PeerGate strangers, EndedStreams appends, LeaderGate gate) {
         Parameters parameters = new Parameters();
         RaftTls tls = config.tls();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             // The last one is asked first.
-            builder.intercept(gate).intercept(appends).intercept(peers);
+            builder.intercept(gate).intercept(appends).intercept(strangers).intercept(peers);
             return aged(builder, tls);
         });
         if (tls != null) {
