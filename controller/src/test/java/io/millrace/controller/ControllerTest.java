@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.metadata.MetadataDelta;
@@ -36,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -200,7 +202,7 @@ class ControllerTest {
     void nodesOfAnotherClusterAreRefused() {
         cluster.ready();
         MillraceException refusal = refusal(() -> {
-            var unused = cluster.internal(1)
+            var unused = cluster.internal(2)
                     .registerNode(RegisterNodeRequest.newBuilder()
                             .setNodeId("n4")
                             .setZone("z")
@@ -211,6 +213,28 @@ class ControllerTest {
         assertThat(refusal).hasMessageContaining("belongs to cluster other");
         MillraceException bad = refusal(() -> cluster.register("no/name", "z", 1));
         assertThat(bad.code()).isEqualTo(ErrorCode.VALIDATION);
+    }
+
+    @Test
+    void aNodeKeepsItsIdWhileItSendsHeartbeats() {
+        cluster.ready();
+        RegisterNodeRequest twin = RegisterNodeRequest.newBuilder()
+                .setNodeId("n1")
+                .setZone("zone-1")
+                .setEndpoint("elsewhere:7400")
+                .setIncarnation(2)
+                .setFeatureLevel(FeatureLevels.KNOWN)
+                .build();
+        Supplier<?> register = () -> cluster.internal(1).registerNode(twin);
+        assertThat(refusal(register::get).code()).isEqualTo(ErrorCode.UNAVAILABLE);
+
+        cluster.env.runFor(Duration.ofSeconds(3));
+        assertThat(cluster.heartbeat(1).getRegisterAgain()).isFalse();
+        assertThat(refusal(register::get)).hasMessageContaining("node.id 'n1' is in use");
+
+        cluster.env.runFor(Duration.ofSeconds(5));
+        assertThat(register.get()).isNotNull();
+        assertThat(cluster.heartbeat(1).getRegisterAgain()).isTrue();
     }
 
     @Test

@@ -25,6 +25,7 @@ import io.millrace.controller.coordination.api.NodeTransactionCalls;
 import io.millrace.controller.liveness.HeardDisks;
 import io.millrace.controller.liveness.HeardHealth;
 import io.millrace.controller.liveness.Liveness;
+import io.millrace.controller.liveness.NodeClaims;
 import io.millrace.controller.liveness.NodeReport;
 import io.millrace.controller.liveness.NodeReport.Intent;
 import io.millrace.controller.liveness.NodeReport.Replica;
@@ -77,6 +78,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
     private final Set<NodeId> controllers;
     private final TimeSource time;
     private final ImageUpdates updates = new ImageUpdates();
+    private final NodeClaims claims = new NodeClaims();
 
     public ControllerApi(
             ControllerBackend backend, NodeTransactionCalls transactions, Set<NodeId> controllers, TimeSource time) {
@@ -88,16 +90,16 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
 
     @Override
     public void registerNode(RegisterNodeRequest request, StreamObserver<RegisterNodeResponse> caller) {
-        if (refusesAsFollower(caller)) {
+        ClusterInfo cluster = backend.image().cluster();
+        // A stranger of an earlier version stops only when it is rejected, and it may have deposed the leader.
+        boolean isStranger = isOtherCluster(cluster, request.getClusterId());
+        if (!isStranger && refusesAsFollower(caller)) {
             return;
         }
-        ClusterInfo cluster = backend.image().cluster();
         String clusterId = cluster.clusterId();
         if (clusterId.isEmpty() || cluster.restore().isPending()) {
             fail(caller, ErrorCode.UNAVAILABLE, "the cluster is being created; try again");
-        } else if (!request.getClusterId().isEmpty()
-                && !request.getClusterId().equals(clusterId)
-                && !request.getClusterId().equals(cluster.restore().provisionalId())) {
+        } else if (isStranger) {
             fail(
                     caller,
                     ErrorCode.INVALID_ARGUMENT,
@@ -128,6 +130,14 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
         }
     }
 
+    private static boolean isOtherCluster(ClusterInfo cluster, String id) {
+        return !cluster.clusterId().isEmpty()
+                && !cluster.restore().isPending()
+                && !id.isEmpty()
+                && !id.equals(cluster.clusterId())
+                && !id.equals(cluster.restore().provisionalId());
+    }
+
     /**
      * Only a restore makes groups whose nodes are not known yet. Their replicas may vote for each other, so none of them may
      * begin empty; a node that is known may lose its disk as ever.
@@ -156,10 +166,31 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                     new MillraceException(ErrorCode.VALIDATION, String.valueOf(badId.getMessage()), badId)));
             return;
         }
+        if (refusesAsTaken(caller, node)) {
+            return;
+        }
         // Heard before it is known, so that groups can be made for it at once.
         backend.heard(NodeReport.ofNew(
                 node.id(), node.incarnation(), FeatureLevels.reported(request.getFeatureLevel()), request.getCores()));
         answerWhen(caller, done, List.of(MetadataCommands.registerNode(node)));
+    }
+
+    private boolean refusesAsTaken(StreamObserver<?> caller, NodeInfo node) {
+        NodeInfo holder = backend.image().node(node.id()).orElse(node);
+        NodeClaims.Decision decision = claims.decide(holder, node, backend.liveness(), time.monotonicNanos());
+        if (decision == NodeClaims.Decision.WAIT) {
+            fail(
+                    caller,
+                    ErrorCode.UNAVAILABLE,
+                    "node " + node.id() + " may still run at " + holder.endpoint() + "; try again");
+        } else if (decision == NodeClaims.Decision.REJECT) {
+            fail(
+                    caller,
+                    ErrorCode.INVALID_ARGUMENT,
+                    "node.id '" + node.id() + "' is in use by the running server at " + holder.endpoint()
+                            + ". Keep both data directories, and follow docs/operate/recovery.md#two-servers-have-one-id");
+        }
+        return decision != NodeClaims.Decision.ACCEPT;
     }
 
     @Override
