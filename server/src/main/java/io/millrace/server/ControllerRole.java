@@ -81,6 +81,11 @@ final class ControllerRole implements AutoCloseable {
                 .orElse(Readiness.READY);
     }
 
+    /** Returns whether this controller leads, and has applied the entries of earlier leaders. Thread-safe. */
+    boolean leads() {
+        return log.leadership().ready();
+    }
+
     /** Latest metadata applied here. Thread-safe. */
     MetadataImage image() {
         return controller.image();

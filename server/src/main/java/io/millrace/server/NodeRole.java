@@ -29,6 +29,7 @@ import io.millrace.server.data.DiskSampler;
 import io.millrace.server.grpc.ServerChannels;
 import io.millrace.server.health.NodeReadiness;
 import io.millrace.server.health.Readiness;
+import io.millrace.server.identity.IdentityWatch;
 import io.millrace.server.live.LiveSettings;
 import java.time.Duration;
 import java.util.List;
@@ -72,7 +73,8 @@ final class NodeRole implements AutoCloseable {
             RaftHost raft,
             ServerChannels channels,
             NodeCluster cluster,
-            ControllerCalls controllers) {
+            ControllerCalls controllers,
+            IdentityWatch identity) {
         environment = context.environment();
         ComponentSettings settings = new ComponentSettings(config);
         storage = new NodeStorage(
@@ -128,6 +130,7 @@ final class NodeRole implements AutoCloseable {
                 dataPlane::cleanerStalls,
                 () -> Stream.of(
                                 live.watermarks().problem(disk.get().fill()).stream(),
+                                identity.problem().stream(),
                                 raft.stalls().stream(),
                                 dataPlane.jobStalls().stream())
                         .flatMap(sentences -> sentences)
@@ -157,13 +160,17 @@ final class NodeRole implements AutoCloseable {
         replicas.registerStored();
     }
 
-    /** Joins the cluster; the Raft host and the gRPC port are open. */
+    /** Serves the stored replicas; the Raft host and the gRPC port are open. */
     void start() {
         replicas.publishStored();
         jobs.execute(disk::sample);
+        tier.start(dataPlane::describeTier);
+    }
+
+    /** Follows the metadata and registers, which binds an empty data directory to the cluster that responds. */
+    void join() {
         follower.start();
         heartbeats.start();
-        tier.start(dataPlane::describeTier);
     }
 
     List<ServerServiceDefinition> openServices() {

@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.millrace.access.service.PublicService.Handler;
 import io.millrace.access.service.PublicServices;
@@ -24,6 +25,12 @@ import io.millrace.server.health.AdminHttp;
 import io.millrace.server.health.DiagnosticsApi;
 import io.millrace.server.health.Readiness;
 import io.millrace.server.health.StartProgress;
+import io.millrace.server.identity.CallCheck;
+import io.millrace.server.identity.IdentityApi;
+import io.millrace.server.identity.IdentityMetrics;
+import io.millrace.server.identity.IdentityWatch;
+import io.millrace.server.identity.RaftCheck;
+import io.millrace.server.identity.ServerIdentity;
 import io.millrace.server.live.LiveSettings;
 import io.millrace.server.live.SettingsApi;
 import java.io.IOException;
@@ -55,6 +62,7 @@ public final class Server implements AutoCloseable {
     private volatile Roles running = new Roles(Optional.empty(), Optional.empty());
     private volatile State state = State.STARTING;
     private volatile Optional<String> held = Optional.empty();
+    private volatile Supplier<Optional<String>> obstacle = Optional::empty;
 
     private enum State {
         STARTING,
@@ -114,7 +122,7 @@ public final class Server implements AutoCloseable {
         if (state != State.STARTED) {
             return state == State.STARTING ? progress.readiness() : Readiness.not("the server is stopping");
         }
-        return running.readiness();
+        return obstacle.get().map(Readiness::not).orElseGet(running::readiness);
     }
 
     /**
@@ -146,9 +154,17 @@ public final class Server implements AutoCloseable {
                 new ServerCertificates(config, context.environment().machine(), executor);
         closing.push(certificates::close);
         context.metrics().register(certificates);
-        ServerChannels channels = new ServerChannels(config, certificates.ofServers(), executor);
-        closing.push(channels::close);
         NodeCluster cluster = new NodeCluster(config.node().id());
+        ServerIdentity identity = new ServerIdentity(
+                config,
+                directory,
+                context.environment().random("process"),
+                () -> running.image(cluster).get(),
+                () -> running.controller().filter(ControllerRole::leads).isPresent());
+        CallCheck calls = new CallCheck(identity);
+        ServerChannels channels =
+                new ServerChannels(config, certificates.ofServers(), executor, endpoint -> List.of(calls.to(endpoint)));
+        closing.push(channels::close);
         ClientPorts ports = new ClientPorts(context.fatal());
         RaftHost raft = new RaftHost(
                 new ComponentSettings(config).raftHost(directory.path().resolve("raft"), certificates.ofServers()),
@@ -161,9 +177,15 @@ public final class Server implements AutoCloseable {
                         () -> live.watermarks().slowAt()),
                 ports);
         raft.useAddresses(ControllerRole.members(config));
+        raft.checkPeers(
+                new RaftCheck(config, identity, channels, context.environment().time()));
+        IdentityWatch watch = new IdentityWatch(
+                config, identity, calls, channels, context.environment().timers(), executor, context.fatal());
+        context.metrics().register(new IdentityMetrics(watch));
+        obstacle = watch::obstacle;
         ControllerCalls controllers = new ControllerCalls(controllerEndpoints(), channels, context.environment());
         progress.begin("opening its stores");
-        Roles roles = roles(directory, raft, channels, cluster, controllers);
+        Roles roles = roles(directory, raft, channels, cluster, controllers, watch);
         AdminHttp admin = new AdminHttp(
                 config.listen(),
                 context.metrics(),
@@ -176,6 +198,8 @@ public final class Server implements AutoCloseable {
         internal.add(
                 new DiagnosticsApi(Version.current(), live, this::readiness, context.metrics(), roles.image(cluster))
                         .bindService());
+        internal.add(new IdentityApi(identity).bindService());
+        internal.replaceAll(service -> ServerInterceptors.intercept(service, calls));
         roles.node().ifPresent(role -> closing.push(role::close));
         List<ServerServiceDefinition> open = roles.openServices(controllers, channels);
         if (config.has(Role.GATEWAY)) {
@@ -191,6 +215,7 @@ public final class Server implements AutoCloseable {
         closing.push(guard::close);
         roles.controller().ifPresent(role -> role.useSubjectAccess(guard.subjectAccess()));
         List<ServerInterceptor> interceptors = new ArrayList<>(guard.ofNetwork());
+        interceptors.add(calls);
         interceptors.add(new SlowServer(raft::isSlow));
         GrpcEndpoint frontEnd =
                 new GrpcEndpoint(config, certificates.ofServers(), open, interceptors, internal, executor);
@@ -200,9 +225,13 @@ public final class Server implements AutoCloseable {
         roles.controller().ifPresent(role -> closing.push(role::close));
         roles.node().ifPresent(role -> closing.push(role::withdraw));
         raft.admit(() -> roles.image(cluster).get().nodes().values().stream().map(NodeInfo::raftEndpoint));
+        closing.push(watch::close);
+        progress.begin("asking the controllers which cluster they belong to");
+        watch.check();
         progress.begin("checking and opening its Raft logs");
         raft.start();
         roles.node().ifPresent(NodeRole::start);
+        watch.start(() -> roles.node().ifPresent(NodeRole::join));
         progress.begin("opening its client endpoints");
         if (config.has(Role.GATEWAY)) {
             GatewayRole gateway = new GatewayRole(
@@ -251,7 +280,8 @@ public final class Server implements AutoCloseable {
             RaftHost raft,
             ServerChannels channels,
             NodeCluster cluster,
-            ControllerCalls controllers)
+            ControllerCalls controllers,
+            IdentityWatch watch)
             throws IOException {
         KeyServices keys = new KeyServices(
                 config.encryption(),
@@ -265,7 +295,16 @@ public final class Server implements AutoCloseable {
                 : Optional.empty();
         Optional<NodeRole> nodeRole = config.has(Role.NODE)
                 ? Optional.of(new NodeRole(
-                        config, context, live, keys.masterKeys(), directory, raft, channels, cluster, controllers))
+                        config,
+                        context,
+                        live,
+                        keys.masterKeys(),
+                        directory,
+                        raft,
+                        channels,
+                        cluster,
+                        controllers,
+                        watch))
                 : Optional.empty();
         running = new Roles(controllerRole, nodeRole);
         return running;

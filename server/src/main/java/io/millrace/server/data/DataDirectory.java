@@ -30,7 +30,7 @@ public final class DataDirectory implements AutoCloseable {
     private final Path path;
     private final FileChannel lockFile;
     private final Path labelFile;
-    private DirectoryLabel label;
+    private volatile DirectoryLabel label;
 
     private DataDirectory(Path path, FileChannel lockFile, DirectoryLabel label) {
         this.path = path;
@@ -68,7 +68,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Id of the cluster it belongs to; empty when it has not joined one. */
-    public synchronized String clusterId() {
+    public String clusterId() {
         return label.clusterId();
     }
 

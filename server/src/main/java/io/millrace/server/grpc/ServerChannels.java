@@ -1,6 +1,7 @@
 package io.millrace.server.grpc;
 
 import io.grpc.Channel;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.millrace.common.env.Environment;
@@ -11,11 +12,13 @@ import io.millrace.common.grpc.DnsTarget;
 import io.millrace.common.tls.TlsFiles;
 import io.millrace.common.tls.UnusableFileException;
 import io.millrace.server.config.ServerConfig;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import javax.net.ssl.SSLException;
 
 /** One channel to each other server, with TLS and the cluster's secret as configured. Thread-safe. */
@@ -24,6 +27,7 @@ public final class ServerChannels implements Channels, AutoCloseable {
     private final Optional<TlsFiles> tls;
     private final ClusterSecret secret;
     private final Executor executor;
+    private final Function<String, List<ClientInterceptor>> interceptors;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
@@ -34,6 +38,16 @@ public final class ServerChannels implements Channels, AutoCloseable {
      * @param executor runs the callbacks of calls; owned by the caller
      */
     public ServerChannels(ServerConfig config, Optional<TlsFiles> tls, Executor executor) {
+        this(config, tls, executor, endpoint -> List.of());
+    }
+
+    /** @param interceptors returns further interceptors for the channel to an endpoint */
+    public ServerChannels(
+            ServerConfig config,
+            Optional<TlsFiles> tls,
+            Executor executor,
+            Function<String, List<ClientInterceptor>> interceptors) {
+        this.interceptors = interceptors;
         this.tls = tls;
         this.secret = new ClusterSecret(config.cluster().secret());
         this.executor = executor;
@@ -78,6 +92,7 @@ public final class ServerChannels implements Channels, AutoCloseable {
                 .keepAliveTimeout(GrpcLimits.KEEP_ALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .keepAliveWithoutCalls(true)
                 .disableServiceConfigLookUp()
+                .intercept(interceptors.apply(endpoint))
                 .intercept(secret.add());
         if (tls.isEmpty()) {
             return builder.usePlaintext().build();

@@ -27,6 +27,7 @@ import io.millrace.proto.internal.v1.AuditServiceGrpc;
 import io.millrace.proto.internal.v1.CheckpointServiceGrpc;
 import io.millrace.proto.internal.v1.ControllerServiceGrpc;
 import io.millrace.proto.internal.v1.DiagnosticsServiceGrpc;
+import io.millrace.proto.internal.v1.IdentityServiceGrpc;
 import io.millrace.proto.internal.v1.MembershipServiceGrpc;
 import io.millrace.proto.internal.v1.MoveServiceGrpc;
 import io.millrace.proto.internal.v1.NodeServiceGrpc;
@@ -67,6 +68,7 @@ class PermissionTableTest {
             MoveServiceGrpc.getServiceDescriptor(),
             TierServiceGrpc.getServiceDescriptor(),
             QueueTransferServiceGrpc.getServiceDescriptor(),
+            IdentityServiceGrpc.getServiceDescriptor(),
             DiagnosticsServiceGrpc.getServiceDescriptor(),
             SettingsServiceGrpc.getServiceDescriptor(),
             ShareGroupServiceGrpc.getServiceDescriptor());

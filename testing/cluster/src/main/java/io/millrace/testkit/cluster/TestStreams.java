@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class TestStreams {
     private final MillraceClient client;
 
-    TestStreams(MillraceClient client) {
+    public TestStreams(MillraceClient client) {
         this.client = client;
     }
 
