@@ -1,6 +1,7 @@
 package io.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.cli.ManualPage.Block;
 import io.millrace.client.MillraceClient;
@@ -20,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -173,6 +175,7 @@ class ManualIT {
     @ParameterizedTest
     @MethodSource("ownPages")
     void commandsWork(ManualPage page) throws Exception {
+        assumeSelected(page.name());
         shell.type(page, cluster.login("n1"), places());
         Path agent = directory.resolve("agent.pid");
         if (Files.exists(agent)) {
@@ -193,6 +196,7 @@ class ManualIT {
     @MethodSource("pagesWithOtherClients")
     @Needs({Tool.AWS_CLI, Tool.BOTO3, Tool.KCAT, Tool.NODE})
     void commandsWorkWithOtherClients(ManualPage page) throws Exception {
+        assumeSelected(page.name());
         Path clients = ManualPage.ROOT.resolve("endpoints/gateway/src/it/clients/node");
         shell.run("npm", Map.of(), List.of("bash", clients.resolve("install.sh").toString()));
         shell.link("node_modules", clients.resolve("node_modules"));
@@ -202,6 +206,7 @@ class ManualIT {
     @Test
     @Needs(Tool.POSTGRESQL)
     void commandsWorkWithPostgresql() throws Exception {
+        assumeSelected(POSTGRESQL_PAGE, ICEBERG_PAGE);
         try (LocalPostgres database = new LocalPostgres()) {
             Map<String, String> places = places();
             places.put("postgresql://db.example.com:5432/shop", "'" + database.url() + "'");
@@ -216,6 +221,7 @@ class ManualIT {
     @Test
     @Needs(Tool.POSTGRESQL)
     void commandsWorkWithTheStandInForRedshift(@TempDir Path objects) throws Exception {
+        assumeSelected(REDSHIFT_PAGE);
         Files.createDirectory(objects.resolve("staging"));
         Map<String, String> before = new HashMap<>();
         S3Proxy.CREDENTIALS.forEach((name, value) -> before.put(name, System.setProperty(name, value)));
@@ -246,6 +252,7 @@ class ManualIT {
     @Test
     @Needs(Tool.CONFLUENT_KAFKA)
     void commandsWorkWithTransactions() throws Exception {
+        assumeSelected(TRANSACTIONS_PAGE);
         Map<String, String> places = places();
         // Debian installs the client only for its own Python.
         places.put("python3 ", "/usr/bin/python3 ");
@@ -254,6 +261,7 @@ class ManualIT {
 
     @Test
     void commandsWorkWithTwoClusters() throws Exception {
+        assumeSelected(MIRROR_PAGE);
         // Neither is the shared cluster, whose groups and schemas other pages have left.
         try (ManualCluster east = new ManualCluster(directory, environment, List.of("east"), List.of(), Map.of());
                 ManualCluster west = new ManualCluster(directory, environment, List.of("west"), List.of(), Map.of())) {
@@ -265,6 +273,14 @@ class ManualIT {
             places.put("west:7400", west.endpoint("west"));
             shell.type(ManualPage.read(MIRROR_PAGE), east.login("east"), places);
         }
+    }
+
+    /** {@code .ci/quick} selects the changed pages, separated by commas. */
+    private static void assumeSelected(String... pages) {
+        String selected = System.getProperty("manual.pages");
+        assumeTrue(
+                selected == null || !Collections.disjoint(List.of(selected.split(",", -1)), List.of(pages)),
+                "The page is not in -Dmanual.pages.");
     }
 
     private Map<String, String> places() {
