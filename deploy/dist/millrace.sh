@@ -47,7 +47,9 @@ flags=
 # Before Java 22, G1 reports that memory has run out if native calls, as for gzip, delay a collection twice.
 [ "$version" -ge 22 ] || flags="$flags -XX:+UnlockDiagnosticVMOptions -XX:GCLockerRetryAllocationCount=100"
 [ "$version" -lt 24 ] || flags="$flags --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
-[ "$version" -lt 25 ] || flags="$flags -Xlog:aot*=off"
+[ "$version" -lt 25 ] || flags="$flags -Xlog:aot*=off:stderr"
+# Huge pages speed up memory access. Only JVMs for Linux know the option, and they warn if the kernel has them turned off.
+! grep -Eqs '\[(always|madvise)]' /sys/kernel/mm/transparent_hugepage/enabled || flags="$flags -XX:+UseTransparentHugePages"
 case ${1:-} in
     server | bench | demo)
         case ${MILLRACE_JAVA_OPTS:-} in *-Xmx* | *-XX:MaxRAMPercentage*) ;; *) flags="$flags -Xmx1g" ;; esac
@@ -70,5 +72,5 @@ program=$0
 set -f
 # Words, not one argument: both are lists of options.
 # shellcheck disable=SC2086
-exec "$java" "@$lib/jvm.options" $flags ${archive_option:+"$archive_option" '-Xlog:cds*=off'} $options \
+exec "$java" "@$lib/jvm.options" $flags ${archive_option:+"$archive_option"} $options \
     -Dmillrace.program="$program" -Dmillrace.sql.launcher="${sql:+$self}" -cp "$lib/*" io.millrace.server.MillraceMain "$@"

@@ -73,6 +73,8 @@ mkdir -p "$context/lib" "$context/app" "$context/bin" "$context/data" "$context/
 cp "$here/Dockerfile" "$context/"
 cp "$here/millrace.sh" "$context/bin/millrace"
 cp "$jar" "$home/tools/support/src/main/resources/io/millrace/local/jvm.options" "$context/app/"
+# Huge pages speed up memory access. Only JVMs for Linux know the option.
+echo -XX:+UseTransparentHugePages >>"$context/app/jvm.options"
 for library in "$libraries"/*.jar; do
     case ${library##*/} in
         millrace-*) cp "$library" "$context/app/" ;;

@@ -20,6 +20,8 @@ version=${version%%[!0-9]*}
 [ "${version:-0}" -ge 17 ] || die "Java 17 or newer is needed, this is ${version:-unknown}; set JAVA_HOME to a newer one"
 
 flags='-XX:+ExitOnOutOfMemoryError -Dnetworkaddress.cache.ttl=1'
+# Standard output is for the results of commands.
+flags="$flags -XX:+DisplayVMOutputToStderr -Xlog:all=off:stdout -Xlog:all=warning:stderr"
 [ "$version" -lt 24 ] || flags="$flags --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
 case ${MILLRACE_JAVA_OPTS:-} in *-Xmx* | *-XX:MaxRAMPercentage*) ;; *) flags="$flags -Xmx1g" ;; esac
 case ${MILLRACE_JAVA_OPTS:-} in *-XX:+Use*GC*) ;; *) flags="$flags -XX:+UseParallelGC" ;; esac

@@ -215,6 +215,9 @@ public final class LocalClusterBuilder {
         command.add(javaHome.resolve("bin").resolve("java").toString());
         command.addAll(serverOptions());
         command.add(HEAP);
+        if (hasHugePages()) {
+            command.add("-XX:+UseTransparentHugePages");
+        }
         if (Runtime.version().feature() < 22 && javaHome.equals(OWN_JAVA_HOME)) {
             // G1 would report that memory has run out if native calls, as for gzip, delay a collection twice.
             command.add("-XX:+UnlockDiagnosticVMOptions");
@@ -233,6 +236,16 @@ public final class LocalClusterBuilder {
         command.add(absolute(classPath));
         command.add(MAIN_CLASS);
         return command;
+    }
+
+    /** Only JVMs for Linux know their option, and they warn if the kernel has them turned off. */
+    private static boolean hasHugePages() {
+        try {
+            return !Files.readString(Path.of("/sys/kernel/mm/transparent_hugepage/enabled"))
+                    .contains("[never]");
+        } catch (IOException anotherSystem) {
+            return false;
+        }
     }
 
     private static List<String> serverOptions() {
