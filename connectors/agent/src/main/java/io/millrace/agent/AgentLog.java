@@ -7,11 +7,13 @@ import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.OutputStreamAppender;
-import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
+import ch.qos.logback.core.rolling.RollingPolicyBase;
+import ch.qos.logback.core.rolling.RolloverFailure;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.FileSize;
 import io.millrace.agent.config.AgentConfigException;
+import io.millrace.common.file.NumberedFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -99,13 +101,21 @@ final class AgentLog {
     private static OutputStreamAppender<ILoggingEvent> rolling(LoggerContext context, String file) {
         RollingFileAppender<ILoggingEvent> output = new RollingFileAppender<>();
         output.setFile(file);
-        FixedWindowRollingPolicy names = new FixedWindowRollingPolicy();
-        names.setContext(context);
-        names.setParent(output);
-        names.setFileNamePattern(file + ".%i");
-        names.setMinIndex(1);
-        names.setMaxIndex(FILES);
-        names.start();
+        RollingPolicyBase names = new RollingPolicyBase() {
+            @Override
+            public void rollover() {
+                try {
+                    NumberedFiles.rotate(Path.of(file), FILES);
+                } catch (IOException e) {
+                    throw new RolloverFailure("cannot rotate " + file, e);
+                }
+            }
+
+            @Override
+            public String getActiveFileName() {
+                return file;
+            }
+        };
         SizeBasedTriggeringPolicy<ILoggingEvent> size = new SizeBasedTriggeringPolicy<>();
         size.setContext(context);
         size.setMaxFileSize(new FileSize(FILE_BYTES));

@@ -7,8 +7,9 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
-import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
+import ch.qos.logback.core.rolling.RollingPolicyBase;
+import ch.qos.logback.core.rolling.RolloverFailure;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.status.Status;
 import ch.qos.logback.core.util.Duration;
@@ -16,9 +17,11 @@ import ch.qos.logback.core.util.FileSize;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.common.file.NumberedFiles;
 import io.millrace.server.config.AccessLogConfig;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.LoggerFactory;
@@ -74,13 +77,21 @@ public final class AccessLog implements AutoCloseable {
         line.setPattern("%msg%n");
         line.start();
         file.setEncoder(line);
-        FixedWindowRollingPolicy older = new FixedWindowRollingPolicy();
-        older.setContext(context);
-        older.setParent(file);
-        older.setFileNamePattern(name + ".%i");
-        older.setMinIndex(1);
-        older.setMaxIndex(config.files());
-        older.start();
+        RollingPolicyBase older = new RollingPolicyBase() {
+            @Override
+            public void rollover() {
+                try {
+                    NumberedFiles.rotate(Path.of(name), config.files());
+                } catch (IOException e) {
+                    throw new RolloverFailure("cannot rotate " + name, e);
+                }
+            }
+
+            @Override
+            public String getActiveFileName() {
+                return name;
+            }
+        };
         file.setRollingPolicy(older);
         SizeBasedTriggeringPolicy<ILoggingEvent> size = new SizeBasedTriggeringPolicy<>();
         size.setContext(context);

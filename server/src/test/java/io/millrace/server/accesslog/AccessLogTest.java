@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AccessLogTest {
 
@@ -38,16 +40,17 @@ class AccessLogTest {
         assertThat(lost()).isZero();
     }
 
-    @Test
-    void keepsOlderFilesUpToTheirNumber() throws IOException {
-        try (AccessLog log = open(directory.resolve("log"))) {
+    @ParameterizedTest
+    @ValueSource(strings = {"log", "my data 100%", "my%20data", "%i (a) {b} \\c"})
+    void keepsOlderFilesUpToTheirNumber(String name) throws IOException {
+        try (AccessLog log = open(directory.resolve(name))) {
             for (int i = 0; i < 5_000; i++) {
                 log.add(JsonNodeFactory.instance.objectNode().put("eventName", "x".repeat(100)));
             }
         }
-        try (var files = Files.list(directory.resolve("log"))) {
+        try (var files = Files.list(directory.resolve(name))) {
             assertThat(files.map(file -> file.getFileName().toString()))
-                    .contains("access.log", "access.log.1")
+                    .contains("access.log", "access.log.1", "access.log.2")
                     .hasSizeLessThanOrEqualTo(3);
         }
     }
