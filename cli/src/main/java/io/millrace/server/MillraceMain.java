@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.cli.ClientCommands;
 import io.millrace.cli.MillraceCommand;
+import io.millrace.common.file.NativeLibraries;
 
 /** Entry point of the command line. Its name stands in scripts and images, so it stays. */
 public final class MillraceMain {
@@ -10,11 +11,23 @@ public final class MillraceMain {
 
     public static void main(String[] args) {
         NameCache.configure();
-        int status = MillraceCommand.commandLine(args).execute(args);
+        int status = execute(args);
         // Commands that go on, such as a server, return only when they end.
         if (args.length > 0 && ClientCommands.contains(args[0])) {
             GrpcEventLoops.stop();
         }
         System.exit(status);
+    }
+
+    /** An uncaught error would end only this thread, and those that the command has started would keep the process alive. */
+    private static int execute(String[] args) {
+        try {
+            NativeLibraries.configure();
+            return MillraceCommand.commandLine(args).execute(args);
+        } catch (Error e) {
+            e.printStackTrace();
+            System.err.println("millrace: stopped: " + OpenFileLimit.advice(e).orElseGet(e::toString));
+            return HaltingFatalHandler.EXIT_STATUS;
+        }
     }
 }

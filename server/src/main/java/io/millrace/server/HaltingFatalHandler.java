@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 public final class HaltingFatalHandler implements FatalHandler {
 
     /** Exit status; "internal software error" of sysexits. */
-    static final int EXIT_STATUS = 70;
+    public static final int EXIT_STATUS = 70;
 
     private static final Logger LOG = LoggerFactory.getLogger(HaltingFatalHandler.class);
 
@@ -25,8 +25,10 @@ public final class HaltingFatalHandler implements FatalHandler {
             return;
         }
         try {
-            LOG.error("{}", message, cause);
-            System.err.println("millrace: stopped: " + message);
+            // Any component can be the one that runs out of files, and its own advice would then mislead.
+            String reason = OpenFileLimit.advice(cause).orElse(message);
+            LOG.error("{}", reason, cause);
+            System.err.println("millrace: stopped: " + reason);
             System.err.flush();
         } finally {
             Runtime.getRuntime().halt(EXIT_STATUS);

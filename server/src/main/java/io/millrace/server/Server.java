@@ -99,7 +99,7 @@ public final class Server implements AutoCloseable {
         } catch (IOException e) {
             close();
             throw new StartException(String.valueOf(e.getMessage()), e);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             close();
             throw e;
         } finally {
@@ -136,7 +136,7 @@ public final class Server implements AutoCloseable {
             Runnable step = closing.pop();
             try {
                 step.run();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | LinkageError e) {
                 LOG.warn("A component failed to close", e);
             }
         }

@@ -1,5 +1,6 @@
 package io.millrace.sql;
 
+import io.millrace.common.file.NativeLibraries;
 import io.millrace.common.net.Endpoint;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -55,9 +56,15 @@ final class FlinkSettings {
     /** Keeps keyed state in RocksDB. Each checkpoint then copies only the files that are new. */
     static Map<String, String> stateOnDisk(Path work) {
         return Map.of(
-                "state.backend.type", "rocksdb",
-                "state.backend.rocksdb.localdir", work.toString(),
-                "execution.checkpointing.incremental", "true");
+                "state.backend.type",
+                "rocksdb",
+                "state.backend.rocksdb.localdir",
+                work.toString(),
+                // Flink unpacks RocksDB's library there.
+                "io.tmp.dirs",
+                NativeLibraries.directory().toString(),
+                "execution.checkpointing.incremental",
+                "true");
     }
 
     static Map<String, String> query(boolean isBatch) {

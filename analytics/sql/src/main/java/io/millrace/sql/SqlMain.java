@@ -1,5 +1,6 @@
 package io.millrace.sql;
 
+import io.millrace.common.file.NativeLibraries;
 import io.millrace.common.net.Endpoint;
 import io.millrace.flink.MillraceOptions;
 import java.io.Console;
@@ -153,6 +154,7 @@ public final class SqlMain implements Callable<Integer> {
     }
 
     public static void main(String[] args) {
+        NativeLibraries.configure();
         System.exit(run(
                 new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8),
                 new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8),

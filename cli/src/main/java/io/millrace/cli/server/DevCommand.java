@@ -9,6 +9,7 @@ import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.net.Endpoint;
 import io.millrace.raft.FatalHandler;
 import io.millrace.server.HaltingFatalHandler;
+import io.millrace.server.OpenFileLimit;
 import io.millrace.server.config.Authentication;
 import io.millrace.server.config.LogConfig;
 import io.millrace.server.config.LogFormat;
@@ -183,6 +184,7 @@ public final class DevCommand implements Callable<Integer> {
                     spec.commandLine(), "--replicas " + replicas + " is not supported; use 1 or 3");
         }
         logOnlyWhatAUserCanFix();
+        OpenFileLimit.check();
         SystemEnvironment environment = new SystemEnvironment();
         Path given = data;
         DevDirectory directory = given == null ? DevDirectory.temporary() : DevDirectory.kept(given);

@@ -1,5 +1,6 @@
 package io.millrace.cli.server;
 
+import io.millrace.server.OpenFileLimit;
 import io.millrace.server.config.ConfigLoader;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.log.LogOutput;
@@ -32,6 +33,7 @@ public final class ServerCommand implements Callable<Integer> {
                 () -> given == null ? ConfigLoader.load(environment) : ConfigLoader.load(given, environment);
         ServerConfig config = source.get();
         LogOutput.apply(config.log());
+        OpenFileLimit.check();
         ServerProcess process = new ServerProcess(config, source);
         process.run();
         return 0;

@@ -1,6 +1,7 @@
 package io.millrace.node.store;
 
 import io.millrace.common.file.FileTree;
+import io.millrace.common.file.NativeLibraries;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ final class RocksLibrary {
         }
         if (System.getenv(DIRECTORY) == null) {
             try {
-                Path unpacked = Files.createTempDirectory("millrace-rocksdb-");
+                Path unpacked = Files.createTempDirectory(NativeLibraries.directory(), "millrace-rocksdb-");
                 try {
                     NativeLibraryLoader.getInstance().loadLibrary(unpacked.toString());
                 } finally {
@@ -36,8 +37,13 @@ final class RocksLibrary {
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(
-                        "cannot unpack RocksDB's library into " + System.getProperty("java.io.tmpdir")
+                        "cannot unpack RocksDB's library into " + NativeLibraries.directory()
                                 + "; set -Djava.io.tmpdir to another directory",
+                        e);
+            } catch (UnsatisfiedLinkError e) {
+                throw new LinkageError(
+                        "cannot load RocksDB's library (" + e.getMessage() + "); if " + NativeLibraries.directory()
+                                + " is mounted with noexec, set CACHE_DIRECTORY to a directory that allows executable files",
                         e);
             }
         }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -158,18 +159,13 @@ public final class DevCluster implements AutoCloseable {
         List<CompletableFuture<Void>> steps = servers.stream()
                 .map(server -> CompletableFuture.runAsync(() -> step.accept(server), ownThread))
                 .toList();
-        RuntimeException first = null;
-        for (CompletableFuture<Void> one : steps) {
-            try {
-                one.join();
-            } catch (java.util.concurrent.CompletionException e) {
-                if (first == null && e.getCause() instanceof RuntimeException cause) {
-                    first = cause;
-                }
+        try {
+            CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new)).join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
             }
-        }
-        if (first != null) {
-            throw first;
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
     }
 }
