@@ -100,6 +100,20 @@
               </oldVersion>
             </configuration>
           </execution>
+          <execution>
+            <id>api-28823f99</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${project.basedir}/src/released/millrace-local-28823f99.jar</path>
+                </file>
+              </oldVersion>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

@@ -18,7 +18,8 @@ enum Release {
     FIRST("0f9e8b8", "ReleasedProgram", "2026-12-21T03:00:00Z"),
     SECOND("69c4eae", "ReleasedFeatures", "2026-12-25T22:00:00Z"),
     THIRD("4654069", "ReleasedMessaging", "2026-12-26T14:53:30Z"),
-    FOURTH("aa66d540", "ReleasedStorage", "2026-12-28T12:59:33Z");
+    FOURTH("aa66d540", "ReleasedStorage", "2026-12-28T12:59:33Z"),
+    FIFTH("28823f99", "ReleasedPacks", "2026-12-31T14:19:42Z");
 
     private final String commit;
     private final String mainClass;
@@ -43,6 +44,11 @@ enum Release {
     /** Returns whether some records of {@code data.zip} are in {@code tier.zip}. */
     boolean hasTier() {
         return compareTo(FOURTH) >= 0;
+    }
+
+    /** Returns whether the data has packs, a share group, a deleted stream and a password. */
+    boolean hasPacks() {
+        return compareTo(FIFTH) >= 0;
     }
 
     URL file(String name) {

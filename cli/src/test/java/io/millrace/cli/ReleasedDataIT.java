@@ -105,7 +105,7 @@ class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"THIRD", "FOURTH"})
+    @EnumSource(names = {"THIRD", "FOURTH", "FIFTH"})
     void readsAndUsesTheDataOfALaterRelease(Release release) throws Exception {
         List<String> events = new CopyOnWriteArrayList<>();
         HttpServer handler = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

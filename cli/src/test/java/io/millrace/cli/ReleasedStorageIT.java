@@ -1,6 +1,7 @@
 package io.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.grpc.Grpc;
@@ -20,20 +21,28 @@ import io.millrace.proto.api.v1.EndTransactionRequest;
 import io.millrace.proto.api.v1.TransactionServiceGrpc;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.FileSearch;
 import io.millrace.testkit.cluster.TestCluster;
 import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A server continues the tiered, compacted, moved and transactional topics of a released version, both from its data directory
@@ -41,7 +50,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ReleasedStorageIT {
 
-    private static final Release RELEASE = Release.FOURTH;
     private static final Map<String, String> SETTINGS =
             Map.of("cleaner.interval", "100ms", "retention.interval", "100ms");
     private static final Pattern LEASE_EPOCH = Pattern.compile("^(lease \\S+ \\S+) \\d+");
@@ -60,9 +68,10 @@ class ReleasedStorageIT {
     private final SystemEnvironment system = new SystemEnvironment();
 
     /** No server runs here, because it could evict and clean the records itself. */
-    @Test
-    void theReleaseHadEvictedAndCleanedTheRecords() throws IOException {
-        RELEASE.unpack("data.zip", directory);
+    @ParameterizedTest
+    @EnumSource(from = "FOURTH")
+    void theReleaseHadEvictedAndCleanedTheRecords(Release release) throws IOException {
+        release.unpack("data.zip", directory);
         try (NodeStorage storage = new NodeStorage(StoreConfig.DEFAULT, system, new CollectorRegistry())) {
             assertThat(new OfflineReplica(new GroupId(3), directory.resolve("groups/group-3"), storage).shards())
                     .map(ShardView::offsets)
@@ -70,14 +79,15 @@ class ReleasedStorageIT {
                     .map(offsets -> tuple(offsets.first(), offsets.local(), offsets.end()))
                     .containsExactly(tuple(0L, 6L, 6L));
         }
-        assertThat(RELEASE.lines("contents.txt")).contains("records of compacted shardId-000000000000: 5");
+        assertThat(release.lines("contents.txt")).contains("records of compacted shardId-000000000000: 5");
     }
 
-    @Test
-    void continuesFromTheDataDirectory() throws Exception {
-        try (TestCluster cluster = ReleasedDataIT.server(RELEASE, directory, SETTINGS)) {
+    @ParameterizedTest
+    @EnumSource(from = "FOURTH")
+    void continuesFromTheDataDirectory(Release release) throws Exception {
+        try (TestCluster cluster = ReleasedDataIT.server(release, directory, SETTINGS)) {
             cluster.start();
-            ReleasedTopics topics = new ReleasedTopics(RELEASE, cluster.bootstrap());
+            ReleasedTopics topics = new ReleasedTopics(release, cluster.bootstrap());
             try (MillraceClient client = ReleasedDataIT.clientOf(cluster).build()) {
                 assertStored(client, topics);
                 assertThat(client.operations().balance().moves())
@@ -92,20 +102,24 @@ class ReleasedStorageIT {
 
                 assertThat(continueWriting(client, topics, plus(COMMITTED, "4 e=open")))
                         .isEqualTo(Map.of("tiered", 6L, "compacted", 8L, "moved", 3L, "transfers", 5L, "moving", 5L));
+                if (release.hasPacks()) {
+                    assertFeaturesOfLevel8(cluster, client, topics);
+                }
             }
         }
     }
 
-    @Test
-    void continuesFromTheBackup() throws Exception {
-        try (TestCluster cluster = ReleasedDataIT.serverIn(RELEASE, directory, SETTINGS)) {
-            restore(cluster.config(0));
+    @ParameterizedTest
+    @EnumSource(from = "FOURTH")
+    void continuesFromTheBackup(Release release) throws Exception {
+        try (TestCluster cluster = ReleasedDataIT.serverIn(release, directory, SETTINGS)) {
+            restore(release, cluster.config(0));
             cluster.start();
-            ReleasedTopics topics = new ReleasedTopics(RELEASE, cluster.bootstrap());
+            ReleasedTopics topics = new ReleasedTopics(release, cluster.bootstrap());
             try (MillraceClient client = ReleasedDataIT.clientOf(cluster).build()) {
                 assertStored(client, topics);
-                assertThat(withoutLeaseEpochs(ReleasedDataIT.read(RELEASE, cluster)))
-                        .containsExactlyElementsOf(withoutLeaseEpochs(RELEASE.lines("contents.txt")));
+                assertThat(withoutLeaseEpochs(ReleasedDataIT.read(release, cluster)))
+                        .containsExactlyElementsOf(withoutLeaseEpochs(release.lines("contents.txt")));
                 Await.until(
                         "the open transaction is aborted",
                         () -> client.transactions().describe("teller").state().equals("CompleteAbort"));
@@ -113,7 +127,66 @@ class ReleasedStorageIT {
                 assertThat(continueWriting(client, topics, COMMITTED))
                         .as("new offsets follow the gap of a restore")
                         .allSatisfy((topic, offset) -> assertThat(offset).isGreaterThan(1_000_000_000L));
+                if (release.hasPacks()) {
+                    assertFeaturesOfLevel8(cluster, client, topics);
+                }
             }
+        }
+    }
+
+    /** A pack that was a log file still has the header of one. */
+    @ParameterizedTest
+    @ValueSource(strings = {"data.zip", "backup.zip"})
+    void theReleaseHadWrittenBothKindsOfPacks(String archive) throws IOException {
+        Release.FIFTH.unpack(archive, directory);
+
+        assertThat(packsWith("sorted 0;")).isNotEmpty().doesNotContainAnyElementsOf(packsWith("RaftLog1"));
+        assertThat(packsWith("adopted 20;")).isNotEmpty().isSubsetOf(packsWith("RaftLog1"));
+    }
+
+    private List<Path> packsWith(String text) {
+        return FileSearch.filesWith(directory, text).stream()
+                .filter(file -> file.toString().endsWith(".pack"))
+                .toList();
+    }
+
+    /** The release's program compares the packed records, so this method leaves them out. */
+    private static void assertFeaturesOfLevel8(TestCluster cluster, MillraceClient client, ReleasedTopics topics)
+            throws Exception {
+        topics.write("shared", "a", "new");
+        List<String> received = new ArrayList<>();
+        try (var consumer = cluster.kafka().shareConsumer("packers", List.of("shared"), Map.of())) {
+            Await.until(
+                    "the share group has received two records",
+                    () -> {
+                        consumer.poll(Duration.ofMillis(100)).forEach(record -> received.add(record.value()));
+                        return received.size() >= 2;
+                    },
+                    received::toString);
+        }
+        assertThat(received).containsExactlyInAnyOrder("RELEASE", "new");
+
+        client.operations()
+                .undeleteStream(
+                        "deleted", client.operations().deletedStreams().get(0).uid(), "returned");
+        client.admin().awaitActive("returned", Await.LIMIT);
+        assertThat(topics.committed("returned")).containsExactly("0 a=kept");
+
+        signIn(cluster, "released password");
+        assertThatThrownBy(() -> signIn(cluster, "another")).hasCauseInstanceOf(SaslAuthenticationException.class);
+    }
+
+    private static void signIn(TestCluster cluster, String password) throws Exception {
+        String login = ScramLoginModule.class.getName() + " required username=cashier password='" + password + "';";
+        try (Admin admin = cluster.kafka()
+                .admin(Map.of(
+                        "security.protocol",
+                        "SASL_PLAINTEXT",
+                        "sasl.mechanism",
+                        "SCRAM-SHA-512",
+                        "sasl.jaas.config",
+                        login))) {
+            assertThat(admin.describeCluster().nodes().get()).isNotEmpty();
         }
     }
 
@@ -201,9 +274,9 @@ class ReleasedStorageIT {
     }
 
     /** Restores into an empty tier, so that the objects come from the backup. */
-    private void restore(ServerConfig server) throws IOException {
+    private void restore(Release release, ServerConfig server) throws IOException {
         Path backup = directory.resolve("backup");
-        RELEASE.unpack("backup.zip", backup);
+        release.unpack("backup.zip", backup);
         Path config = Files.write(
                 directory.resolve("server.yaml"),
                 List.of(

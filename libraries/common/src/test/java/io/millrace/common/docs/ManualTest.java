@@ -125,7 +125,9 @@ class ManualTest {
     void theIndexHasEveryPage() throws IOException {
         Path docs = ROOT.resolve("docs");
         String index = Files.readString(docs.resolve("README.md"));
-        List<String> redirects = Files.readAllLines(RELEASED_LINKS);
+        List<String> redirects = Files.readAllLines(RELEASED_LINKS).stream()
+                .filter(link -> link.matches("docs/[^/]+"))
+                .toList();
         assertThat(files(docs, ".md").stream()
                         .map(page -> docs.relativize(page).toString().replace('\\', '/'))
                         .filter(page -> !page.equals("README.md") && !redirects.contains("docs/" + page))
