@@ -152,6 +152,25 @@
           </execution>
         </executions>
       </plugin>
+      <!-- ModiTect replaces the jar with a temporary file, which only its owner can read. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>readable-jar</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <chmod file="${project.build.directory}/${project.build.finalName}.jar" perm="644" />
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The public packages are documented in full, or the build fails. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -239,6 +258,20 @@
               <oldVersion>
                 <file>
                   <path>${project.basedir}/src/released/millrace-client-sdk-aa66d540.jar</path>
+                </file>
+              </oldVersion>
+            </configuration>
+          </execution>
+          <execution>
+            <id>api-28823f99</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${project.basedir}/src/released/millrace-client-sdk-28823f99.jar</path>
                 </file>
               </oldVersion>
             </configuration>
