@@ -147,7 +147,7 @@
                 <configuration>
                   <target>
                     <pathconvert property="libraries" refid="maven.plugin.classpath" />
-                    <echo file="${project.build.directory}/iceberg.args">-cp ${libraries}</echo>
+                    <echo file="${project.build.directory}/iceberg.args">-cp "${libraries}"</echo>
                   </target>
                 </configuration>
               </execution>

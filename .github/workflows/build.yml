@@ -30,3 +30,24 @@ jobs:
           path: |
             **/target/*-reports
             chaos-tests/target/histories
+
+  other-machines:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {os: macos-15, java: 21}
+          - {os: ubuntu-24.04-arm, java: 25}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+          cache: maven
+      - run: ./mvnw -B -ntp verify
+      - run: ./millrace demo

@@ -150,7 +150,7 @@
                   <target>
                     <pathconvert property="libraries" refid="maven.plugin.classpath" />
                     <!-- Arguments of java. -->
-                    <echo file="${project.build.directory}/opensearch.args">-cp ${libraries}</echo>
+                    <echo file="${project.build.directory}/opensearch.args">-cp "${libraries}"</echo>
                   </target>
                 </configuration>
               </execution>

@@ -84,7 +84,7 @@
                   <target>
                     <pathconvert property="libraries" refid="maven.plugin.classpath" />
                     <!-- Arguments of java. -->
-                    <echo file="${project.build.directory}/s3proxy.args">-cp ${libraries}</echo>
+                    <echo file="${project.build.directory}/s3proxy.args">-cp "${libraries}"</echo>
                   </target>
                 </configuration>
               </execution>

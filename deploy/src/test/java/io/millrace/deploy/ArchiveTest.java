@@ -135,7 +135,7 @@ class ArchiveTest {
             }
         }
         Files.createDirectories(unpacked.resolve("lib"));
-        Path root = directory.resolve("root");
+        Path root = directory.toRealPath().resolve("root");
         Files.createDirectories(root.resolve("usr/lib"));
         String installed = Command.run(
                 Map.of("DESTDIR", root.toString()),

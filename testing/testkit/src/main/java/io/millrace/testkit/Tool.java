@@ -46,7 +46,13 @@ public enum Tool {
     MOSQUITTO("Mosquitto", "mosquitto", 0, List.of("sh", "-c", "command -v mosquitto && command -v mosquitto_passwd")),
     MOTO("moto (.ci/external-tools installs it)", "", 0, List.of("moto_server", "--help")),
     NODE("Node.js and npm", "nodejs npm", 0, List.of("node", "--version"), List.of("npm", "--version")),
-    OPENSSL("OpenSSL", "openssl", 0, List.of("openssl", "version")),
+    /** On macOS, this program is LibreSSL, which lacks options that the tests use. */
+    OPENSSL(
+            "OpenSSL 3 or newer",
+            "openssl",
+            0,
+            List.of("openssl", "version"),
+            List.of("sh", "-c", "openssl version | grep '^OpenSSL [3-9]'")),
     POSTGRESQL("PostgreSQL", "postgresql", 0, LocalPostgres.command("initdb", "--version")),
     PROMETHEUS(
             "Prometheus and promtool",
