@@ -309,6 +309,9 @@ class ReleasedDataIT {
         if (release.hasTier()) {
             settings.put("tier.place", directory.resolve("tier").toString());
         }
+        if (release.hasPacks()) {
+            settings.put("retention.deleted-streams", "24h");
+        }
         return TestCluster.builder(directory)
                 .nodeId("one")
                 .failover()
