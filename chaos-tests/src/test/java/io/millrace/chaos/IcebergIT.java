@@ -117,6 +117,7 @@ class IcebergIT {
     }
 
     @Test
+    @Tag("long")
     void theJavaReaderFindsEachOrderOnce() throws Exception {
         cluster.createStream(EVENTS, 1);
         writeAvro("{'name': 'id', 'type': 'int'}", new byte[] {2});

@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>{@code -Dnodes-come-and-go.groups=6} moves six times as many replicas, and restarts the three one by one at the end.
  */
+@Tag("long")
 class NodesComeAndGoIT {
 
     /** Per three nodes, so that each node has as many replicas. */

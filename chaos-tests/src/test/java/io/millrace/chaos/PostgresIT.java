@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Orders go through a stream into PostgreSQL while servers are killed and the database crashes. Each is stored once. */
 @Needs(Tool.POSTGRESQL)
+@Tag("long")
 class PostgresIT {
 
     private static final String STREAM = "orders";
@@ -55,7 +56,6 @@ class PostgresIT {
     }
 
     @Test
-    @Tag("long")
     void eachOf100000OrdersIsStoredOnce() {
         run("postgres-long", 4, 25_000);
     }

@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Senders and worker processes use queues while workers and the queues' leaders are killed with SIGKILL. {@link QueueHistory}
  * judges what the workers saw.
  */
+@Tag("long")
 class QueueHistoryIT {
 
     private static final Duration VISIBILITY = Duration.ofSeconds(4);
@@ -64,13 +65,11 @@ class QueueHistoryIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("long")
     void aQueueSurvivesTheDeathOfEachServer(boolean ordered) throws IOException {
         sendUnderFire("history-" + ordered, ordered, ClusterUnderTest.SERVERS);
     }
 
     @Test
-    @Tag("long")
     void everyKeyStaysInOrderAcrossASplitAndAMerge() throws IOException {
         String stream = "queued-orders";
         cluster.createStream(stream, 2);

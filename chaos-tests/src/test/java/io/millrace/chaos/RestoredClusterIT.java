@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
  * a server is filled too.
  */
 @Needs(Tool.NODE)
+@Tag("long")
 class RestoredClusterIT {
 
     private static final String STREAM = "orders";

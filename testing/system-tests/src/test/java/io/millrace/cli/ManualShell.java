@@ -80,6 +80,9 @@ final class ManualShell implements AutoCloseable {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-Xss512k",
+                // This saves a fifth of each start. The JVM of the tests verifies the same classes.
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote",
                 "-Xlog:cds=off,cds+dynamic=off",
                 "-cp",
                 '"' + (isPacked ? program.toString() : System.getProperty("java.class.path")) + '"'));

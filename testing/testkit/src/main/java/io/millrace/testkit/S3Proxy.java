@@ -90,6 +90,9 @@ public final class S3Proxy implements AutoCloseable {
                         ProcessHandle.current().info().command().orElse("java"),
                         "-Xmx256m",
                         "-XX:TieredStopAtLevel=1",
+                        // Verifying the classes of another project would only slow its start.
+                        "-XX:+UnlockDiagnosticVMOptions",
+                        "-XX:-BytecodeVerificationRemote",
                         "@" + arguments(),
                         "org.gaul.s3proxy.Main",
                         "--properties",

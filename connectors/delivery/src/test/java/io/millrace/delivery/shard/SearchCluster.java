@@ -31,6 +31,9 @@ final class SearchCluster implements AutoCloseable {
                         ProcessHandle.current().info().command().orElse("java"),
                         "-Xmx512m",
                         "-XX:TieredStopAtLevel=1",
+                        // Verifying the classes of another project would only slow its start.
+                        "-XX:+UnlockDiagnosticVMOptions",
+                        "-XX:-BytecodeVerificationRemote",
                         "@" + Path.of("target", "opensearch.args").toAbsolutePath(),
                         Path.of("src", "test", "opensearch", "SearchNode.java")
                                 .toAbsolutePath()
