@@ -119,6 +119,7 @@ class MigrationSafetyIT {
     }
 
     @Test
+    @Tag("long")
     void followsAChangingKafkaThroughKills() throws Exception {
         changeAndKill(Seeds.shifted(0), 1);
     }
