@@ -38,6 +38,8 @@ install_missing() {
     command -v curl >/dev/null || missing+=(curl ca-certificates)
     command -v git >/dev/null || missing+=(git)
     command -v openssl >/dev/null || missing+=(openssl)
+    # The smallest shell and tools with which the launcher must work.
+    command -v busybox >/dev/null || missing+=(busybox)
     # The reference for the queries of deliveries.
     command -v jq >/dev/null || missing+=(jq)
     # A destination of deliveries.
