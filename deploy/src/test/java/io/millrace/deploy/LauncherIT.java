@@ -61,7 +61,7 @@ class LauncherIT {
                 row(
                         "jvm_messages",
                         test -> assertThat(test.warningsOfACommand()).contains("[warning]", "MaxHeapSize")),
-                row("noexec_tmp", test -> test.serves("my data 100%")),
+                row("noexec_tmp", test -> test.serves("my data, 100%")),
                 row("another_user", test -> test.serves("my%20data")),
                 row(
                         "noexec_tmp_and_cache",

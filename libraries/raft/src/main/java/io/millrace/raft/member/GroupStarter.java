@@ -23,7 +23,6 @@ import io.millrace.raft.transport.PeerProbe;
 import io.millrace.raft.transport.RatisServer;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -257,7 +256,8 @@ public final class GroupStarter {
         for (Throwable t = failure; t != null; t = t.getCause()) {
             String text = String.valueOf(t.getMessage());
             boolean files = t instanceof AccessDeniedException
-                    || (t instanceof FileSystemException && text.contains("Too many open files"));
+                    || text.contains("Too many open files")
+                    || text.contains("No file descriptors available");
             if (files || t instanceof Error || text.contains("in_use.lock") || LogFailure.isDiskFull(t)) {
                 return true;
             }

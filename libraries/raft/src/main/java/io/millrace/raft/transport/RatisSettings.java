@@ -10,6 +10,7 @@ import io.millrace.raft.RaftTuning;
 import io.millrace.raft.RaftTuning.Durability;
 import io.millrace.raft.RaftTuning.Sizes;
 import io.millrace.raft.RaftTuning.Timeouts;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +35,14 @@ public final class RatisSettings {
     private RatisSettings() {}
 
     public static RaftProperties properties(RaftHostConfig config) {
-        RaftProperties p = new RaftProperties();
+        RaftProperties p = new RaftProperties() {
+            /** Ratis would split the one directory at its commas, and expand variables in it. */
+            @Override
+            public List<File> getFiles(String name, List<File> defaultValue) {
+                String path = getRaw(name);
+                return path == null ? defaultValue : List.of(new File(path));
+            }
+        };
         timeouts(p, config.tuning().timeouts());
         log(p, config.tuning());
         backPressure(p, config.tuning().sizes());
