@@ -213,6 +213,19 @@ class ChosenDelaysIT {
     }
 
     @Test
+    void aJoiningMemberTakesNoCheckpointFromBeforeThePresentMembers() throws IOException {
+        group = new ScriptedGroup(directory);
+        group.cluster.leave(SELF);
+        group.cluster.join(SELF, group.cluster.members().subList(1, 3));
+        group.offerCheckpoint(group.members(at(1, 2), "012", ""));
+
+        assertThat(group.askToInstall(1, at(1, 0)).getResult()).isEqualTo(InstallSnapshotResult.IN_PROGRESS);
+        Await.until(
+                "the checkpoint is refused",
+                () -> group.cluster.log(SELF).problem().orElse("").contains("not yet at 3"));
+    }
+
+    @Test
     void aCandidateRaisesItsTermOnlyUnderTheLockOfVotes() throws IOException {
         group = new ScriptedGroup(directory, SOON);
         Await.until("a pre-vote begins", () -> group.voteRequests.get() > 0);

@@ -193,14 +193,14 @@ final class ScriptedGroup implements AutoCloseable {
                 .isTrue();
     }
 
-    /** Tells the replica where the log of n1 begins. The request names all three as members. */
+    /** Tells the replica where the log of n1 begins. The request names all three as members, since index 3. */
     InstallSnapshotReplyProto askToInstall(long term, TermIndex firstInLog) {
         return call(server -> server.installSnapshot(InstallSnapshotRequestProto.newBuilder()
                 .setServerRequest(from("n1"))
                 .setLeaderTerm(term)
                 .setNotification(InstallSnapshotRequestProto.NotificationProto.newBuilder()
                         .setFirstAvailableTermIndex(firstInLog.toProto()))
-                .setLastRaftConfigurationLogEntryProto(members(at(0, 0), "012", ""))
+                .setLastRaftConfigurationLogEntryProto(members(at(0, 3), "012", ""))
                 .build()));
     }
 

@@ -6,6 +6,7 @@ import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.LogPosition;
 import io.millrace.raft.checkpoint.CopyStatus;
 import io.millrace.raft.checkpoint.FetchedCheckpoint;
+import io.millrace.raft.ratis.Joining;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -44,6 +45,7 @@ final class CheckpointInstaller implements SnapshotControl.Installer {
 
     private final GroupId group;
     private final Supplier<LogPosition> applied;
+    private final Joining joining;
     private final GroupProgress progress;
     private final CheckpointSource checkpoints;
     private final AtomicReference<@Nullable Job> job = new AtomicReference<>();
@@ -54,16 +56,22 @@ final class CheckpointInstaller implements SnapshotControl.Installer {
     private volatile long neededIndex = -1;
 
     CheckpointInstaller(
-            GroupId group, Supplier<LogPosition> applied, GroupProgress progress, CheckpointSource checkpoints) {
+            GroupId group,
+            Supplier<LogPosition> applied,
+            Joining joining,
+            GroupProgress progress,
+            CheckpointSource checkpoints) {
         this.group = group;
         this.applied = applied;
+        this.joining = joining;
         this.progress = progress;
         this.checkpoints = checkpoints;
     }
 
     @Override
     public CompletableFuture<?> catchUp(
-            SnapshotControl control, RaftPeerId leader, TermIndex firstInLog, RaftConfigurationProto members) {
+            SnapshotControl control, RaftPeerId leader, TermIndex firstInLog, LogEntryProto configuration) {
+        RaftConfigurationProto members = configuration.getConfigurationEntry();
         LogPosition state = applied.get();
         long needed = firstInLog.getIndex() - 1;
         if (state.index() >= needed && state.index() > control.commitIndex()) {
@@ -80,12 +88,14 @@ final class CheckpointInstaller implements SnapshotControl.Installer {
                 leader,
                 firstInLog.getIndex(),
                 state.index());
-        neededIndex = Math.max(needed, 0);
+        // A new member may have been one before. With an older log, it could vote for a member that has missed its
+        // removal.
+        neededIndex = Math.max(needed, state.index() < 0 && joining.isJoining() ? configuration.getIndex() : 0);
         if (progress.copy().isEmpty()) {
             progress.copying(CopyStatus.STARTING);
         }
         transfer = checkpoints
-                .fetch(group, new NodeId(leader.toString()), needed)
+                .fetch(group, new NodeId(leader.toString()), neededIndex)
                 .thenCompose(fetched -> CompletableFuture.completedFuture(fetched.checkpoint())
                         .thenCompose(checkpoint -> install(
                                 control, checkpoint.position(), membersOf(fetched, members), Optional.of(checkpoint)))

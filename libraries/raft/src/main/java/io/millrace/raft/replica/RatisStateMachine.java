@@ -88,7 +88,7 @@ public final class RatisStateMachine<R> extends BaseStateMachine implements Snap
         this.state = state;
         this.leadership = leadership;
         this.progress = progress;
-        this.installer = new CheckpointInstaller(group, this::applied, progress, checkpoints);
+        this.installer = new CheckpointInstaller(group, this::applied, this, progress, checkpoints);
         this.fatal = fatal;
         this.membership = membership;
     }
@@ -297,7 +297,7 @@ public final class RatisStateMachine<R> extends BaseStateMachine implements Snap
 
     @Override
     public CompletableFuture<?> catchUp(
-            SnapshotControl control, RaftPeerId leader, TermIndex firstInLog, RaftConfigurationProto members) {
+            SnapshotControl control, RaftPeerId leader, TermIndex firstInLog, LogEntryProto members) {
         return installer.catchUp(control, leader, firstInLog, members);
     }
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
@@ -24,7 +23,7 @@ public final class SnapshotControl {
          * @param members the leader's configuration when it sent the request
          */
         CompletableFuture<?> catchUp(
-                SnapshotControl control, RaftPeerId leader, TermIndex firstInLog, RaftConfigurationProto members);
+                SnapshotControl control, RaftPeerId leader, TermIndex firstInLog, LogEntryProto members);
     }
 
     private final RaftServerImpl server;
