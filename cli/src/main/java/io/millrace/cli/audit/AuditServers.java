@@ -107,8 +107,8 @@ final class AuditServers {
         for (String endpoint : nodes.values()) {
             try {
                 begun.addAll(stub(endpoint).startAudit(request).getGroupsList());
-            } catch (StatusRuntimeException passedOver) {
-                // Whoever leads its groups now answers, or they are tried again.
+            } catch (StatusRuntimeException e) {
+                throwIfPermanent(e);
             }
         }
         return begun;
@@ -125,10 +125,7 @@ final class AuditServers {
             try {
                 return stub(endpoint).skipLostRecords(request).getRangesList();
             } catch (StatusRuntimeException e) {
-                MillraceException failure = GrpcErrors.fromStatus(e);
-                if (failure.code().retry() == Retry.NEVER && failure.code() != ErrorCode.RESOURCE_NOT_FOUND) {
-                    throw failure;
-                }
+                throwIfPermanent(e);
             }
         }
         throw CommandFailure.refused(
@@ -144,11 +141,19 @@ final class AuditServers {
                         .describeAudits(DescribeAuditsRequest.getDefaultInstance())
                         .getGroupsList()
                         .forEach(audit -> audits.put(audit.getGroup(), new Led(node, audit)));
-            } catch (StatusRuntimeException passedOver) {
-                // As above.
+            } catch (StatusRuntimeException e) {
+                throwIfPermanent(e);
             }
         });
         return audits;
+    }
+
+    /** A node with any other failure is passed over, because whoever leads its groups now responds. */
+    private static void throwIfPermanent(StatusRuntimeException e) {
+        MillraceException failure = GrpcErrors.fromStatus(e);
+        if (failure.code().retry() == Retry.NEVER && failure.code() != ErrorCode.RESOURCE_NOT_FOUND) {
+            throw failure;
+        }
     }
 
     private AuditServiceBlockingStub stub(String endpoint) {
