@@ -75,6 +75,11 @@ class StrangersIT {
         assertThat(n3.awaitFatal()).contains("belongs to cluster " + lost, "keep it");
         put(n1, "beside one old disk");
 
+        n3.disk("restored again").run("restore", "--from", backup);
+        n3.launch();
+        assertThat(n3.awaitFatal()).contains("has already run in the restored cluster");
+        n3.disk("first");
+
         n2.close();
         List.of(n2.disk("first"), n3).parallelStream().forEach(LooseServer::launch);
         assertThat(n2.awaitFatal()).contains("belongs to cluster " + lost);

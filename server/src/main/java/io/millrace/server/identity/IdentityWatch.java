@@ -84,12 +84,25 @@ public final class IdentityWatch implements AutoCloseable {
                         .map(IdentifyResponse::getRegisteredEndpoint)
                         .filter(endpoint -> !endpoint.isEmpty() && !endpoint.equals(config.advertisedEndpoint())))
                 .join());
-        Optional<String> objection = objection(answers);
+        Optional<String> objection = objection(answers).or(() -> restoredAgain(answers));
         if (objection.isPresent()) {
             stop(objection.get());
             throw new IOException(objection.get());
         }
         follow(answers);
+    }
+
+    /** Such a directory is like an old copy of the disk: its replicas would vote, although they have forgotten what they acknowledged. */
+    private Optional<String> restoredAgain(Map<String, IdentifyResponse> answers) {
+        boolean hasRun = answers.values().stream()
+                .anyMatch(answer -> !answer.getRegisteredEndpoint().isEmpty()
+                        && identity.stamp().matches(ClusterStamp.of(answer)));
+        return hasRun && identity.isFreshRestore()
+                ? Optional.of("data.dir " + config.data().dir() + " has just been restored, but node '"
+                        + config.node().id()
+                        + "' has already run in the restored cluster, and would forget what it acknowledged there. Follow "
+                        + RUNBOOK)
+                : Optional.empty();
     }
 
     /** Starts the further rounds, and runs an action once, as soon as it is clear which cluster this server belongs to. */
@@ -155,6 +168,12 @@ public final class IdentityWatch implements AutoCloseable {
                     + ", but other controllers belong to " + survey.strangers()
                     + ". It may be a disk from before a restore, or of a server that once ran alone. It may also hold the"
                     + " last copy of its cluster's records, so keep it, and follow " + RUNBOOK);
+        }
+        IdentifyResponse listed =
+                answers.get(controllers.getOrDefault(config.node().id(), ""));
+        if (listed != null && listed.getProcess() == survey.own().getProcess()) {
+            // The settings name this very process, so it is the other one that stops.
+            return Optional.empty();
         }
         return answers.entrySet().stream()
                 .filter(answer -> survey.isTwin(answer.getValue()))

@@ -3,15 +3,17 @@ package io.millrace.server.identity;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.proto.internal.v1.IdentifyResponse;
 import io.millrace.server.config.ControllerAddress;
 import io.millrace.server.config.Role;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.data.DataDirectory;
+import java.nio.file.Files;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Who this server is. Thread-safe, and only {@link #store} blocks. */
+/** Who this server is. Thread-safe, and only {@link #store} and {@link #isFreshRestore} use the disk. */
 public final class ServerIdentity {
 
     private final ServerConfig config;
@@ -77,6 +79,12 @@ public final class ServerIdentity {
             own.setHasStreams(!now.streams().isEmpty());
         }
         return own.build();
+    }
+
+    /** Returns whether the directory comes from a restore, and has never opened a log. */
+    boolean isFreshRestore() {
+        return directory.clusterId().startsWith(RestoreInfo.PROVISIONAL_PREFIX)
+                && !Files.exists(directory.path().resolve("raft").resolve("log"));
     }
 
     /** Sets the cluster that an empty server is going to join. */
