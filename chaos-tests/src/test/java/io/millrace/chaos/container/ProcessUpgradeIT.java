@@ -66,9 +66,11 @@ class ProcessUpgradeIT {
                     });
 
             assertThat(summaries).singleElement().satisfies(DayTwoIT::nobodyNoticed);
-            assertThat(readThroughKafka(cluster, client, "group"))
-                    .doesNotHaveDuplicates()
-                    .containsAll(written);
+            List<String> read = readThroughKafka(cluster, client, "group");
+            assertThat(read).doesNotHaveDuplicates();
+            // AssertJ's containsAll would search the list once for each record.
+            read.forEach(written::remove);
+            assertThat(written).as("acknowledged records that were not read").isEmpty();
         }
     }
 
