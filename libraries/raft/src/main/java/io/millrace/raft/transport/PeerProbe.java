@@ -48,11 +48,16 @@ public final class PeerProbe {
                 DescribeReplicaRequest.newBuilder().setGroup(group.value()).setWantsEntry(true));
     }
 
-    /** Describes a member's replica together with the origin of one entry. */
+    /**
+     * Describes a member's replica together with the origin of one entry. This question is not repeated, and its member has often just
+     * returned, so it waits for a connection.
+     */
     CompletableFuture<DescribeReplicaResponse> askForOrigin(Optional<String> endpoint, GroupId group, long index) {
-        return call(
-                endpoint,
-                DescribeReplicaRequest.newBuilder().setGroup(group.value()).setOriginOfIndex(index));
+        DescribeReplicaRequest request = DescribeReplicaRequest.newBuilder()
+                .setGroup(group.value())
+                .setOriginOfIndex(index)
+                .build();
+        return call(endpoint, (stub, reply) -> stub.withWaitForReady().describeReplica(request, reply));
     }
 
     /** Returns the worst recent delay of another server. */
