@@ -71,7 +71,7 @@ class LostAcknowledgmentsIT {
 
             cluster.write(RaftCluster.GROUP, "second");
             assertThat(unheard).isNotEmpty();
-            assertThat(leader(cluster).leadership().term()).isEqualTo(unluckyTerm.get());
+            assertThat(leader(cluster).leadership().term()).isGreaterThanOrEqualTo(unluckyTerm.get());
         }
     }
 

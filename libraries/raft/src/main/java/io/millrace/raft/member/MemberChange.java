@@ -103,7 +103,7 @@ public final class MemberChange {
         return inOneStep ? changed : changed.thenCompose(done -> to(group, target));
     }
 
-    /** A leader that is not in the new configuration would shut down without transferring leadership. */
+    /** A leader that is not in the new configuration would step down, and writers would wait for an election. */
     private CompletableFuture<Void> handOver(HostedGroup<?> group, List<RaftMember> heirs) {
         return leadership
                 .handOver(group, heirs)
