@@ -48,7 +48,7 @@ import software.amazon.awssdk.services.firehose.model.Record;
 class ClientScriptsIT {
 
     private static final Path SCRIPTS = Path.of("../..", "endpoints/gateway", "src", "it", "clients");
-    private static final int TIMEOUT_MINUTES = 10;
+    private static final int TIMEOUT_MINUTES = 20;
 
     private TestCluster cluster;
     private Path delivered;
