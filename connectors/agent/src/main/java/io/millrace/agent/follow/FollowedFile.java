@@ -46,6 +46,8 @@ final class FollowedFile {
     boolean isListed;
     /** Its log goes on in another file: it was renamed or deleted, or is a copy of what was there. */
     boolean isRetired;
+    /** Reading has moved here from the file of which this is an uncompressed copy. */
+    boolean isCopy;
     /** It will not change any more. */
     boolean isFinal;
     /** The file that this one is a copy of, so far: it is not read. */

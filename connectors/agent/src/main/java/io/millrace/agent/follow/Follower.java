@@ -170,7 +170,9 @@ public final class Follower implements AutoCloseable {
 
     /** Reads what has been added to the files that this one has replaced, so that it does not overtake them. */
     private Optional<Chunk> readElders(FollowedFile file, long now) {
-        for (FollowedFile elder : eldersOf(file)) {
+        List<FollowedFile> elders = eldersOf(file);
+        boolean isRotatedByCopying = elders.stream().anyMatch(elder -> elder.isCopy);
+        for (FollowedFile elder : elders) {
             boolean isDone = elder.size == elder.read.position() && now - elder.changedNanos >= QUIET_NANOS;
             if (isDone || !table.contains(elder) || !elder.isOpen() || elder.failure != null) {
                 continue;
@@ -178,7 +180,9 @@ public final class Follower implements AutoCloseable {
             try {
                 elder.look(now);
                 if (elder.hasNews() || (elder.size != elder.read.position() && elder.endedAt != elder.size)) {
-                    Optional<Chunk> chunk = read(elder, Ending.LINES, now);
+                    // A writer may still finish its line in a renamed file, but not in a copy or an archive.
+                    boolean isComplete = (isRotatedByCopying || elder.isFinal) && !mayContinueInNextFile(elder);
+                    Optional<Chunk> chunk = read(elder, isComplete ? Ending.ALL : Ending.LINES, now);
                     if (chunk.isPresent()) {
                         return chunk;
                     }

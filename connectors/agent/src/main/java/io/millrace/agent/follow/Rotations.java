@@ -142,6 +142,9 @@ final class Rotations {
                 table.drop(other);
             }
         }
+        file.isCopy = !copy.found().isCompressed()
+                && !copy.found().id().equals(file.id)
+                && !copy.found().path().equals(file.path);
         file.moveTo(copy.found(), copy.log(), now);
         table.needsScan = true;
         table.changed(file);

@@ -180,6 +180,35 @@ class ChangedFilesTest {
         assertThat(world.fault().length()).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({"COPY_AND_TRUNCATE, false", "COPY_AND_TRUNCATE, true", "COPY_TRUNCATE_AND_COMPRESS, true"})
+    void aLineThatACopyCutShortKeepsItsPlace(Rotation rotation, boolean isStopped) throws IOException {
+        world.disk.write(LOG, "first\n");
+        world.settle();
+        if (isStopped) {
+            world.kill();
+        }
+        world.disk.write(LOG, "second\nthi");
+        world.rotate(rotation);
+        world.disk.write(LOG, "fourth\nfif");
+        world.rotate(rotation);
+        world.disk.write(LOG, "sixth\n");
+        world.run(Duration.ofMinutes(2));
+        assertThat(world.stream.stored()).containsExactly("first\n", "second\n", "thi", "fourth\n", "fif", "sixth\n");
+    }
+
+    @Test
+    void aWriterCanFinishItsLineInARenamedFile() throws IOException {
+        world.disk.write(LOG, "first\nsec");
+        world.settle();
+        world.rotate(Rotation.RENAME);
+        world.disk.write(LOG, "another writer\n");
+        world.run(Duration.ofSeconds(5));
+        world.disk.write(LOG + ".1", "ond\n");
+        world.settle();
+        assertThat(world.stream.stored()).containsExactly("first\n", "another writer\n", "second\n");
+    }
+
     @Test
     void aHalfWrittenLineOutlastsMaxBufferAge() throws IOException {
         FlowWorld slow = new FlowWorld(1, FROM_START + ", \"maxBufferAgeMillis\": 1000");

@@ -16,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
@@ -175,8 +176,7 @@ final class RotatedLog implements AutoCloseable {
                             : new BufferedInputStream(Files.newInputStream(file))) {
                         new String(in.readAllBytes(), UTF_8)
                                 .lines()
-                                .map(RotatedLog::number)
-                                .forEach(left::add);
+                                .forEach(line -> number(line).ifPresent(left::add));
                     }
                 }
             }
@@ -184,8 +184,10 @@ final class RotatedLog implements AutoCloseable {
         return left;
     }
 
-    static long number(String line) {
-        return Long.parseLong(line.substring(0, 10));
+    /** A copy that is made during a write can end in the middle of a line, even within its number. */
+    static OptionalLong number(String line) {
+        boolean isCutShort = line.matches("\\d{1,9}");
+        return isCutShort ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(line.substring(0, 10)));
     }
 
     @Override
