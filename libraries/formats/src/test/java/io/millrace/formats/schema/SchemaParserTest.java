@@ -201,6 +201,15 @@ class SchemaParserTest {
         assertThat(parse(AVRO, chain(60, "")).text()).contains("R59");
     }
 
+    /** Avro would report the last branch, which is not a type. */
+    @Test
+    void aLongChainIsRejectedBeforeAvroParsesIt() {
+        assertThat(parse(AVRO, chain(SchemaParser.MAX_DEPTH + 1, "")).text()).contains("R64");
+        assertThatThrownBy(() ->
+                        parse(AVRO, chain(SchemaParser.MAX_DEPTH + 2, "").replaceFirst("]$", ",17]")))
+                .hasMessageContaining("levels deep");
+    }
+
     /** Records of which each has two fields of the one before. */
     private static String chain(int length, String suffix) {
         StringBuilder text = new StringBuilder("[{\"type\":\"record\",\"name\":\"R0\",\"fields\":[]}");
