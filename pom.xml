@@ -203,6 +203,9 @@
     <third-party.skip>true</third-party.skip>
     <!-- A jar that is distributed although it is not on the module's class path. -->
     <third-party.extra-jar>none</third-party.extra-jar>
+    <!-- When the bundle of the Flink connector is built, and when SQL copies it. -->
+    <flink-bundle.phase>package</flink-bundle.phase>
+    <flink-bundle.copy-phase>prepare-package</flink-bundle.copy-phase>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- The *IT classes that run besides those of released data. The profile system-tests selects all. -->
     <it.classes>**/*SmokeIT.java</it.classes>
@@ -227,8 +230,10 @@
     <!-- Where several JVMs run property tests, each remembers failures for itself. -->
     <test.jvm.jqwik>-Djqwik.database=target/jqwik-database-${surefire.forkNumber}</test.jvm.jqwik>
 
+    <!-- A regular expression for the beginning of the paths that Error Prone checks. .ci/quick narrows it. -->
+    <errorprone.paths>.*</errorprone.paths>
     <!-- One line each: javac takes an Error Prone invocation as a single argument. Checks that only warn are off, to save time. -->
-    <errorprone.checks>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/target/.* -Xep:BadImport:ERROR -Xep:CatchFail:ERROR -Xep:ClassCanBeStatic:ERROR -Xep:DefaultCharset:ERROR -Xep:EqualsGetClass:ERROR -Xep:EqualsIncompatibleType:ERROR -Xep:FallThrough:ERROR -Xep:Finally:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:InconsistentCapitalization:ERROR -Xep:JdkObsolete:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:MutablePublicArray:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:OperatorPrecedence:ERROR -Xep:ReferenceEquality:ERROR -Xep:StaticAssignmentInConstructor:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:ThreadJoinLoop:ERROR -Xep:ThreadPriorityCheck:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR -Xep:WaitNotInLoop:ERROR</errorprone.checks>
+    <errorprone.checks>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/target/.*|(?!${errorprone.paths}).* -Xep:BadImport:ERROR -Xep:CatchFail:ERROR -Xep:ClassCanBeStatic:ERROR -Xep:DefaultCharset:ERROR -Xep:EqualsGetClass:ERROR -Xep:EqualsIncompatibleType:ERROR -Xep:FallThrough:ERROR -Xep:Finally:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:InconsistentCapitalization:ERROR -Xep:JdkObsolete:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:MutablePublicArray:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:OperatorPrecedence:ERROR -Xep:ReferenceEquality:ERROR -Xep:StaticAssignmentInConstructor:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:ThreadJoinLoop:ERROR -Xep:ThreadPriorityCheck:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR -Xep:WaitNotInLoop:ERROR</errorprone.checks>
     <errorprone.main>${errorprone.checks} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.millrace -XepOpt:NullAway:UnannotatedSubPackages=io\.millrace\.proto.* -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:CheckOptionalEmptiness=true</errorprone.main>
     <errorprone.test>${errorprone.checks} -Xep:NullAway:OFF -Xep:FutureReturnValueIgnored:OFF</errorprone.test>
   </properties>
@@ -1169,6 +1174,9 @@
       <id>compiled</id>
       <properties>
         <japicmp.skip>true</japicmp.skip>
+        <protobuf.skip>true</protobuf.skip>
+        <flink-bundle.phase>none</flink-bundle.phase>
+        <flink-bundle.copy-phase>none</flink-bundle.copy-phase>
         <maven.source.skip>true</maven.source.skip>
       </properties>
       <build>
@@ -1304,6 +1312,7 @@
                   <compilerArgs>
                     <arg>-Xlint:all,-processing,-serial,-options</arg>
                     <arg>-XDcompilePolicy=simple</arg>
+                    <arg>-XDprocloader=SharedPluginLoader</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>${errorprone.main}</arg>
                   </compilerArgs>
@@ -1327,6 +1336,7 @@
                   <compilerArgs>
                     <arg>-Xlint:all,-processing,-serial,-options</arg>
                     <arg>-XDcompilePolicy=simple</arg>
+                    <arg>-XDprocloader=SharedPluginLoader</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>${errorprone.test}</arg>
                   </compilerArgs>

@@ -92,7 +92,7 @@
         <executions>
           <execution>
             <id>bundle</id>
-            <phase>package</phase>
+            <phase>${flink-bundle.phase}</phase>
             <goals>
               <goal>shade</goal>
             </goals>

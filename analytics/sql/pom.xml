@@ -139,7 +139,7 @@
             <goals>
               <goal>copy</goal>
             </goals>
-            <phase>prepare-package</phase>
+            <phase>${flink-bundle.copy-phase}</phase>
             <configuration>
               <artifactItems>
                 <artifactItem>
