@@ -67,6 +67,7 @@ install_missing() {
     # The browser that looks at the console; Ubuntu has it as a snap only.
     if ! command -v chromium >/dev/null && has_candidate chromium; then
         missing+=(chromium)
+        ! has_candidate chromium-headless-shell || missing+=(chromium-headless-shell)
     fi
     if ! has_jdk; then
         missing+=("$(jdk_package)")

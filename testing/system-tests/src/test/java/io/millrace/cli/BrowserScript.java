@@ -24,7 +24,9 @@ final class BrowserScript {
                 Files.copy(in, home.resolve(file), StandardCopyOption.REPLACE_EXISTING);
             }
         }
-        task.put("executable", Tool.CHROMIUM.path().toString());
+        // The shell has no windows of its own, and needs much less processor time.
+        Path shell = Tool.CHROMIUM.path().resolveSibling("chromium-headless-shell");
+        task.put("executable", (Files.isExecutable(shell) ? shell : Tool.CHROMIUM.path()).toString());
         return Program.start(Path.of("target", name + ".log"), home, List.of("node", name + ".mjs", task.toString()));
     }
 }

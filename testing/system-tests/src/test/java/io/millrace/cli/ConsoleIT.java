@@ -181,8 +181,8 @@ class ConsoleIT {
                 .toString();
         // While the browser looks, more of the log comes in, and one client stands out.
         Iterator<String> more = Stream.generate(() -> log).flatMap(List::stream).iterator();
-        Timers.Timer timer = cluster.environment().timers().every(Duration.ofMillis(200), () -> {
-            for (int i = 0; i < 20; i++) {
+        Timers.Timer timer = cluster.environment().timers().every(Duration.ofSeconds(1), () -> {
+            for (int i = 0; i < 50; i++) {
                 String line = more.next();
                 producer.send(clientOf(line), bytes(line));
                 producer.send(BUSY_CLIENT, bytes(line.replaceFirst("^\\S+", BUSY_CLIENT)));

@@ -15,6 +15,8 @@ export const browser = await chromium.launch({
     '--disable-background-networking',
     '--disable-component-update',
     '--disable-sync',
+    // Otherwise, every visit to about:blank starts a process.
+    '--disable-site-isolation-trials',
   ],
 });
 
