@@ -14,7 +14,6 @@
   <properties>
     <test.forks>2</test.forks>
     <duplicate-classes.phase>validate</duplicate-classes.phase>
-    <it.forks>2</it.forks>
   </properties>
 
   <dependencies>

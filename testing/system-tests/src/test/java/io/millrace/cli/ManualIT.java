@@ -83,7 +83,6 @@ class ManualIT {
         neighbours = new ManualNeighbours(cluster::systemctl);
         shell = new ManualShell(directory, neighbours.url());
         cluster.awaitReady();
-        shell.writeJavaOptions(cluster.login("n1"));
         client = MillraceClient.builder().endpoint(cluster.endpoint("n1")).build();
     }
 

@@ -3,6 +3,8 @@ package io.millrace.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.ManualPage.Block;
+import io.millrace.testkit.cluster.ProductJvm;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +26,7 @@ final class ManualShell implements AutoCloseable {
     private final Path directory;
     private final Path work;
     private final String neighbours;
+    private final ManualCommandServer commands;
     private final List<Path> links = new ArrayList<>();
 
     /**
@@ -46,6 +49,8 @@ final class ManualShell implements AutoCloseable {
         link("LICENSE", ManualPage.ROOT.resolve("LICENSE"));
         link("NOTICE", ManualPage.ROOT.resolve("NOTICE"));
         link("deploy/k8s", ManualPage.ROOT.resolve("deploy/k8s"));
+        writeJavaOptions();
+        commands = new ManualCommandServer();
     }
 
     /** Where commands are typed. */
@@ -68,33 +73,12 @@ final class ManualShell implements AutoCloseable {
         }
     }
 
-    /** With an archive of loaded classes, where the program is a jar, a command starts in half the time. */
-    void writeJavaOptions(Map<String, String> login) throws Exception {
-        Path program = Path.of(MillraceCommand.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toURI());
-        boolean isPacked = program.toString().endsWith(".jar");
-        List<String> options = new ArrayList<>(List.of(
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Xss512k",
-                // This saves a fifth of each start. The JVM of the tests verifies the same classes.
-                "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote",
-                "-Xlog:cds=off,cds+dynamic=off",
-                "-cp",
-                '"' + (isPacked ? program.toString() : System.getProperty("java.class.path")) + '"'));
-        Files.write(directory.resolve("java-options"), options);
-        if (isPacked) {
-            Path archive = directory.resolve("classes.jsa");
-            options.add(0, "-XX:ArchiveClassesAtExit=" + archive);
-            Files.write(directory.resolve("java-options"), options);
-            run("archive", login, List.of(work.resolve("millrace").toString(), "stream", "list", "--timeout", "2m"));
-            options.set(0, "-XX:SharedArchiveFile=" + archive);
-            Files.write(directory.resolve("java-options"), options);
-        }
+    private void writeJavaOptions() throws IOException {
+        List<String> options = new ArrayList<>(ProductJvm.options());
+        options.add("-Xss512k");
+        Files.write(
+                directory.resolve("java-options"),
+                options.stream().map(option -> '"' + option + '"').toList());
     }
 
     /** Makes the files that the page names, types its commands, and compares what they print with what the page says. */
@@ -146,6 +130,7 @@ final class ManualShell implements AutoCloseable {
         Files.createDirectories(output.getParent());
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(work.toFile())
+                .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
         Map<String, String> all = builder.environment();
@@ -158,6 +143,7 @@ final class ManualShell implements AutoCloseable {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString());
         all.put("MANUAL_LIBRARIES", System.getProperty("java.class.path"));
         all.put("MANUAL_OTHERS", neighbours);
+        all.put("MANUAL_COMMANDS", commands.url());
         all.put("AWS_CONFIG_FILE", "/dev/null");
         // As people have them who use the AWS CLI.
         all.putAll(
@@ -173,6 +159,7 @@ final class ManualShell implements AutoCloseable {
     /** Takes the links away, so that nobody who deletes the folder follows them. */
     @Override
     public void close() throws IOException {
+        commands.close();
         for (Path link : links) {
             Files.delete(link);
         }

@@ -85,7 +85,12 @@ public final class ProductJvm {
             if (shell.exitCode(Duration.ofMinutes(5)) != 0) {
                 throw new IllegalStateException("cannot create the class archive" + shell.logTail());
             }
-            return shell.output().isEmpty() ? List.of() : List.of(shell.output(), "-Xlog:cds*=off");
+            if (shell.output().isEmpty()) {
+                return List.of();
+            }
+            // Moving the archive to a random address would copy most of its pages at every start.
+            return List.of(
+                    shell.output(), "-Xlog:cds*=off", "-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0");
         }
     }
 }

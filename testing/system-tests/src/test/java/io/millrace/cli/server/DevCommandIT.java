@@ -8,6 +8,7 @@ import io.millrace.testkit.Await;
 import io.millrace.testkit.BackgroundFailures;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.TestPorts;
+import io.millrace.testkit.cluster.ProductJvm;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -69,12 +70,10 @@ class DevCommandIT {
     private Path launcher() throws IOException {
         Path program = Files.writeString(directory.resolve("millrace"), """
                 #!/bin/sh
-                exec '%s' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xss512k '@%s' -Dmillrace.program="$0" -cp '%s' %s "$@"
+                exec '%s' -Xss512k '@%s' -Dmillrace.program="$0" %s "$@"
                 """.formatted(
-                        Path.of(System.getProperty("java.home"), "bin", "java"),
-                        JVM_OPTIONS.toAbsolutePath(),
-                        System.getProperty("java.class.path"),
-                        MillraceMain.class.getName()));
+                String.join("' '", ProductJvm.command()), JVM_OPTIONS.toAbsolutePath(), MillraceMain.class.getName()));
+
         assertThat(program.toFile().setExecutable(true)).isTrue();
         return program;
     }
