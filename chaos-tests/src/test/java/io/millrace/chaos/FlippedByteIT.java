@@ -10,9 +10,11 @@ import io.millrace.proto.api.v1.Shard;
 import io.millrace.testkit.Await;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A byte that changed on one server's disk is noticed, never served, and mended from a peer (INV-10). */
+@Tag("long")
 class FlippedByteIT {
 
     @Test

@@ -27,12 +27,14 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * 200 subscribers that read nothing, on servers whose memory would not hold what they were sent, plus one that reads: it
  * gets everything, and the servers stay within their bounds (INV-12).
  */
+@Tag("long")
 class SlowSubscribersIT {
 
     private static final int SLOW = 200;

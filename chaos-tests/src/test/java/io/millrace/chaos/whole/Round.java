@@ -44,8 +44,14 @@ record Round(Fault fault, Outage outage, List<Operation> operations) {
         DENY
     }
 
-    /** The rounds of the short history. */
-    static final List<Round> SHORT = List.of(
+    /** The round of the short history. It starts no server, which takes minutes on a small machine under load. */
+    static final List<Round> SHORT = List.of(new Round(
+            Fault.FREEZE,
+            Outage.NONE,
+            List.of(Operation.SPLIT, Operation.ADD_PARTITION, Operation.MOVE, Operation.BACKUP)));
+
+    /** The rounds in which servers come and go under a light load. */
+    static final List<Round> CHANGING_SERVERS = List.of(
             new Round(Fault.JOIN, Outage.BUCKET, List.of(Operation.SPLIT, Operation.ADD_PARTITION)),
             new Round(Fault.LOSE_DISK, Outage.KEYS, List.of(Operation.MOVE)),
             new Round(Fault.LEAVE, Outage.NONE, List.of(Operation.MERGE)),

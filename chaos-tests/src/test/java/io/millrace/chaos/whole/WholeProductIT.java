@@ -27,10 +27,14 @@ class WholeProductIT {
 
     @Test
     void shortHistory() throws IOException {
-        var plan = new WholeHistory.Plan(
-                "whole-short", SEED, Volume.LIGHT, Round.SHORT.iterator(), Duration.ofHours(1), Optional.empty());
+        assertThat(WholeHistory.run(fixed("whole-short", Round.SHORT))).isEmpty();
+    }
 
-        assertThat(WholeHistory.run(plan)).isEmpty();
+    @Test
+    @Tag("long")
+    void historyWithChangingServers() throws IOException {
+        assertThat(WholeHistory.run(fixed("whole-changing", Round.CHANGING_SERVERS)))
+                .isEmpty();
     }
 
     @Test
@@ -46,6 +50,11 @@ class WholeProductIT {
         Optional<String> release = Optional.of(System.getProperty("upgrade.class-path"));
 
         assertThat(WholeHistory.run(seeded("whole-upgrade", release))).isEmpty();
+    }
+
+    private static WholeHistory.Plan fixed(String name, List<Round> rounds) {
+        return new WholeHistory.Plan(
+                name, SEED, Volume.LIGHT, rounds.iterator(), Duration.ofHours(1), Optional.empty());
     }
 
     private static WholeHistory.Plan seeded(String name, Optional<String> release) {

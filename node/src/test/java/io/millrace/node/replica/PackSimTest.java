@@ -67,6 +67,7 @@ class PackSimTest {
         "THE_PACKER_DAMAGES_WHAT_IT_HAS_READ_BACK, corrupt"
     })
     @Tag("planted-bugs")
+    @Tag("long")
     void aPlantedBugIsFound(PlantedBug bug, String finding) {
         assertThat(IntStream.rangeClosed(1, 20)
                         .anyMatch(seed -> String.valueOf(catchThrowable(() -> run(seed, bug)))

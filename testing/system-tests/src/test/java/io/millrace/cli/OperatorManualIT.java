@@ -38,7 +38,6 @@ class OperatorManualIT {
         neighbours = new ManualNeighbours(cluster::systemctl);
         shell = new ManualShell(directory, neighbours.url());
         cluster.awaitReady();
-        shell.writeJavaOptions(cluster.login("n1"));
     }
 
     @AfterAll

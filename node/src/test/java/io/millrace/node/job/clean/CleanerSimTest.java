@@ -95,6 +95,7 @@ class CleanerSimTest {
     @ParameterizedTest
     @EnumSource
     @Tag("planted-bugs")
+    @Tag("long")
     void aPlantedBugIsCaught(PlantedBug bug) {
         assertThat(IntStream.range(0, 10)
                         .mapToObj(seed -> catchThrowable(() -> run(seed, bug::plant)))

@@ -51,6 +51,7 @@ class TierSimTest {
     @ParameterizedTest
     @EnumSource(Bug.class)
     @Tag("planted-bugs")
+    @Tag("long")
     void aPlantedBugIsCaught(Bug bug) {
         assertThatThrownBy(() -> IntStream.range(0, 20).forEach(seed -> simulate(seed, bug)))
                 .isInstanceOf(AssertionError.class)

@@ -45,6 +45,7 @@ class RemovalSimTest {
     @ParameterizedTest
     @EnumSource(Hold.class)
     @Tag("planted-bugs")
+    @Tag("long")
     void eachHoldIsNeeded(Hold disabled) {
         assertThatThrownBy(() ->
                         run((hold, removal) -> hold != disabled && RemovalRules.STANDARD.stops(hold, removal), 30))

@@ -91,6 +91,7 @@ class ReshardSimTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     @Tag("planted-bugs")
+    @Tag("long")
     void plantedBugIsFound(PlantedBug bug) {
         Optional<Failure> found = SeedSearch.firstFailure(
                 RARE.getOrDefault(bug, 1L),

@@ -25,13 +25,12 @@ import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.services.firehose.FirehoseClient;
 import software.amazon.awssdk.services.firehose.model.CompressionFormat;
@@ -71,9 +70,19 @@ class ClientScriptsIT {
         cluster.close();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"aws-cli.sh", "node.sh"})
-    void works(String script, @TempDir Path directory) throws Exception {
+    /** The script starts the AWS CLI about 40 times. ManualIT runs the manual's calls of it in every build. */
+    @Test
+    @Tag("long")
+    void awsCli(@TempDir Path directory) throws Exception {
+        run("aws-cli.sh", directory);
+    }
+
+    @Test
+    void javaScript(@TempDir Path directory) throws Exception {
+        run("node.sh", directory);
+    }
+
+    private void run(String script, Path directory) throws Exception {
         File output = directory.resolve("output").toFile();
         ProcessBuilder command = new ProcessBuilder(
                         "bash",

@@ -856,6 +856,7 @@ class FunctionsIT {
 
     @Test
     @Needs(Tool.AWS_CLI)
+    @Tag("long")
     void theAwsCliManagesAnEventSourceMapping() throws IOException {
         NewAccessKey admin = cluster.key("lambda-admin", "Administrator");
         client.access()
