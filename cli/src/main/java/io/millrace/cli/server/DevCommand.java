@@ -326,23 +326,23 @@ public final class DevCommand implements Callable<Integer> {
         out.printf("Millrace is ready after %.1f s: %s in one process.%n%n", millis / 1000.0, servers);
         out.printf("  endpoint   %s%n", endpoint);
         if (consolePort() != 0) {
-            out.printf("  console    http://127.0.0.1:%d%n", consolePort());
+            out.printf("  console    http://127.0.0.1:%s%n", consolePort());
         }
         out.printf(
-                "  kinesis    http://127.0.0.1:%d, https://127.0.0.1:%d (%s)%n",
+                "  kinesis    http://127.0.0.1:%s, https://127.0.0.1:%s (%s)%n",
                 kinesisPort,
                 kinesisPort + 1,
                 accessKey == null ? "any credentials are accepted" : "signed with your key");
         if (cluster.config(0).kafka().isEnabled()) {
-            out.printf("  kafka      127.0.0.1:%d%n", cluster.config(0).kafka().port());
+            out.printf("  kafka      127.0.0.1:%s%n", cluster.config(0).kafka().port());
         }
         if (cluster.config(0).registry().isEnabled()) {
             out.printf(
-                    "  registry   http://127.0.0.1:%d%n",
+                    "  registry   http://127.0.0.1:%s%n",
                     cluster.config(0).registry().port());
         }
         out.printf(
-                "  metrics    http://127.0.0.1:%d/metrics%n",
+                "  metrics    http://127.0.0.1:%s/metrics%n",
                 cluster.config(0).listen().adminPort());
         out.printf("  data       %s (%s)%n%n", directory.path(), directory.isKept() ? "kept" : "deleted on exit");
         if (options.isExposed() && cluster.config(0).security().authentication() != Authentication.REQUIRED) {

@@ -11,8 +11,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -46,6 +48,8 @@ final class EntryFiles {
     static final String DIRECTORY = "entries";
 
     private static final Pattern NAME = Pattern.compile("(\\d+)-(\\d+)\\.log");
+
+    private static final Pattern LOCALIZED_NAME = Pattern.compile(NAME.pattern(), Pattern.UNICODE_CHARACTER_CLASS);
 
     /** Memory for where entries lie in files: 12 bytes for each, so this is some files of small entries. */
     private static final long INDEX_BYTES = 8 << 20;
@@ -97,7 +101,7 @@ final class EntryFiles {
                     if (DurableFiles.isTemporary(path)) {
                         Files.delete(path);
                     } else {
-                        found.add(path);
+                        found.add(withAsciiDigits(path));
                     }
                 }
             }
@@ -106,8 +110,18 @@ final class EntryFiles {
         return found;
     }
 
+    /** Renames a file that a release up to 28823f99 named with the digits of its locale. If a crash undoes this, the next start repeats it. */
+    private static Path withAsciiDigits(Path path) throws IOException {
+        Matcher name = LOCALIZED_NAME.matcher(String.valueOf(path.getFileName()));
+        if (!name.matches() || Kept.named(path, 0).isPresent()) {
+            return path;
+        }
+        Path renamed = path.resolveSibling(name(Long.parseLong(name.group(1)), Long.parseLong(name.group(2))));
+        return Files.exists(renamed) ? path : Files.move(path, renamed, StandardCopyOption.ATOMIC_MOVE);
+    }
+
     static String name(long first, long last) {
-        return String.format("%019d-%019d.log", first, last);
+        return String.format(Locale.ROOT, "%019d-%019d.log", first, last);
     }
 
     private void add(Path path) throws IOException {

@@ -3,6 +3,7 @@ package io.millrace.bench;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -38,7 +39,7 @@ final class LeaseWorker implements AutoCloseable {
         private int counter;
 
         private Lease(int number) {
-            key = String.format("shardId-%012d", number);
+            key = String.format(Locale.ROOT, "shardId-%012d", number);
         }
     }
 

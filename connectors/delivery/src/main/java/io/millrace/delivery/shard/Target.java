@@ -15,6 +15,7 @@ import io.millrace.delivery.parquet.JsonRows;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -242,6 +243,7 @@ public record Target(String name, String id, String arn, List<RecordStep> steps,
         byte[] hash = MessageDigests.sha256()
                 .digest((id + "/" + first.stream() + "/" + first.sequenceNumber()).getBytes(StandardCharsets.UTF_8));
         return String.format(
+                Locale.ROOT,
                 "-%06d-%016x-%04x%s",
                 first.sequenceNumber().shardNumber(),
                 first.sequenceNumber().offset(),
