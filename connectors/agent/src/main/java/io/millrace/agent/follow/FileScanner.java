@@ -123,6 +123,7 @@ final class FileScanner {
 
     /** Checks whether a followed file still matches the pattern, and if so removes it from {@code found}. */
     private void locate(FollowedFile file, Map<FileId, FoundFile> found, long now) throws IOException {
+        file.mayHaveWriter |= !file.isRetired;
         FoundFile at = found.get(file.id);
         if (at == null || !file.mayBe(at)) {
             if (file.isListed && file.isOpen()) {

@@ -48,6 +48,8 @@ final class FollowedFile {
     boolean isRetired;
     /** Reading has moved here from the file of which this is an uncompressed copy. */
     boolean isCopy;
+    /** It may have been the live file, which a writer can still have open. */
+    boolean mayHaveWriter;
     /** It will not change any more. */
     boolean isFinal;
     /** The file that this one is a copy of, so far: it is not read. */
@@ -85,6 +87,7 @@ final class FollowedFile {
         FollowedFile file = new FollowedFile(
                 state.number(), state.series(), new FoundFile(state.path(), state.id(), state.size(), 0), state.mark());
         file.isRetired = state.retired();
+        file.mayHaveWriter = true;
         file.goneMillis = state.goneMillis();
         file.isRestored = true;
         return file;

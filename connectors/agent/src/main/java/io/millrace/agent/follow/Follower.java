@@ -149,7 +149,8 @@ public final class Follower implements AutoCloseable {
     private Ending endingOf(FollowedFile file, long now) {
         long quietMillis = (now - file.changedNanos) / 1_000_000;
         boolean isOver = file.isFinal || (!file.isListed && now - file.changedNanos >= QUIET_NANOS);
-        if (isOver || quietMillis >= config.partialLineTimeoutMillis()) {
+        boolean isRestOfCopy = file.isCopy && file.size > file.read.position();
+        if (isOver || isRestOfCopy || quietMillis >= config.partialLineTimeoutMillis()) {
             return mayContinueInNextFile(file) ? Ending.LINES : Ending.ALL;
         }
         return quietMillis >= config.maxBufferAgeMillis() ? Ending.QUIET : Ending.OPEN;
@@ -181,7 +182,8 @@ public final class Follower implements AutoCloseable {
                 elder.look(now);
                 if (elder.hasNews() || (elder.size != elder.read.position() && elder.endedAt != elder.size)) {
                     // A writer may still finish its line in a renamed file, but not in a copy or an archive.
-                    boolean isComplete = (isRotatedByCopying || elder.isFinal) && !mayContinueInNextFile(elder);
+                    boolean isCopy = elder.isCopy || (isRotatedByCopying && !elder.mayHaveWriter);
+                    boolean isComplete = (isCopy || elder.isFinal) && !mayContinueInNextFile(elder);
                     Optional<Chunk> chunk = read(elder, isComplete ? Ending.ALL : Ending.LINES, now);
                     if (chunk.isPresent()) {
                         return chunk;

@@ -198,13 +198,25 @@ class ChangedFilesTest {
     }
 
     @Test
-    void aWriterCanFinishItsLineInARenamedFile() throws IOException {
+    void aLineThatACopyCutShortDoesNotWaitForTheNextOne() throws IOException {
         world.disk.write(LOG, "first\nsec");
+        world.settle();
+        world.rotate(Rotation.COPY_AND_TRUNCATE);
+        world.run(Duration.ofSeconds(5));
+        assertThat(world.stream.stored()).containsExactly("first\n", "sec");
+    }
+
+    @Test
+    void aWriterCanFinishItsLineInARenamedFile() throws IOException {
+        world.disk.write(LOG, "first\n");
+        world.settle();
+        world.rotate(Rotation.COPY_AND_TRUNCATE);
+        world.disk.write(LOG, "sec");
         world.settle();
         world.rotate(Rotation.RENAME);
         world.disk.write(LOG, "another writer\n");
         world.run(Duration.ofSeconds(5));
-        world.disk.write(LOG + ".1", "ond\n");
+        world.disk.write(LOG + ".2", "ond\n");
         world.settle();
         assertThat(world.stream.stored()).containsExactly("first\n", "another writer\n", "second\n");
     }

@@ -183,7 +183,7 @@ class AgentRotationIT {
                 "line " + last,
                 () -> {
                     for (ReadRecord record : reader.poll(Duration.ofMillis(50))) {
-                        RotatedLog.number(new String(record.data(), UTF_8)).ifPresent(arrived::add);
+                        log.number(new String(record.data(), UTF_8)).ifPresent(arrived::add);
                     }
                     return !arrived.isEmpty() && arrived.get(arrived.size() - 1) >= last;
                 },

@@ -185,8 +185,8 @@ final class RotatedLog implements AutoCloseable {
     }
 
     /** A copy that is made during a write can end in the middle of a line, even within its number. */
-    static OptionalLong number(String line) {
-        boolean isCutShort = line.matches("\\d{1,9}");
+    OptionalLong number(String line) {
+        boolean isCutShort = rotation == Rotation.COPIED_AND_TRUNCATED && line.matches("\\d{1,9}");
         return isCutShort ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(line.substring(0, 10)));
     }
 
