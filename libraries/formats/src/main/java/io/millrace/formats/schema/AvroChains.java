@@ -8,10 +8,11 @@ import java.util.Map;
  * Rejects a schema whose records are nested too deeply through their names, before Avro parses it. Avro walks from each record
  * through all that it refers to, which takes most of a minute for a chain of thousands.
  *
- * <p>Only names of records that are already complete are followed, so the depth is a lower bound. {@link AvroSchema} measures the
- * exact one afterward.
+ * <p>{@link AvroSchema} measures the depth afterward. It may count a recursive schema as shallower, so the limit here is much higher.
  */
 final class AvroChains {
+    private static final int MAX_CHAIN = 8 * SchemaParser.MAX_DEPTH;
+
     private final Map<String, Integer> depths = new HashMap<>();
 
     private AvroChains() {}
@@ -46,7 +47,7 @@ final class AvroChains {
         for (JsonNode field : record.path("fields")) {
             depth = Math.max(depth, 1 + depth(field.path("type"), namespace));
         }
-        if (depth > SchemaParser.MAX_DEPTH) {
+        if (depth > MAX_CHAIN) {
             throw SchemaParser.tooDeep();
         }
         depths.put(name, depth);

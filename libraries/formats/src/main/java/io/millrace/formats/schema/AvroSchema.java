@@ -52,7 +52,9 @@ public final class AvroSchema implements ParsedSchema {
         if (!rootType.isEmpty() && !known.containsKey(rootType) && !TYPE_NAMES.contains(rootType)) {
             throw new InvalidSchemaException("Avro has no type '" + rootType + "', and no reference defines it.");
         }
-        AvroChains.check(root);
+        if (strict) {
+            AvroChains.check(root);
+        }
         // Avro's own check of defaults can take exponential time.
         Schema schema = new Schema.Parser(strict ? NAMES : NameValidator.NO_VALIDATION)
                 .setValidateDefaults(false)

@@ -205,8 +205,9 @@ class SchemaParserTest {
     @Test
     void aLongChainIsRejectedBeforeAvroParsesIt() {
         assertThat(parse(AVRO, chain(SchemaParser.MAX_DEPTH + 1, "")).text()).contains("R64");
-        assertThatThrownBy(() ->
-                        parse(AVRO, chain(SchemaParser.MAX_DEPTH + 2, "").replaceFirst("]$", ",17]")))
+        assertThatThrownBy(() -> parse(AVRO, chain(SchemaParser.MAX_DEPTH + 2, "")))
+                .hasMessageContaining("levels deep");
+        assertThatThrownBy(() -> parse(AVRO, chain(600, "").replaceFirst("]$", ",17]")))
                 .hasMessageContaining("levels deep");
     }
 
