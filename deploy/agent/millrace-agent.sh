@@ -21,10 +21,14 @@ command -v "$java" >/dev/null || die 'there is no Java; install one with "apt in
 version=$("$java" -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p' | head -n 1)
 [ "${version:-0}" -ge 17 ] || die "Java 17 or newer is needed, this is ${version:-unknown}; set JAVA_HOME to a newer one"
 
-flags='-XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError -Dnetworkaddress.cache.ttl=1'
+flags='-XX:+ExitOnOutOfMemoryError -Dnetworkaddress.cache.ttl=1'
 # Standard output is for the results of commands.
 flags="$flags -XX:+DisplayVMOutputToStderr -Xlog:all=off:stdout -Xlog:all=warning:stderr"
 [ "$version" -lt 24 ] || flags="$flags --sun-misc-unsafe-memory-access=allow"
+case "${MILLRACE_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+    *-XX:+Use*GC*) ;;
+    *) flags="$flags -XX:+UseSerialGC" ;;
+esac
 case ${MILLRACE_JAVA_OPTS:-} in *-Xmx* | *-XX:MaxRAMPercentage*) ;; *) flags="$flags -Xmx256m" ;; esac
 
 # Words, not one argument: both are lists of options.

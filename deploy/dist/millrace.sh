@@ -50,20 +50,26 @@ flags=
 [ "$version" -lt 25 ] || flags="$flags -Xlog:aot*=off:stderr"
 # Huge pages speed up memory access. Only JVMs for Linux know the option, and they warn if the kernel has them turned off.
 ! grep -Eqs '\[(always|madvise)]' /sys/kernel/mm/transparent_hugepage/enabled || flags="$flags -XX:+UseTransparentHugePages"
+collector=-XX:+UseSerialGC
 case ${1:-} in
     server | bench | demo)
+        collector=
         case ${MILLRACE_JAVA_OPTS:-} in *-Xmx* | *-XX:MaxRAMPercentage*) ;; *) flags="$flags -Xmx1g" ;; esac
         options=${MILLRACE_JAVA_OPTS:-}
         ;;
     agent)
-        flags="$flags -XX:+UseSerialGC"
         case ${MILLRACE_JAVA_OPTS:-} in *-Xmx* | *-XX:MaxRAMPercentage*) ;; *) flags="$flags -Xmx256m" ;; esac
         options=${MILLRACE_JAVA_OPTS:-}
         ;;
     *) # short commands: a quick start; the options are those of the server
-        flags="$flags -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData"
+        flags="$flags -XX:TieredStopAtLevel=1 -XX:-UsePerfData"
         options=
         ;;
+esac
+# The JVM refuses to start with two collectors.
+case "$options ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+    *-XX:+Use*GC*) ;;
+    *) flags="$flags $collector" ;;
 esac
 # As a reader of examples types it here.
 program=$0

@@ -24,7 +24,10 @@ flags='-XX:+ExitOnOutOfMemoryError -Dnetworkaddress.cache.ttl=1'
 flags="$flags -XX:+DisplayVMOutputToStderr -Xlog:all=off:stdout -Xlog:all=warning:stderr"
 [ "$version" -lt 24 ] || flags="$flags --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
 case ${MILLRACE_JAVA_OPTS:-} in *-Xmx* | *-XX:MaxRAMPercentage*) ;; *) flags="$flags -Xmx1g" ;; esac
-case ${MILLRACE_JAVA_OPTS:-} in *-XX:+Use*GC*) ;; *) flags="$flags -XX:+UseParallelGC" ;; esac
+case "${MILLRACE_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+    *-XX:+Use*GC*) ;;
+    *) flags="$flags -XX:+UseParallelGC" ;;
+esac
 
 # Words, not one argument: both are lists of options.
 # shellcheck disable=SC2086

@@ -56,13 +56,21 @@ case $condition in
         wrap_java 'set -- -Xmx64m -Xmn128m -XX:+PrintFlagsFinal "$@"'
         exec "$@"
         ;;
-    noexec_tmp)
-        export JDK_JAVA_OPTIONS=-Djava.io.tmpdir=tmp
+    noexec_tmp) # This locale has digits of its own.
+        export JDK_JAVA_OPTIONS='-Djava.io.tmpdir=tmp -Duser.language=ar -Duser.country=EG'
         with_mounts 'mount -t tmpfs -o noexec none tmp; mount -t tmpfs none home' "$@"
         ;;
     noexec_tmp_and_cache)
         export JDK_JAVA_OPTIONS=-Djava.io.tmpdir=tmp
         with_mounts 'mount -t tmpfs -o noexec none tmp; mount -t tmpfs -o noexec none home' "$@"
+        ;;
+    unencodable_home) # Java cannot name this directory in the C locale.
+        HOME=$PWD/$(printf 'jos\303\251')
+        export LC_ALL=C JDK_JAVA_OPTIONS=-Djava.io.tmpdir=tmp
+        with_mounts 'mount -t tmpfs -o noexec none tmp' "$@"
+        ;;
+    another_collector)
+        JAVA_TOOL_OPTIONS=-XX:+UseG1GC exec "$@"
         ;;
     another_user)
         nobody='setpriv --reuid=65534 --regid=65534 --clear-groups'
@@ -70,6 +78,8 @@ case $condition in
         $nobody test -x "$JAVA_HOME/bin/java" -a -x "${PWD%/*}" ||
             unavailable 'root privileges, and a JDK and a temporary directory that all users can reach'
         chown -h 65534 . ./*
+        # In this locale, the lowercase form of I is not i.
+        export JDK_JAVA_OPTIONS=-Duser.language=tr
         exec $nobody "$@"
         ;;
     few_files)

@@ -61,6 +61,12 @@ class LauncherIT {
                 row(
                         "jvm_messages",
                         test -> assertThat(test.warningsOfACommand()).contains("[warning]", "MaxHeapSize")),
+                row(
+                        "unencodable_home",
+                        test -> assertThat(test.warningsOfACommand()).doesNotContain("Exception")),
+                row(
+                        "another_collector",
+                        test -> assertThat(test.warningsOfACommand()).contains("UseG1GC")),
                 row("noexec_tmp", test -> test.serves("my data, 100%")),
                 row("another_user", test -> test.serves("my%20data")),
                 row(

@@ -2,6 +2,7 @@ package io.millrace.common.file;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +47,11 @@ public final class NativeLibraries {
     }
 
     private static Optional<Path> variable(String name) {
-        return Optional.ofNullable(System.getenv(name)).map(Path::of).filter(Path::isAbsolute);
+        try {
+            return Optional.ofNullable(System.getenv(name)).map(Path::of).filter(Path::isAbsolute);
+        } catch (InvalidPathException notInTheLocalesCharacterSet) {
+            return Optional.empty();
+        }
     }
 
     /** On a file system that is mounted with noexec, no file is executable, whatever its mode. */
