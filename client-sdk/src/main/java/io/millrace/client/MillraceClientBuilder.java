@@ -193,7 +193,7 @@ public final class MillraceClientBuilder {
 
     /**
      * Sets the executor on which the futures of producers complete. The default is a single daemon thread that the
-     * client owns.
+     * client owns. If the executor rejects a task, its futures complete on the thread that submitted it.
      *
      * @param executor the executor that completes the futures; the client does not shut it down
      * @return this builder

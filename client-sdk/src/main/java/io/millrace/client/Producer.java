@@ -67,15 +67,16 @@ public interface Producer extends AutoCloseable {
 
     /**
      * Sends all buffered records immediately and waits until every record queued so far has been stored or has failed.
-     * The future of each record reports its outcome.
+     * The future of each record reports its outcome. This method also waits for the callbacks that run on the callback
+     * thread, unless one of them is the caller, so do not hold a lock that they need.
      */
     void flush();
 
     /**
-     * Stops accepting records, sends the queued records and waits for their results.
+     * Stops accepting records, sends the queued records and waits for their results like {@link #flush}.
      *
      * @param deadline the maximum time to wait
-     * @return the records that had no result when the time expired; their futures have failed
+     * @return the records that had no result when the time expired; their futures then fail
      */
     CloseReport close(Duration deadline);
 

@@ -61,7 +61,8 @@ final class Dispatcher implements AutoCloseable {
     private final ProducerShape shape;
     private final Duration requestTimeout;
     private final ProducerMetrics metrics;
-    private final Consumer<Completions> decided;
+    private final ByteBudget budget;
+    private final ResultReports reports;
     private final Consumer<MapChange> onMap = this::mapChanged;
     private final Queue<BlockCall> outbox = new ConcurrentLinkedQueue<>();
     private final Set<BlockCall> underWay = ConcurrentHashMap.newKeySet();
@@ -83,7 +84,7 @@ final class Dispatcher implements AutoCloseable {
      * The dependencies of a dispatcher.
      *
      * @param maps the follower of the stream's shard map, which has already received its first map
-     * @param decided the callback that receives completed blocks; it is called on any thread, outside the lock
+     * @param budget gets back the bytes of records that have a result
      * @param stamp adds to each block what it needs when it is sent
      */
     record Parts(
@@ -93,7 +94,8 @@ final class Dispatcher implements AutoCloseable {
             ProducerShape shape,
             Duration requestTimeout,
             ProducerMetrics metrics,
-            Consumer<Completions> decided,
+            ByteBudget budget,
+            ResultReports reports,
             Consumer<ShardBlock.Builder> stamp) {}
 
     Dispatcher(ShardMap first, Parts parts) {
@@ -107,7 +109,8 @@ final class Dispatcher implements AutoCloseable {
         shape = parts.shape;
         requestTimeout = parts.requestTimeout;
         metrics = parts.metrics;
-        decided = parts.decided;
+        budget = parts.budget;
+        reports = parts.reports;
         builder = new BlockBuilder(shape);
         senders = new Senders(channels, shape);
         table = new LaneTable(first, this::newLane);
@@ -196,6 +199,7 @@ final class Dispatcher implements AutoCloseable {
         lock.lock();
         try {
             table.lanes().forEach(lane -> lane.failAll(why, done));
+            reports.expect(done);
         } finally {
             lock.unlock();
         }
@@ -302,6 +306,7 @@ final class Dispatcher implements AutoCloseable {
                 }
             }
             senders.cut(now, outbox);
+            reports.expect(done);
         } finally {
             lock.unlock();
         }
@@ -389,6 +394,7 @@ final class Dispatcher implements AutoCloseable {
                 settle(call.lane(i), now);
             }
             senders.cut(now, outbox);
+            reports.expect(done);
         } finally {
             lock.unlock();
         }
@@ -426,7 +432,8 @@ final class Dispatcher implements AutoCloseable {
         if (!done.isEmpty()) {
             long now = now();
             done.stored().forEach(batch -> metrics.stored(batch, now));
-            decided.accept(done);
+            budget.release(done.cost());
+            reports.report(done);
         }
     }
 

@@ -58,7 +58,7 @@ public final class StreamProducer implements Producer {
     private final ByteBudget budget;
     private final ProducerMetrics metrics;
     private final Dispatcher dispatcher;
-    private final Executor callbacks;
+    private final ResultReports reports;
     private final Runnable onClose;
 
     /**
@@ -84,7 +84,7 @@ public final class StreamProducer implements Producer {
         this.stream = first.stream();
         this.options = options;
         this.environment = parts.environment;
-        this.callbacks = parts.callbacks;
+        this.reports = new ResultReports(parts.callbacks);
         this.onClose = parts.onClose;
         envelope = options.encryption().map(keys -> new Envelope(keys, stream));
         budget = new ByteBudget(options.bufferBytes());
@@ -98,7 +98,8 @@ public final class StreamProducer implements Producer {
                         ProducerShape.of(options),
                         options.requestTimeout(),
                         metrics,
-                        this::decided,
+                        budget,
+                        reports,
                         parts.stamp));
         if (options.rateLimitPercent() > 0) {
             var unused = parts.limits
@@ -245,11 +246,6 @@ public final class StreamProducer implements Producer {
         return Optional.empty();
     }
 
-    private void decided(Completions done) {
-        budget.release(done.cost());
-        callbacks.execute(done::run);
-    }
-
     @Override
     public PutResult put(String partitionKey, byte[] data) {
         try {
@@ -264,13 +260,13 @@ public final class StreamProducer implements Producer {
 
     @Override
     public void flush() {
-        await(dispatcher.undecided(), options.deliveryTimeout().plus(options.requestTimeout()));
+        awaitResults(options.deliveryTimeout().plus(options.requestTimeout()));
     }
 
     @Override
     public CloseReport close(Duration deadline) {
         dispatcher.end(new MillraceException(ErrorCode.UNAVAILABLE, "the producer of " + stream + " is closed"));
-        await(dispatcher.undecided(), deadline);
+        awaitResults(deadline);
         Completions left = dispatcher.failAll(
                 new MillraceException(ErrorCode.UNAVAILABLE, "the producer was closed before the record was stored"));
         dispatcher.close();
@@ -303,12 +299,17 @@ public final class StreamProducer implements Producer {
         }
     }
 
-    /** Waits for the records to complete. Their futures report the outcomes. */
-    private static void await(List<Pending> records, Duration wait) {
-        CompletableFuture<?>[] results =
-                records.stream().map(record -> record.result).toArray(CompletableFuture<?>[]::new);
+    /** Sends the queued records, and waits until the application has been told their results. */
+    private void awaitResults(Duration timeout) {
+        long start = environment.time().monotonicNanos();
+        await(dispatcher.undecided().stream().map(record -> record.result).toList(), timeout);
+        await(reports.awaitable(), timeout.minusNanos(environment.time().monotonicNanos() - start));
+    }
+
+    private static void await(List<? extends CompletableFuture<?>> futures, Duration timeout) {
         try {
-            CompletableFuture.allOf(results).get(wait.toNanos(), TimeUnit.NANOSECONDS);
+            CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
+                    .get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException e) {
             // The futures of the records report the failure.
         } catch (InterruptedException e) {
