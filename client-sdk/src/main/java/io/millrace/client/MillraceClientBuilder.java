@@ -193,7 +193,8 @@ public final class MillraceClientBuilder {
 
     /**
      * Sets the executor on which the futures of producers complete. The default is a single daemon thread that the
-     * client owns. If the executor rejects a task, its futures complete on the thread that submitted it.
+     * client owns. The executor must run or reject each task, and its threads must not flush or close a producer. The
+     * futures of a rejected task complete on a thread of the client, which must not be blocked.
      *
      * @param executor the executor that completes the futures; the client does not shut it down
      * @return this builder

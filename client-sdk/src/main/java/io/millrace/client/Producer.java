@@ -68,7 +68,8 @@ public interface Producer extends AutoCloseable {
     /**
      * Sends all buffered records immediately and waits until every record queued so far has been stored or has failed.
      * The future of each record reports its outcome. This method also waits for the callbacks that run on the callback
-     * thread, unless one of them is the caller, so do not hold a lock that they need.
+     * thread, so do not hold a lock that they need. Do not call it on that thread either: it would wait for the records in
+     * flight until it times out.
      */
     void flush();
 
@@ -82,7 +83,7 @@ public interface Producer extends AutoCloseable {
 
     /**
      * Closes the producer like {@link #close(Duration)}, waiting up to the delivery timeout. The number of records
-     * without a result is logged.
+     * without a result is logged, and their callbacks get up to the request timeout to run.
      */
     @Override
     void close();

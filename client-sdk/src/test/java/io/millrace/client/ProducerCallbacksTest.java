@@ -148,6 +148,25 @@ class ProducerCallbacksTest {
     }
 
     @Test
+    void closeWaitsForTheFailuresThatItCauses() throws Exception {
+        Producer hurried = client.producer("orders", deliveringWithin(Duration.ofMillis(1)));
+        CompletableFuture<Void> response = new CompletableFuture<>();
+        cluster.beforeNext(response::join);
+        try {
+            CompletableFuture<PutResult> result = hurried.send("k", DATA);
+            Observer closing = new Observer(hurried::close, result::isCompletedExceptionally);
+            Runnable report = tasks.take();
+
+            FutureTask<Boolean> sawFailure = closing.awaitPause();
+            report.run();
+
+            assertThat(sawFailure.get()).isTrue();
+        } finally {
+            response.complete(null);
+        }
+    }
+
+    @Test
     void aResultIsReportedEvenIfTheExecutorRejectsIt() {
         isRejecting.set(true);
         CompletableFuture<PutResult> result = producer.send("k", DATA);
@@ -164,17 +183,29 @@ class ProducerCallbacksTest {
         return ProducerOptions.builder().timeouts(timeout, FOREVER).build();
     }
 
-    /** Makes a call and then an observation on another thread. Returns when that thread waits or has ended. */
     private static FutureTask<Boolean> observeAfter(Runnable call, BooleanSupplier observation) {
-        FutureTask<Boolean> observed = new FutureTask<>(() -> {
-            call.run();
-            return observation.getAsBoolean();
-        });
-        Thread thread = new Thread(observed, "application");
-        thread.start();
-        Await.until(
-                "the call waits or has returned",
-                () -> observed.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
-        return observed;
+        return new Observer(call, observation).awaitPause();
+    }
+
+    /** Makes a call and then an observation on another thread. */
+    private static final class Observer {
+        private final FutureTask<Boolean> observed;
+        private final Thread thread;
+
+        Observer(Runnable call, BooleanSupplier observation) {
+            observed = new FutureTask<>(() -> {
+                call.run();
+                return observation.getAsBoolean();
+            });
+            thread = new Thread(observed, "application");
+            thread.start();
+        }
+
+        FutureTask<Boolean> awaitPause() {
+            Await.until(
+                    "the call waits or has returned",
+                    () -> observed.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
+            return observed;
+        }
     }
 }

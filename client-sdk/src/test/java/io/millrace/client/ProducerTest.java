@@ -92,6 +92,26 @@ class ProducerTest {
     }
 
     @Test
+    void closingTwiceLeavesTheSharedMapToOthers() throws Exception {
+        try (Producer other = client.producer("orders")) {
+            int watches = cluster.watches.get();
+            for (AutoCloseable twice : List.of(
+                    client.producer("orders"),
+                    client.batchProducer("orders"),
+                    client.replayProducer("orders"),
+                    client.reader("orders", ReaderOptions.polling()),
+                    client.shardSetReader("orders", 1 << 20))) {
+                twice.close();
+                twice.close();
+            }
+            other.put("k", bytes("1"));
+
+            client.producer("orders").close();
+            assertThat(cluster.watches).as("the watch that all of them share").hasValue(watches);
+        }
+    }
+
+    @Test
     void unknownStreamIsRefused() {
         assertThatThrownBy(() -> client.producer("nothing"))
                 .isInstanceOfSatisfying(

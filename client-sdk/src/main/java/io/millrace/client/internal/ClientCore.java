@@ -236,7 +236,7 @@ public final class ClientCore implements AutoCloseable {
 
     private Producer producer(String stream, ProducerOptions options, Consumer<ShardBlock.Builder> stamp) {
         ShardMapFollower follower = maps.acquire(stream);
-        Runnable release = () -> maps.release(stream, follower);
+        Runnable release = maps.releaser(stream, follower);
         try {
             ShardMap first = mapOf(stream, follower);
             return new StreamProducer(
@@ -271,7 +271,7 @@ public final class ClientCore implements AutoCloseable {
     /** Creates a reader without shards; blocks until the stream's shard map is available. */
     public ShardSetReader shardSetReader(String stream, long bufferBytes) {
         ShardMapFollower follower = maps.acquire(stream);
-        Runnable release = () -> maps.release(stream, follower);
+        Runnable release = maps.releaser(stream, follower);
         try {
             return new BufferedShardSet(
                     mapOf(stream, follower),
@@ -285,7 +285,7 @@ public final class ClientCore implements AutoCloseable {
 
     private <T> T batches(String stream, BiFunction<ShardMapFollower, StreamBatchProducer, T> wrap) {
         ShardMapFollower follower = maps.acquire(stream);
-        Runnable release = () -> maps.release(stream, follower);
+        Runnable release = maps.releaser(stream, follower);
         try {
             var unused = mapOf(stream, follower);
             return wrap.apply(
@@ -300,7 +300,7 @@ public final class ClientCore implements AutoCloseable {
 
     public ShardReader reader(String stream, ReaderOptions options) {
         ShardMapFollower follower = maps.acquire(stream);
-        Runnable release = () -> maps.release(stream, follower);
+        Runnable release = maps.releaser(stream, follower);
         try {
             ShardMap first = mapOf(stream, follower);
             return new EngineReader(

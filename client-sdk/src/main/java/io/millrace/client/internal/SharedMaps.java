@@ -8,6 +8,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** One {@link ShardMapFollower} per stream, shared by the producers and readers of a client. Thread-safe. */
 final class SharedMaps implements AutoCloseable {
@@ -44,6 +45,16 @@ final class SharedMaps implements AutoCloseable {
             follower.start();
         }
         return follower;
+    }
+
+    /** Returns an action that releases the follower only once, because an application may close a producer or reader twice. */
+    Runnable releaser(String stream, ShardMapFollower follower) {
+        AtomicBoolean isReleased = new AtomicBoolean();
+        return () -> {
+            if (!isReleased.getAndSet(true)) {
+                release(stream, follower);
+            }
+        };
     }
 
     void release(String stream, ShardMapFollower follower) {

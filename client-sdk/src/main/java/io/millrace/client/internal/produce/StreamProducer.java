@@ -296,6 +296,8 @@ public final class StreamProducer implements Producer {
                     stream,
                     left.notStored().size(),
                     left.outcomeUnknown().size());
+            // The futures are all that tells this caller which records have failed.
+            await(reports.awaitable(), options.requestTimeout());
         }
     }
 
