@@ -211,6 +211,21 @@ class SchemaParserTest {
                 .hasMessageContaining("levels deep");
     }
 
+    @Test
+    void aLongChainIsRejectedHoweverItsNamesAreResolved() {
+        String link = "{\"type\":\"record\",\"name\":\"%s\",\"fields\":[{\"name\":\"a\",\"type\":\"%s\"}]},";
+        StringBuilder forward = new StringBuilder("[");
+        StringBuilder withoutNamespace = new StringBuilder("[");
+        for (int i = 0; i < 600; i++) {
+            forward.append(link.formatted("R" + i, "R" + (i + 1)));
+            withoutNamespace
+                    .append(link.formatted("n.S" + i, "R" + i))
+                    .append(link.formatted("R" + (i + 1), "n.S" + i));
+        }
+        assertThatThrownBy(() -> parse(AVRO, forward + "17]")).hasMessageContaining("levels deep");
+        assertThatThrownBy(() -> parse(AVRO, withoutNamespace + "17]")).hasMessageContaining("levels deep");
+    }
+
     /** Records of which each has two fields of the one before. */
     private static String chain(int length, String suffix) {
         StringBuilder text = new StringBuilder("[{\"type\":\"record\",\"name\":\"R0\",\"fields\":[]}");
