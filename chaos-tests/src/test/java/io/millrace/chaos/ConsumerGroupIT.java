@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 class ConsumerGroupIT {
 
     private static final Duration DEFAULT_FAILOVER = Duration.ofSeconds(10);
-    /** A worker that is well loses its shards when a busy machine answers no heartbeat for that long. */
-    private static final Duration SHORT_FAILOVER = Duration.ofSeconds(6);
+    /** A stall of two thirds of this time costs a healthy worker its shards, and repeats records. */
+    private static final Duration LONG_FAILOVER = Duration.ofSeconds(20);
 
     private static ClusterUnderTest cluster;
 
@@ -83,11 +83,11 @@ class ConsumerGroupIT {
         }
     }
 
-    /** Pushed records, keys in parallel, and a shorter failover time. */
+    /** Pushed records, keys in parallel, and another failover time. */
     @Test
     void pushedWorkersDoAlike() {
         try (GroupScenario scenario =
-                new GroupScenario(cluster, "clicks", 4, WorkerProcess.Way.PUSHED_RECORDS, SHORT_FAILOVER)) {
+                new GroupScenario(cluster, "clicks", 4, WorkerProcess.Way.PUSHED_RECORDS, LONG_FAILOVER)) {
             scenario.write(500);
             scenario.startWorkers("one", "two");
             scenario.awaitWork(300, "one", "two");

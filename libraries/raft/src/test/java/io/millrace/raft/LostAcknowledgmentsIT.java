@@ -32,6 +32,15 @@ class LostAcknowledgmentsIT {
     private static final String QUEUED = APPEND + ".logComplete";
     private static final String WRITER = "SegmentedRaftLogWorker.runWorker";
 
+    /** The tests keep one leader, so the election timeouts outlast the pauses of a busy machine. */
+    private static final RaftTuning STABLE_LEADERS = RaftCluster.TUNING.withTimeouts(new RaftTuning.Timeouts(
+            Duration.ofSeconds(4),
+            Duration.ofSeconds(5),
+            Duration.ofMillis(150),
+            Duration.ofMillis(300),
+            Duration.ofMillis(500),
+            Duration.ofSeconds(30)));
+
     private final Set<Object> unheard = ConcurrentHashMap.newKeySet();
 
     @TempDir
@@ -44,7 +53,7 @@ class LostAcknowledgmentsIT {
 
     @Test
     void aLoneWriteIsCommitted() {
-        try (RaftCluster cluster = RaftCluster.start(directory)) {
+        try (RaftCluster cluster = new RaftCluster(directory, STABLE_LEADERS, List.of(RaftCluster.GROUP))) {
             cluster.write(RaftCluster.GROUP, "first");
             CommandLog<String> leader = leader(cluster);
             loseAcknowledgments(LostAcknowledgmentsIT::isLone);
@@ -56,7 +65,7 @@ class LostAcknowledgmentsIT {
 
     @Test
     void aLeaderWhoseFirstAcknowledgmentsAreLostBecomesReady() {
-        try (RaftCluster cluster = RaftCluster.start(directory)) {
+        try (RaftCluster cluster = new RaftCluster(directory, STABLE_LEADERS, List.of(RaftCluster.GROUP))) {
             cluster.write(RaftCluster.GROUP, "first");
             CommandLog<String> leader = leader(cluster);
             cluster.await(
@@ -78,7 +87,7 @@ class LostAcknowledgmentsIT {
     @Test
     void anEntryThatIsSentAgainIsNotAcknowledgedBeforeItIsWritten() {
         CompletableFuture<Boolean> disk = new CompletableFuture<>();
-        try (RaftCluster cluster = RaftCluster.start(directory)) {
+        try (RaftCluster cluster = new RaftCluster(directory, STABLE_LEADERS, List.of(RaftCluster.GROUP))) {
             cluster.write(RaftCluster.GROUP, "first");
             CommandLog<String> leader = leader(cluster);
             List<NodeId> followers = cluster.nodes().stream()

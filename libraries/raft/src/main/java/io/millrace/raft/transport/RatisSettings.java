@@ -89,6 +89,9 @@ public final class RatisSettings {
         RaftServerConfigKeys.Rpc.setTimeoutMax(p, time(t.electionMax()));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(p, time(t.firstMin()));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(p, time(t.firstMax()));
+        // Long election timeouts are meant to outlast pauses, so a request must not expire before them.
+        RaftServerConfigKeys.Rpc.setRequestTimeout(
+                p, TimeDuration.max(RaftServerConfigKeys.Rpc.REQUEST_TIMEOUT_DEFAULT, time(t.electionMin())));
         // A leader spins on a member that does not answer (a quarter of a core per group was measured), until the
         // member
         // counts as slow; the default for that is 60 s.
