@@ -98,29 +98,8 @@ final class Rotations {
             if (file.unread() > 0) {
                 losses.lost(file.path, file.unread());
             }
-            skipShortCopies(file);
             table.drop(file);
         }
-    }
-
-    /** The original may have grown and been read further between its copy and its truncation. Such a copy has nothing new. */
-    private void skipShortCopies(FollowedFile original) throws IOException {
-        for (FollowedFile copy : table.all()) {
-            if (original.equals(copy.origin) && copy.isOpen() && FoundFile.extendsName(copy.path, original.path)) {
-                OpenLog log = copy.log().orElseThrow();
-                long size = log.size();
-                if (size < original.read.position()) {
-                    skipTo(copy, Mark.at(log, size, CutState.PLAIN));
-                }
-            }
-        }
-    }
-
-    private void skipTo(FollowedFile copy, Mark mark) {
-        copy.read = mark;
-        copy.kept = mark;
-        copy.origin = null;
-        table.changed(copy);
     }
 
     /** Follows the present content of a file as a new file. */
@@ -176,7 +155,10 @@ final class Rotations {
         for (FollowedFile copy : table.all()) {
             if (file.equals(copy.origin) && copy.isOpen()) {
                 OpenLog log = copy.log().orElseThrow();
-                skipTo(copy, file.read.isIn(log) ? file.read : Mark.at(log, copy.size, CutState.PLAIN));
+                copy.read = file.read.isIn(log) ? file.read : Mark.at(log, copy.size, CutState.PLAIN);
+                copy.kept = copy.read;
+                copy.origin = null;
+                table.changed(copy);
             }
         }
         if (file.kept.position() == file.read.position()) {

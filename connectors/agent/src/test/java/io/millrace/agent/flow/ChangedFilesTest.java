@@ -207,21 +207,6 @@ class ChangedFilesTest {
     }
 
     @Test
-    void aCopyIsNotSentIfItsOriginalWasReadFurtherBeforeTheTruncation() throws IOException {
-        world.write(100);
-        world.settle();
-        world.disk.copy(LOG, LOG + ".1");
-        world.write(1);
-        world.settle();
-        world.disk.truncate(LOG);
-        world.write(1);
-        world.settle();
-        world.kill();
-        world.settle();
-        assertThat(world.fault()).isEmpty();
-    }
-
-    @Test
     void aWriterCanFinishItsLineInARenamedFile() throws IOException {
         world.disk.write(LOG, "first\n");
         world.settle();
