@@ -4,6 +4,8 @@ import io.millrace.cli.input.Start;
 import io.millrace.client.ReadRecord;
 import io.millrace.client.StartPosition;
 import io.millrace.client.StreamReader;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.record.SequenceNumber;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,6 +41,11 @@ record LastRecords(List<ReadRecord> records, StartPosition start, Map<String, Se
                 LastRecords found = read(count, start, reader);
                 if (widest || found.records().size() == count) {
                     return found;
+                }
+            } catch (MillraceException e) {
+                // If this machine's clock is ahead, a short window begins in the cluster's future, which is rejected.
+                if (widest || e.code() != ErrorCode.INVALID_ARGUMENT) {
+                    throw e;
                 }
             }
         }

@@ -50,6 +50,9 @@ import software.amazon.awssdk.services.kinesis.waiters.KinesisAsyncWaiter;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KinesisOperationsIT {
 
+    /** The cluster's time does not follow a jump of the machine's clock at once. A wrong unit or time zone is off by more. */
+    private static final long MAX_SKEW_SECONDS = 900;
+
     private static final String ARN = "arn:aws:kinesis:us-east-1:000000000000:stream/";
     private static final String HALF = "170141183460469231731687303715884105728";
 
@@ -106,7 +109,9 @@ class KinesisOperationsIT {
         assertThat(description.streamARN()).isEqualTo(ARN + stream);
         assertThat(description.streamStatus()).isEqualTo(StreamStatus.ACTIVE);
         assertThat(description.streamCreationTimestamp())
-                .isBetween(Instant.now().minusSeconds(60), Instant.now());
+                .isBetween(
+                        Instant.now().minusSeconds(MAX_SKEW_SECONDS),
+                        Instant.now().plusSeconds(MAX_SKEW_SECONDS));
         assertThat(description.retentionPeriodHours()).isEqualTo(24);
         assertThat(description.encryptionType()).isEqualTo(EncryptionType.NONE);
         assertThat(description.enhancedMonitoring()).hasSize(1);
@@ -195,7 +200,9 @@ class KinesisOperationsIT {
         assertThat(records.get(0).partitionKey()).isEqualTo("a");
         assertThat(records.get(0).sequenceNumber()).isEqualTo(first.sequenceNumber());
         assertThat(records.get(0).approximateArrivalTimestamp())
-                .isBetween(Instant.now().minusSeconds(60), Instant.now());
+                .isBetween(
+                        Instant.now().minusSeconds(MAX_SKEW_SECONDS),
+                        Instant.now().plusSeconds(MAX_SKEW_SECONDS));
         assertThat(records.get(3).sequenceNumber())
                 .isEqualTo(more.records().get(2).sequenceNumber());
         assertThat(from(stream, ShardIteratorType.AFTER_SEQUENCE_NUMBER, first.sequenceNumber()))
