@@ -23,8 +23,8 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.millrace.node.encryption.DataKeys;
 import io.millrace.node.replica.ReplicaMaintenance;
-import io.millrace.node.replica.ReplicaRecords;
-import io.millrace.node.replica.StoredRun;
+import io.millrace.node.replica.read.ReplicaRecords;
+import io.millrace.node.replica.read.StoredRun;
 import java.nio.file.Path;
 import java.util.Set;
 
@@ -228,7 +228,7 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackages(
                     "io.millrace.node.reader",
-                    "io.millrace.node.replica",
+                    "io.millrace.node.replica..",
                     "io.millrace.node.job.audit",
                     "io.millrace.node.job.rewrite",
                     "io.millrace.node.job.tier",

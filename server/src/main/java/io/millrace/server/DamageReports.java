@@ -3,7 +3,7 @@ package io.millrace.server;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.job.RepeatedWarnings;
-import io.millrace.node.replica.DamageListener;
+import io.millrace.node.replica.repair.DamageListener;
 import io.millrace.node.store.StorageFailedException;
 import io.millrace.raft.FatalHandler;
 import org.slf4j.Logger;

@@ -5,7 +5,7 @@ import io.millrace.common.env.Environment;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.proto.internal.v1.DigestShardsResponse;
 import io.millrace.proto.internal.v1.ShardDigest;
 import java.time.Duration;

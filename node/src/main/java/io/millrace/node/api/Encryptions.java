@@ -1,7 +1,7 @@
 package io.millrace.node.api;
 
 import io.millrace.common.metadata.StreamInfo;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.proto.api.v1.Encryption;
 
 /** Whether streams and blocks are encrypted at rest, as messages. */

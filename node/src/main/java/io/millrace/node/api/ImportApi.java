@@ -15,7 +15,7 @@ import io.millrace.node.peer.OriginInterceptor;
 import io.millrace.node.peer.Replies;
 import io.millrace.node.peer.Routes;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.node.write.ImportWriter;
 import io.millrace.proto.api.v1.DescribeImportsRequest;

@@ -14,7 +14,7 @@ import io.millrace.node.partition.SharePlane;
 import io.millrace.node.peer.Replies;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.GroupResult;
+import io.millrace.node.replica.state.GroupResult;
 import io.millrace.proto.internal.v1.DescribeUsageRequest;
 import io.millrace.proto.internal.v1.DescribeUsageResponse;
 import io.millrace.proto.internal.v1.DigestShardsRequest;

@@ -8,7 +8,7 @@ import io.millrace.common.record.StoredRecord;
 import io.millrace.node.read.ChildShard;
 import io.millrace.node.read.ReadBatch;
 import io.millrace.node.reader.BlockSlice;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.subscribe.SubscriptionEvent;
 import io.millrace.proto.api.v1.GetRecordsResponse;

@@ -14,7 +14,7 @@ import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.record.BlockCipher;
 import io.millrace.common.record.BlockCipher.KeyId;
 import io.millrace.common.record.BlockHeader;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.proto.storage.v1.DataKeyState;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -15,7 +15,7 @@ import io.millrace.node.reader.BlockSlice;
 import io.millrace.node.reader.Page;
 import io.millrace.node.reader.ReadLimit;
 import io.millrace.node.reader.ShardReader;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.sharestate.ShareWindow;

@@ -3,7 +3,7 @@ package io.millrace.node.partition;
 import io.millrace.common.error.MillraceException;
 import io.millrace.node.reader.RemoteBlocks;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.store.StorageFailedException;
 import java.util.HashMap;
 import java.util.List;

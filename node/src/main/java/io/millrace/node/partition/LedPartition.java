@@ -12,7 +12,7 @@ import io.millrace.common.metadata.StreamStatus;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.shard.ShardOffsets;
 import io.millrace.proto.api.v1.PartitionError;
 import java.util.ArrayList;

@@ -10,7 +10,7 @@ import io.millrace.common.record.BatchBlocks;
 import io.millrace.node.reader.BlockSlice;
 import io.millrace.node.reader.Page;
 import io.millrace.node.reader.ReadQuotas;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.proto.api.v1.PartitionBatches;
 import java.nio.ByteBuffer;
 import java.time.Duration;

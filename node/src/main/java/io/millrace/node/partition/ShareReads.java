@@ -3,7 +3,7 @@ package io.millrace.node.partition;
 import io.millrace.node.reader.BlockSlice;
 import io.millrace.node.reader.Page;
 import io.millrace.node.reader.ReadQuotas;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.sharestate.Claim;
 import io.millrace.node.sharestate.ShareWindow;

@@ -3,7 +3,7 @@ package io.millrace.node.partition;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.cluster.MetadataFreshness;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.proto.storage.v1.ShareRange;
 import io.millrace.proto.storage.v1.ShareRow;
 import io.millrace.proto.storage.v1.ShareWrite;

@@ -4,7 +4,7 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.log.Committed;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.GroupResult;
+import io.millrace.node.replica.state.GroupResult;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.ShareWrite;
 import io.millrace.proto.storage.v1.ShareWrites;

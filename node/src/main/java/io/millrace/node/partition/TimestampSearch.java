@@ -9,7 +9,7 @@ import io.millrace.node.reader.Page;
 import io.millrace.node.reader.ReadLimit;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.TimeIndex;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.millrace.node.peer;
 
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.proto.internal.v1.ShardMeasure;
 
 /**

@@ -4,7 +4,7 @@ import io.millrace.common.record.StoredRecord;
 import io.millrace.node.queue.leader.QueueHost.Records;
 import io.millrace.node.reader.BlockSlice;
 import io.millrace.node.reader.Page;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;

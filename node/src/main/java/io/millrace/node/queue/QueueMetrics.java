@@ -1,6 +1,6 @@
 package io.millrace.node.queue;
 
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.proto.api.v1.QueueStats;
 import io.prometheus.client.Collector;
 import io.prometheus.client.GaugeMetricFamily;

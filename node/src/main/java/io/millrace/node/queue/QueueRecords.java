@@ -13,7 +13,7 @@ import io.millrace.node.queue.leader.QueueHost.Records;
 import io.millrace.node.reader.ReadLimit;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.proto.internal.v1.MeasureShardsRequest;
 import io.millrace.proto.internal.v1.MeasureShardsResponse;
 import io.millrace.proto.internal.v1.ShardMeasure;

@@ -11,7 +11,7 @@ import io.millrace.node.peer.Origin;
 import io.millrace.node.peer.Tip;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.node.shard.MoveState;
 import io.millrace.proto.api.v1.GetShardIteratorRequest;

@@ -14,7 +14,7 @@ import io.millrace.node.reader.ReadLimit;
 import io.millrace.node.reader.ReadQuotas;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.node.shard.OpenTransaction;
 import io.millrace.node.shard.ShardOffsets;

@@ -11,7 +11,7 @@ import io.millrace.common.record.BlockHeader;
 import io.millrace.node.peer.Origin;
 import io.millrace.node.peer.Routes;
 import io.millrace.node.reader.BlockSlice;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.proto.api.v1.Encryption;

@@ -2,7 +2,7 @@ package io.millrace.node.reader;
 
 import io.millrace.common.record.Block;
 import io.millrace.common.record.StoredRecord;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.millrace.node.reader;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.shard.MoveState;
 import io.millrace.proto.internal.v1.FetchBlocksRequest;
 import io.millrace.proto.internal.v1.ReadFrozenRequest;

@@ -2,7 +2,7 @@ package io.millrace.node.reader;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.proto.internal.v1.ReadFrozenRequest;
 import io.millrace.proto.internal.v1.ReadFrozenResponse;
 import java.util.concurrent.CompletableFuture;

@@ -2,8 +2,8 @@ package io.millrace.node.reader;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.node.replica.ShardView;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.ShardView;
+import io.millrace.node.replica.state.StoredBlock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,8 +1,8 @@
 package io.millrace.node.reader;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.millrace.node.replica.StoredBlock;
-import io.millrace.node.replica.StoredRun;
+import io.millrace.node.replica.read.StoredRun;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.proto.internal.v1.FetchBlocksResponse;
 

@@ -5,7 +5,7 @@ import io.millrace.common.metadata.ShardInfo;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.encryption.DataKeys;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.StoredRun;
+import io.millrace.node.replica.read.StoredRun;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.proto.internal.v1.FetchBlocksRequest;
 import io.millrace.proto.internal.v1.FetchBlocksResponse;

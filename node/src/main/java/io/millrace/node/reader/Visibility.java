@@ -1,8 +1,8 @@
 package io.millrace.node.reader;
 
 import io.millrace.common.error.MillraceException;
-import io.millrace.node.replica.StoredBlock;
-import io.millrace.node.replica.StoredRun;
+import io.millrace.node.replica.read.StoredRun;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.OffsetRange;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,11 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Brings a checkpoint's files into an empty directory of a store: by hard links where possible, else by copies. */
-final class CheckpointStaging {
+public final class CheckpointStaging {
 
     private CheckpointStaging() {}
 
-    static void fill(Path staging, Checkpoint checkpoint) throws IOException {
+    public static void fill(Path staging, Checkpoint checkpoint) throws IOException {
         for (Checkpoint.File file : checkpoint.files()) {
             Path target = staging.resolve(file.name()).normalize();
             if (!target.startsWith(staging)) {

@@ -2,6 +2,11 @@ package io.millrace.node.replica;
 
 import io.millrace.common.id.GroupId;
 import io.millrace.common.log.CommandLog;
+import io.millrace.node.replica.read.MoveReader;
+import io.millrace.node.replica.read.ReplicaRecords;
+import io.millrace.node.replica.state.GroupResult;
+import io.millrace.node.replica.state.ReplicaHolds;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.shard.BlockOffer;
 import io.millrace.node.store.ShareRows;

@@ -4,6 +4,8 @@ import io.millrace.common.env.Environment;
 import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.removal.RemovalRules;
+import io.millrace.node.replica.read.BlockCache;
+import io.millrace.node.replica.repair.DamageListener;
 import io.millrace.node.store.RocksShared;
 import io.millrace.node.store.StoreConfig;
 import io.prometheus.client.CollectorRegistry;
@@ -60,7 +62,7 @@ public final class NodeStorage implements AutoCloseable {
         return metrics.packBytes();
     }
 
-    RocksShared rocks() {
+    public RocksShared rocks() {
         return rocks;
     }
 
@@ -68,11 +70,11 @@ public final class NodeStorage implements AutoCloseable {
         return space;
     }
 
-    RemovalRules rules() {
+    public RemovalRules rules() {
         return rules;
     }
 
-    BlockCache cache() {
+    public BlockCache cache() {
         return cache;
     }
 

@@ -2,6 +2,18 @@ package io.millrace.node.replica;
 
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
+import io.millrace.node.replica.read.BlockCache;
+import io.millrace.node.replica.read.BlockReader;
+import io.millrace.node.replica.read.PublishedShards;
+import io.millrace.node.replica.read.RocksRecords;
+import io.millrace.node.replica.repair.CorruptBlocks;
+import io.millrace.node.replica.repair.DamageListener;
+import io.millrace.node.replica.repair.ReplicaIntegrity;
+import io.millrace.node.replica.state.Changes;
+import io.millrace.node.replica.state.NewBlock;
+import io.millrace.node.replica.state.Replacement;
+import io.millrace.node.replica.state.ShardView;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.store.GroupStore;
 import io.millrace.node.store.StoredShards;
 import io.millrace.proto.storage.v1.SkippedRange;
@@ -14,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * What readers see of a replica's store: the views of its shards, its cached blocks, and which blocks are corrupt. The thread that
  * applies the log brings it up to date after each write. Any thread may read.
  */
-final class ReadableReplica implements StoredShards {
+public final class ReadableReplica implements StoredShards {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReadableReplica.class);
 
@@ -27,7 +39,8 @@ final class ReadableReplica implements StoredShards {
     private final RocksRecords records;
     private volatile BlockCache.Region cache;
 
-    ReadableReplica(GroupId group, GroupStore store, BlockCache blocks, DamageListener damage, ReentrantLock applying) {
+    public ReadableReplica(
+            GroupId group, GroupStore store, BlockCache blocks, DamageListener damage, ReentrantLock applying) {
         this.group = group;
         this.blocks = blocks;
         this.damage = damage;
@@ -45,11 +58,11 @@ final class ReadableReplica implements StoredShards {
         return damage;
     }
 
-    PublishedShards shards() {
+    public PublishedShards shards() {
         return published;
     }
 
-    BlockReader reader() {
+    public BlockReader reader() {
         return reader;
     }
 
@@ -140,7 +153,7 @@ final class ReadableReplica implements StoredShards {
                 .orElse(Long.MAX_VALUE);
     }
 
-    BlockReader.Source source(long shardUid) {
+    public BlockReader.Source source(long shardUid) {
         return new BlockReader.Source(published.get(shardUid), cache, baseOffset -> corrupt(shardUid, baseOffset));
     }
 }

@@ -1,5 +1,10 @@
 package io.millrace.node.replica;
 
+import io.millrace.node.replica.read.ReplicaSpace;
+import io.millrace.node.replica.repair.ReplicaIntegrity;
+import io.millrace.node.replica.repair.ShardDigestResult;
+import io.millrace.node.replica.repair.StoredRanges;
+import io.millrace.node.replica.state.StoredBlock;
 import java.util.Optional;
 
 /** Measures, checks and repairs what a replica has on its disk. Thread-safe; reads from disk on the calling thread. */

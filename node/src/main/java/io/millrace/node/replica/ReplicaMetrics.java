@@ -1,6 +1,9 @@
 package io.millrace.node.replica;
 
 import io.millrace.common.id.GroupId;
+import io.millrace.node.replica.read.BlockCache;
+import io.millrace.node.replica.repair.CorruptBlocks;
+import io.millrace.node.replica.repair.RepairMetrics;
 import io.millrace.node.store.GroupStore;
 import io.millrace.node.store.SpaceReclaimer;
 import io.prometheus.client.Collector;
@@ -10,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
 
 /** Sizes of stores and of the tail cache and what corruption was repaired, asked for when they are scraped. */
@@ -44,11 +46,7 @@ final class ReplicaMetrics extends Collector {
     private final Map<GroupId, GroupStore> stores = new ConcurrentHashMap<>();
     private final Map<GroupId, CorruptBlocks> corrupt = new ConcurrentHashMap<>();
     private final Map<GroupId, SpaceReclaimer> reclaimers = new ConcurrentHashMap<>();
-    private final LongAdder repairedBlocks = new LongAdder();
-    private final LongAdder divergentBlocks = new LongAdder();
-    private final LongAdder storesPutAside = new LongAdder();
-    private final LongAdder auditedBlocks = new LongAdder();
-    private final LongAdder auditedBytes = new LongAdder();
+    private final RepairMetrics repairs = new RepairMetrics();
 
     ReplicaMetrics(BlockCache cache) {
         this.cache = cache;
@@ -66,25 +64,8 @@ final class ReplicaMetrics extends Collector {
         corrupt.remove(group);
     }
 
-    /** A corrupt block was replaced by a peer's copy. */
-    void blockRepaired() {
-        repairedBlocks.increment();
-    }
-
-    /** A block was replaced by that of the majority. */
-    void blockReplaced(StoredRanges.ReplaceReason reason) {
-        (reason == StoredRanges.ReplaceReason.DAMAGED ? repairedBlocks : divergentBlocks).increment();
-    }
-
-    /** Blocks were read from disk for an audit. */
-    void audited(long blocks, long bytes) {
-        auditedBlocks.add(blocks);
-        auditedBytes.add(bytes);
-    }
-
-    /** A corrupt store was put aside, to be rebuilt from the peers. */
-    void storePutAside() {
-        storesPutAside.increment();
+    RepairMetrics repairs() {
+        return repairs;
     }
 
     @Override
@@ -143,22 +124,7 @@ final class ReplicaMetrics extends Collector {
                 "millrace_tail_cache_misses",
                 "Blocks that were not in memory.",
                 cache.stats().missCount()));
-        families.add(new CounterMetricFamily(
-                "millrace_damaged_blocks_repaired",
-                "Corrupt blocks that were replaced by a peer's copy.",
-                repairedBlocks.sum()));
-        families.add(new CounterMetricFamily(
-                "millrace_divergent_blocks_replaced",
-                "Intact blocks that were replaced because they differed from the majority of replicas.",
-                divergentBlocks.sum()));
-        families.add(new CounterMetricFamily(
-                "millrace_audit_read_blocks", "Blocks that were read from disk for audits.", auditedBlocks.sum()));
-        families.add(new CounterMetricFamily(
-                "millrace_audit_read_bytes", "Bytes that were read from disk for audits.", auditedBytes.sum()));
-        families.add(new CounterMetricFamily(
-                "millrace_damaged_stores_put_aside",
-                "Replicas whose files were corrupt at startup and that were rebuilt from their peers.",
-                storesPutAside.sum()));
+        families.addAll(repairs.collect());
         return families;
     }
 

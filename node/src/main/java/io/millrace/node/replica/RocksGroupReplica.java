@@ -16,6 +16,18 @@ import io.millrace.common.log.LogFile;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.LogReader;
 import io.millrace.common.log.ReplicatedStateMachine;
+import io.millrace.node.replica.read.MoveReader;
+import io.millrace.node.replica.read.PublishedShard;
+import io.millrace.node.replica.read.PublishedShards;
+import io.millrace.node.replica.read.ReplicaRecords;
+import io.millrace.node.replica.repair.DamageListener;
+import io.millrace.node.replica.repair.ReplicaIntegrity;
+import io.millrace.node.replica.state.Changes;
+import io.millrace.node.replica.state.GroupResult;
+import io.millrace.node.replica.state.GroupState;
+import io.millrace.node.replica.state.ReplicaHolds;
+import io.millrace.node.replica.state.RowCodec;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.shard.BlockOffer;
 import io.millrace.node.store.AppendLayout;
@@ -89,7 +101,13 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
         published = readable.shards();
         integrity = readable.integrity();
         reclaimer = new SpaceReclaimer(store, storage.space(), readable, () -> applied.index(), applying);
-        maintenance = new RocksMaintenance(store, readable, reclaimer, () -> state, applying, storage.metrics());
+        maintenance = new RocksMaintenance(
+                store,
+                readable,
+                reclaimer,
+                () -> state,
+                applying,
+                storage.metrics().repairs());
         queries = new StateQueries(group, () -> state, published, applying);
         checkpoints = new StoreCheckpoints(group, store);
     }
@@ -148,7 +166,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
                     "{}: the corrupt files are in {}; they may hold the last copy of records, so keep them until 'millrace cluster status' reports no problem",
                     group,
                     store.putAside());
-            storage.metrics().storePutAside();
+            storage.metrics().repairs().storePutAside();
             load();
         }
     }

@@ -1,6 +1,19 @@
 package io.millrace.node.replica;
 
 import io.millrace.common.id.GroupId;
+import io.millrace.node.replica.read.BlockReader;
+import io.millrace.node.replica.read.PublishedShards;
+import io.millrace.node.replica.read.ReplicaSpace;
+import io.millrace.node.replica.read.RocksSpace;
+import io.millrace.node.replica.repair.BlockRepair;
+import io.millrace.node.replica.repair.RepairMetrics;
+import io.millrace.node.replica.repair.ReplicaIntegrity;
+import io.millrace.node.replica.repair.ReplicaRanges;
+import io.millrace.node.replica.repair.ShardDigest;
+import io.millrace.node.replica.repair.ShardDigestResult;
+import io.millrace.node.replica.repair.StoredRanges;
+import io.millrace.node.replica.state.GroupState;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.ShardOffsets;
 import io.millrace.node.store.GroupStore;
@@ -21,7 +34,7 @@ final class RocksMaintenance implements ReplicaMaintenance {
     private final ReadableReplica readable;
     private final Supplier<GroupState> state;
     private final ReentrantLock applying;
-    private final ReplicaMetrics metrics;
+    private final RepairMetrics metrics;
     private final RocksSpace space;
     private final BlockRepair repair;
     private final ReplicaRanges ranges;
@@ -32,7 +45,7 @@ final class RocksMaintenance implements ReplicaMaintenance {
             SpaceReclaimer reclaimer,
             Supplier<GroupState> state,
             ReentrantLock applying,
-            ReplicaMetrics metrics) {
+            RepairMetrics metrics) {
         this.store = store;
         this.readable = readable;
         this.state = state;

@@ -2,6 +2,7 @@ package io.millrace.node.replica;
 
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.MillraceException;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.store.DamagedStoreException;
 import io.millrace.node.store.UnreadableStoreException;
 import java.time.Duration;

@@ -6,6 +6,8 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.id.ProducerId;
 import io.millrace.node.queuestate.QueueStates;
 import io.millrace.node.queuestate.QueueView;
+import io.millrace.node.replica.read.PublishedShards;
+import io.millrace.node.replica.state.GroupState;
 import io.millrace.node.shard.OpenTransaction;
 import io.millrace.node.shard.ProducerMemory;
 import io.millrace.node.shard.Shard;

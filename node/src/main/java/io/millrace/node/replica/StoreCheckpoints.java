@@ -5,6 +5,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.LogPosition;
+import io.millrace.node.replica.state.RowCodec;
 import io.millrace.node.store.GroupStore;
 import io.millrace.node.store.StorageFailedException;
 import io.millrace.raft.checkpoint.DirectoryCheckpoint;
@@ -14,19 +15,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Creates checkpoints of a replica's store, and prepares those of other replicas for their installation. Thread-safe. */
-final class StoreCheckpoints {
+public final class StoreCheckpoints {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreCheckpoints.class);
 
     private final GroupId group;
     private final GroupStore store;
 
-    StoreCheckpoints(GroupId group, GroupStore store) {
+    public StoreCheckpoints(GroupId group, GroupStore store) {
         this.group = group;
         this.store = store;
     }
 
-    Checkpoint create() {
+    public Checkpoint create() {
         Path directory = store.checkpoint();
         return new DirectoryCheckpoint(directory, positionOf(directory), () -> discard(directory));
     }

@@ -13,7 +13,7 @@ import io.millrace.node.read.Lag;
 import io.millrace.node.reader.Page;
 import io.millrace.node.reader.ReadLimit;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.node.subscribe.SubscriptionEvent.First;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.millrace.node.tier;
 
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.proto.storage.v1.ObjectChunk;
 import io.millrace.proto.storage.v1.ObjectIndex;
 import java.nio.ByteBuffer;

@@ -6,7 +6,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.node.cluster.ClusterView;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.proto.storage.v1.ObjectRange;
 import io.millrace.proto.storage.v1.ObjectRow;
 import java.time.Duration;

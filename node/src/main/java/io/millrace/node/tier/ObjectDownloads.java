@@ -6,7 +6,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.node.reader.RemoteBlocks;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.proto.storage.v1.ObjectRow;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.millrace.node.tier;
 import io.millrace.common.batch.RecordBatch;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.record.BatchBlocks;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.objectstore.Content;
 import io.millrace.proto.storage.v1.ObjectIndex;
 import io.millrace.proto.storage.v1.ObjectRow;

@@ -7,7 +7,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.MessageDigests;
 import io.millrace.common.record.BlockCipher;
 import io.millrace.common.record.BlockHeader;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.proto.storage.v1.ObjectIndex;

@@ -5,7 +5,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.node.metrics.TrafficMetrics;
 import io.millrace.node.queuestate.StepResult;
-import io.millrace.node.replica.GroupResult;
+import io.millrace.node.replica.state.GroupResult;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.proto.storage.v1.QueueStep;
 import java.util.ArrayList;

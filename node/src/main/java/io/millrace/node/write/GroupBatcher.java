@@ -8,7 +8,7 @@ import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.log.CommandLog;
 import io.millrace.common.log.Committed;
 import io.millrace.node.metrics.TrafficMetrics;
-import io.millrace.node.replica.GroupResult;
+import io.millrace.node.replica.state.GroupResult;
 import io.millrace.node.shard.AppendOutcome;
 import java.time.Duration;
 import java.util.List;

@@ -15,7 +15,7 @@ import io.millrace.node.load.LoadMeters;
 import io.millrace.node.load.LoadSample;
 import io.millrace.node.metrics.TrafficMetrics;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.shard.BlockOffer;
 import io.millrace.node.shard.KafkaSequences;

@@ -13,7 +13,7 @@ import io.millrace.node.catalog.StreamCatalog;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.peer.Origin;
 import io.millrace.node.peer.Peers;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.shard.AppendOutcome;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import io.millrace.common.log.Committed;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.LogStatus;
-import io.millrace.node.replica.GroupResult;
+import io.millrace.node.replica.state.GroupResult;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.node.replica.Commands;
-import io.millrace.node.replica.DecidedTransactions;
 import io.millrace.node.replica.ReplicaRig;
-import io.millrace.node.replica.StoredRun;
+import io.millrace.node.replica.offline.DecidedTransactions;
+import io.millrace.node.replica.read.StoredRun;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.ShardOffsets;

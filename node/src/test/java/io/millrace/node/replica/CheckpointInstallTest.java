@@ -7,6 +7,8 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.LogPosition;
+import io.millrace.node.replica.state.GroupResult;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.proto.storage.v1.GroupCommand;
 import java.io.File;
 import java.io.IOException;

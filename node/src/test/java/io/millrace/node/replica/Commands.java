@@ -13,6 +13,8 @@ import io.millrace.common.record.BlockEncoder;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.common.record.UserRecord;
+import io.millrace.node.replica.state.Replacement;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.proto.storage.v1.Append;
 import io.millrace.proto.storage.v1.BlockAppend;

@@ -2,6 +2,7 @@ package io.millrace.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.proto.storage.v1.CorrectTimes;
 import io.millrace.proto.storage.v1.GroupCommand;

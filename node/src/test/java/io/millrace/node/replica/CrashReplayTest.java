@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.id.ProducerId;
 import io.millrace.common.log.LogPosition;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.proto.storage.v1.BlockAppend;
 import io.millrace.proto.storage.v1.GroupCommand;
 import java.nio.file.Path;

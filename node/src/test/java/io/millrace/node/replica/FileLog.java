@@ -8,6 +8,7 @@ import io.millrace.common.log.Leadership;
 import io.millrace.common.log.LogFile;
 import io.millrace.common.log.LogReader;
 import io.millrace.common.log.LogStatus;
+import io.millrace.node.replica.state.GroupResult;
 import io.millrace.raft.log.EntryFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.common.id.ProducerId;
 import io.millrace.node.reader.RemoteBlocks;
 import io.millrace.node.reader.ShardPositions;
+import io.millrace.node.replica.repair.ShardDigestResult;
+import io.millrace.node.replica.state.GroupResult;
 import io.millrace.node.shard.MoveState;
 import io.millrace.node.tierstate.TierRows;
 import io.millrace.proto.internal.v1.ReadFrozenRequest;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.common.id.ProducerId;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.metadata.TopicInfo;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.store.GroupStore;
 import io.millrace.testkit.Await;
 import java.io.IOException;

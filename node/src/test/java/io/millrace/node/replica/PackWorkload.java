@@ -1,6 +1,9 @@
 package io.millrace.node.replica;
 
 import io.millrace.common.id.ProducerId;
+import io.millrace.node.replica.state.Replacement;
+import io.millrace.node.replica.state.ShardView;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.ShardOffsets;
 import io.millrace.proto.storage.v1.BlockAppend;
 import io.millrace.proto.storage.v1.GroupCommand;

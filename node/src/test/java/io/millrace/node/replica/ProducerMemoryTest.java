@@ -6,6 +6,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.ProducerId;
 import io.millrace.common.log.Checkpoint;
+import io.millrace.node.replica.state.GroupResult;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.shard.BlockOffer;
 import io.millrace.proto.storage.v1.BlockAppend;

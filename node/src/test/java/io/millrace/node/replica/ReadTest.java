@@ -9,6 +9,7 @@ import io.millrace.common.record.Block;
 import io.millrace.common.record.BlockEncoder;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.common.record.UserRecord;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.AppendOutcome;
 import java.nio.file.Path;
 import java.util.ArrayList;

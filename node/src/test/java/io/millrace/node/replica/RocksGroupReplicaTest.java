@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.id.ProducerId;
+import io.millrace.node.replica.state.GroupResult;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.shard.AppendOutcome;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,6 +2,8 @@ package io.millrace.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.node.replica.offline.SalvagedGroup;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.store.GroupStore;
 import io.millrace.node.store.StoreBatch;
 import java.nio.file.Path;

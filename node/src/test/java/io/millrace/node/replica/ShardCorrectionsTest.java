@@ -20,6 +20,8 @@ import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamMode;
 import io.millrace.common.metadata.StreamOptions;
 import io.millrace.common.metadata.StreamStatus;
+import io.millrace.node.replica.offline.ShardCorrections;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.shard.ShardOffsets;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import java.time.Duration;

@@ -2,6 +2,9 @@ package io.millrace.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.node.replica.repair.ShardDigestResult;
+import io.millrace.node.replica.state.ShardView;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.ShardTrim;
 import io.millrace.proto.storage.v1.TrimShards;

@@ -16,7 +16,7 @@ import io.millrace.node.fake.ManualEnvironment;
 import io.millrace.node.fake.MemoryReplica;
 import io.millrace.node.fake.Samples;
 import io.millrace.node.metrics.TrafficMetrics;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.proto.storage.v1.BlockAppend;
 import io.millrace.proto.storage.v1.GroupCommand;

@@ -16,7 +16,7 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.TierInfo;
 import io.millrace.controller.restore.RestoredMetadata;
 import io.millrace.node.replica.NodeStorage;
-import io.millrace.node.replica.ShardDigest;
+import io.millrace.node.replica.repair.ShardDigest;
 import io.millrace.node.store.StoreConfig;
 import io.millrace.objectstore.Place;
 import io.millrace.proto.storage.v1.ObjectRow;

@@ -6,7 +6,7 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.RunningBackups;
-import io.millrace.node.replica.ReplicaHolds;
+import io.millrace.node.replica.state.ReplicaHolds;
 import io.millrace.proto.storage.v1.BackupAnnouncement;
 import io.millrace.proto.storage.v1.BackupHold;
 import io.millrace.proto.storage.v1.BackupPhase;

@@ -18,7 +18,7 @@ import io.millrace.node.comparison.UndecidedRange;
 import io.millrace.node.peer.Faults;
 import io.millrace.node.peer.Peers;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ReplicaIntegrity;
+import io.millrace.node.replica.repair.ReplicaIntegrity;
 import io.millrace.proto.internal.v1.ListShareRowsResponse;
 import io.prometheus.client.CollectorRegistry;
 import java.time.Duration;

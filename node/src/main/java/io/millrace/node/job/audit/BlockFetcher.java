@@ -10,7 +10,7 @@ import io.millrace.node.comparison.BlockEntry;
 import io.millrace.node.comparison.RangeHasher;
 import io.millrace.node.comparison.RepairOrder.Segment;
 import io.millrace.node.peer.Peers;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.proto.internal.v1.FetchBlocksRequest;
 import io.millrace.proto.internal.v1.FetchBlocksResponse;
 import io.millrace.proto.internal.v1.FetchedBlock;

@@ -6,7 +6,7 @@ import io.millrace.node.job.rewrite.Merging;
 import io.millrace.node.job.rewrite.RecordFilter;
 import io.millrace.node.job.rewrite.Run;
 import io.millrace.node.job.rewrite.ShardRewriter;
-import io.millrace.node.replica.CleanedPartition;
+import io.millrace.node.replica.state.CleanedPartition;
 import io.millrace.node.shard.CleanState;
 import java.util.Optional;
 import java.util.OptionalLong;

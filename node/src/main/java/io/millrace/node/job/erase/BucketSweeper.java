@@ -13,7 +13,7 @@ import io.millrace.node.cluster.MetadataFreshness;
 import io.millrace.node.job.rewrite.ShardRewriter;
 import io.millrace.node.job.tier.UnusedObjects;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.proto.api.v1.EraseKeysRequest;
 import io.millrace.proto.internal.v1.BucketSweep;
 import io.millrace.proto.internal.v1.ErasureState;

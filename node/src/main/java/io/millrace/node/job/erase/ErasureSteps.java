@@ -18,7 +18,7 @@ import io.millrace.node.job.rewrite.ShardRewriter;
 import io.millrace.node.job.tier.Tier;
 import io.millrace.node.job.tier.TierErasure;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ReplicaHolds;
+import io.millrace.node.replica.state.ReplicaHolds;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.node.shard.MoveState;
 import io.millrace.proto.api.v1.EraseKeysRequest;

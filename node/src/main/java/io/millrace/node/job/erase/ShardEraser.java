@@ -11,7 +11,7 @@ import io.millrace.node.job.rewrite.Run;
 import io.millrace.node.job.rewrite.ShardRewriter;
 import io.millrace.node.job.tier.TierErasure;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.proto.api.v1.EraseKeysRequest;
 import io.millrace.proto.internal.v1.ErasureState;

@@ -8,7 +8,7 @@ import io.millrace.common.record.Block;
 import io.millrace.common.record.StoredRecord;
 import io.millrace.node.encryption.DataKeys;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.ReplaceBlocks;
 import io.millrace.proto.storage.v1.ShardBackfill;

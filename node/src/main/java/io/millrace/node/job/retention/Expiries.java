@@ -3,7 +3,7 @@ package io.millrace.node.job.retention;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.node.reader.ShardPositions;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionException;

@@ -3,7 +3,7 @@ package io.millrace.node.job.retention;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.MetadataImage;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

@@ -18,7 +18,7 @@ import io.millrace.node.job.JobKind;
 import io.millrace.node.job.JobRunner;
 import io.millrace.node.reader.ShardPositions;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.proto.storage.v1.CorrectTimes;
 import io.millrace.proto.storage.v1.GroupCommand;

@@ -5,7 +5,7 @@ import io.millrace.common.batch.RecordHeaders;
 import io.millrace.common.hash.HashKey;
 import io.millrace.common.record.Block;
 import io.millrace.common.record.StoredRecord;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.IdentityHashMap;

@@ -10,7 +10,7 @@ import io.millrace.common.record.Block;
 import io.millrace.common.record.BlockCodec;
 import io.millrace.common.record.BlockEncoder;
 import io.millrace.common.record.BlockHeader;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.millrace.node.job.rewrite;
 
 import io.millrace.common.record.Block;
 import io.millrace.common.record.StoredRecord;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import java.util.BitSet;
 import java.util.function.Consumer;
 

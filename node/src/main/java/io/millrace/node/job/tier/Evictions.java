@@ -4,7 +4,7 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.tier.Bucket;
 import io.millrace.node.tier.CorruptObjects;

@@ -1,7 +1,7 @@
 package io.millrace.node.job.tier;
 
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.shard.OffsetRange;
 import java.util.Map;
 import java.util.Optional;

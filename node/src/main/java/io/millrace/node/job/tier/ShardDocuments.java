@@ -6,7 +6,7 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.metadata.TierPolicy;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.shard.MoveState;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.tier.Bucket;

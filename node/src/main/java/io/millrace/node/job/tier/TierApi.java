@@ -7,7 +7,7 @@ import io.millrace.common.id.GroupId;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.peer.Replies;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.tierstate.TierRows;
 import io.millrace.proto.internal.v1.DescribeTierRequest;
 import io.millrace.proto.internal.v1.DescribeTierResponse;

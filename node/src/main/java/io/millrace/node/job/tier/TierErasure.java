@@ -5,7 +5,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.tier.Bucket;
 import io.millrace.node.tier.Chunk;

@@ -13,7 +13,7 @@ import io.millrace.common.removal.Removal;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.job.JobPool;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.shard.MoveState;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.throttle.DiskWatermarks;

@@ -7,7 +7,7 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.tier.Bucket;
 import io.millrace.node.tier.ObjectDraft;
 import io.millrace.node.tier.ObjectNames;

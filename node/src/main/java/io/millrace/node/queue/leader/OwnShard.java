@@ -1,7 +1,7 @@
 package io.millrace.node.queue.leader;
 
-import io.millrace.node.replica.Replacement;
-import io.millrace.node.replica.StoredBlock;
+import io.millrace.node.replica.state.Replacement;
+import io.millrace.node.replica.state.StoredBlock;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 

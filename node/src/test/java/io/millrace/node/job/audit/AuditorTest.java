@@ -10,7 +10,7 @@ import io.millrace.node.comparison.AuditTotals;
 import io.millrace.node.comparison.Detail;
 import io.millrace.node.replica.Commands;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.proto.internal.v1.AuditState;
 import io.millrace.proto.internal.v1.DescribeAuditsRequest;
 import io.millrace.proto.internal.v1.ReadRangeRequest;

@@ -39,7 +39,7 @@ import io.millrace.node.peer.Peers;
 import io.millrace.node.peer.Tips;
 import io.millrace.node.reader.RemoteBlocks;
 import io.millrace.node.reader.ShardPositions;
-import io.millrace.node.replica.ShardView;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.node.throttle.Throttles;
 import io.millrace.proto.storage.v1.Append;

@@ -23,7 +23,7 @@ import io.millrace.common.removal.RemovalRules;
 import io.millrace.controller.MetadataStateMachine;
 import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.controller.command.BackupCommands;
-import io.millrace.node.replica.GroupResult;
+import io.millrace.node.replica.state.GroupResult;
 import io.millrace.objectstore.Place;
 import io.millrace.proto.internal.v1.ProposeResponse;
 import io.millrace.proto.storage.v1.BackupAnnouncement;

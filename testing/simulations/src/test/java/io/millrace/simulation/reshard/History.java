@@ -3,7 +3,7 @@ package io.millrace.simulation.reshard;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
-import io.millrace.node.replica.GroupResult;
+import io.millrace.node.replica.state.GroupResult;
 import io.millrace.proto.storage.v1.GroupCommand;
 import java.util.ArrayList;
 import java.util.HashMap;

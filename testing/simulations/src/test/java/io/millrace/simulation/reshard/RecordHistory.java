@@ -5,7 +5,7 @@ import io.millrace.common.id.ShardId;
 import io.millrace.common.record.Block;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.common.record.StoredRecord;
-import io.millrace.node.replica.GroupResult;
+import io.millrace.node.replica.state.GroupResult;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.proto.storage.v1.Append;
 import io.millrace.proto.storage.v1.BlockAppend;

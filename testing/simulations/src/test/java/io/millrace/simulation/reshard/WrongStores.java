@@ -1,6 +1,6 @@
 package io.millrace.simulation.reshard;
 
-import io.millrace.node.replica.SimulatedGroupReplica.Store;
+import io.millrace.node.replica.state.SimulatedGroupReplica.Store;
 import io.millrace.node.shard.Shard;
 
 /** Parts of {@linkplain PlantedBug bugs}: stores of replicas that go wrong. */

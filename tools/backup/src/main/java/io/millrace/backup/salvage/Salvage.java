@@ -15,7 +15,7 @@ import io.millrace.common.metadata.StreamStatus;
 import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.controller.coordination.transactionstate.Transactions;
 import io.millrace.node.replica.NodeStorage;
-import io.millrace.node.replica.SalvagedGroup;
+import io.millrace.node.replica.offline.SalvagedGroup;
 import io.millrace.node.shard.ShardOffsets;
 import io.millrace.node.store.StoreConfig;
 import io.millrace.objectstore.ObjectStore;

@@ -8,7 +8,7 @@ import io.millrace.common.log.Checkpoint;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.MetadataStateMachine;
 import io.millrace.controller.codec.MetadataSnapshot;
-import io.millrace.node.replica.SalvagedGroup;
+import io.millrace.node.replica.offline.SalvagedGroup;
 import io.millrace.proto.internal.v1.ProposeResponse;
 import io.millrace.proto.storage.v1.BackupAnnouncement;
 import io.millrace.proto.storage.v1.GroupCommand;

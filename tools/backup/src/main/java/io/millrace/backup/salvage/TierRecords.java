@@ -4,7 +4,7 @@ import io.millrace.cli.terminal.Human;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
-import io.millrace.node.replica.SalvagedGroup;
+import io.millrace.node.replica.offline.SalvagedGroup;
 import io.millrace.node.shard.ShardOffsets;
 import io.millrace.node.tier.Catalog;
 import io.millrace.node.tier.ObjectNames;

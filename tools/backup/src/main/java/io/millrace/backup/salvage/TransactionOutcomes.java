@@ -2,7 +2,7 @@ package io.millrace.backup.salvage;
 
 import io.millrace.cli.terminal.Human;
 import io.millrace.controller.coordination.transactionstate.Transactions;
-import io.millrace.node.replica.SalvagedGroup;
+import io.millrace.node.replica.offline.SalvagedGroup;
 import io.millrace.proto.storage.v1.TransactionOutcome;
 import io.millrace.proto.storage.v1.TransactionPhase;
 import io.millrace.proto.storage.v1.TransactionState;

@@ -1,0 +1,40 @@
+package io.millrace.node.replica.state;
+
+import io.millrace.common.record.Block;
+import io.millrace.common.record.BlockHeader;
+
+/**
+ * A committed block whose checksums were verified. The cache and all readers share it, so nobody may change the bytes.
+ *
+ * @param baseOffset the first offset that it covers
+ * @param header its header
+ * @param bytes the whole block
+ * @param decrypted whether this is the plain form of a block that is stored encrypted
+ */
+@SuppressWarnings("ArrayRecordComponent") // shared without copies; nobody compares blocks
+public record StoredBlock(long baseOffset, BlockHeader header, byte[] bytes, boolean decrypted) {
+
+    /** Creates a block as it is stored. */
+    public StoredBlock(long baseOffset, BlockHeader header, byte[] bytes) {
+        this(baseOffset, header, bytes, false);
+    }
+
+    /**
+     * Verifies the checksums of a block.
+     *
+     * @throws io.millrace.common.error.MillraceException CORRUPT if they do not match
+     */
+    public static StoredBlock verified(long baseOffset, byte[] bytes) {
+        return new StoredBlock(baseOffset, Block.read(bytes).header(), bytes);
+    }
+
+    /** Returns the offset after the last one that it covers. */
+    public long endOffset() {
+        return baseOffset + header.span();
+    }
+
+    /** Returns the size of the block without compression. */
+    public int rawSize() {
+        return BlockHeader.SIZE + header.rawLength();
+    }
+}
