@@ -16,14 +16,12 @@ import io.millrace.common.id.GroupId;
 import io.millrace.node.replica.NodeStorage;
 import io.millrace.node.replica.offline.OfflineReplica;
 import io.millrace.node.replica.state.ShardView;
-import io.millrace.node.store.StoreConfig;
 import io.millrace.proto.api.v1.EndTransactionRequest;
 import io.millrace.proto.api.v1.TransactionServiceGrpc;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.FileSearch;
 import io.millrace.testkit.cluster.TestCluster;
-import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +70,7 @@ class ReleasedStorageIT {
     @EnumSource(from = "FOURTH")
     void theReleaseHadEvictedAndCleanedTheRecords(Release release) throws IOException {
         release.unpack("data.zip", directory);
-        try (NodeStorage storage = new NodeStorage(StoreConfig.DEFAULT, system, new CollectorRegistry())) {
+        try (NodeStorage storage = NodeStorage.forTool(system)) {
             assertThat(new OfflineReplica(new GroupId(3), directory.resolve("groups/group-3"), storage).shards())
                     .map(ShardView::offsets)
                     .filteredOn(offsets -> offsets.local() > offsets.first())

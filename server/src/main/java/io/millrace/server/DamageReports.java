@@ -4,7 +4,7 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.job.RepeatedWarnings;
 import io.millrace.node.replica.repair.DamageListener;
-import io.millrace.node.store.StorageFailedException;
+import io.millrace.node.store.files.StorageFailedException;
 import io.millrace.raft.FatalHandler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

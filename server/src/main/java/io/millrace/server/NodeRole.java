@@ -20,7 +20,9 @@ import io.millrace.node.cluster.ShareCoordinator;
 import io.millrace.node.job.retention.DrainedShards;
 import io.millrace.node.load.HotSpotMetrics;
 import io.millrace.node.replica.NodeStorage;
-import io.millrace.node.store.RocksShared;
+import io.millrace.node.store.files.Disk;
+import io.millrace.node.store.index.RocksShared;
+import io.millrace.node.store.reclaim.Reclaiming;
 import io.millrace.raft.RaftHost;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.data.DataDirectory;
@@ -78,8 +80,8 @@ final class NodeRole implements AutoCloseable {
         environment = context.environment();
         ComponentSettings settings = new ComponentSettings(config);
         storage = new NodeStorage(
-                new RocksShared(settings.store(), settings.packs(cluster::image), environment),
-                raft.space(),
+                new RocksShared(settings.store(), Disk.SYSTEM, environment),
+                Reclaiming.inBackground(settings.packs(cluster::image), raft.space()),
                 RemovalRules.STANDARD,
                 context.metrics());
         replicas = new RaftReplicaHost(
@@ -129,7 +131,8 @@ final class NodeRole implements AutoCloseable {
                 dataPlane::missingKeys,
                 dataPlane::cleanerStalls,
                 () -> Stream.of(
-                                live.watermarks().problem(disk.get().fill()).stream(),
+                                live.watermarks().problem(disk.get().fill(), storage::reclaimableBytes).stream(),
+                                storage.problems().stream(),
                                 identity.problem().stream(),
                                 raft.stalls().stream(),
                                 dataPlane.jobStalls().stream())

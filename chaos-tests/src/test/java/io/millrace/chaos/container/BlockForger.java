@@ -1,10 +1,10 @@
 package io.millrace.chaos.container;
 
 import io.millrace.common.env.SystemEnvironment;
-import io.millrace.node.store.BlockCursor.RawBlock;
 import io.millrace.node.store.GroupStore;
-import io.millrace.node.store.RocksShared;
-import io.millrace.node.store.StoreConfig;
+import io.millrace.node.store.index.RocksShared;
+import io.millrace.node.store.index.StoreConfig;
+import io.millrace.node.store.log.RawBlock;
 import io.millrace.testkit.ForgedBlock;
 import java.nio.file.Path;
 
@@ -25,7 +25,7 @@ final class BlockForger {
         long shardUid = Long.parseLong(args[1]);
         int variant = Integer.parseInt(args[2]);
         try (SystemEnvironment environment = new SystemEnvironment();
-                RocksShared shared = new RocksShared(StoreConfig.DEFAULT, environment);
+                RocksShared shared = new RocksShared(StoreConfig.DEFAULT, Disk.SYSTEM, environment);
                 GroupStore group = new GroupStore(store, shared)) {
             group.open();
             RawBlock block = group.read(

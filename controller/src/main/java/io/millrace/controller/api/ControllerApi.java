@@ -235,7 +235,8 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                         replica.getAppliedIndex(),
                         replica.getCommitIndex(),
                         replica.getProblem(),
-                        replica.getLostRecordsMap()))
+                        replica.getLostRecordsMap(),
+                        replica.getFailingDisk()))
                 .toList();
         return new NodeReport(
                 node,
@@ -270,7 +271,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                         .setTerm(claim.term())));
         news.addAllStreamsWithoutKeysAnywhere(backend.liveness()
                 .streamsWithoutKeysAnywhere(node, backend.image().nodes().keySet(), time.monotonicNanos()));
-        Stream.concat(transfersForKeys(node), backend.transfers().stream())
+        Stream.concat(urgentTransfers(node), backend.transfers().stream())
                 .filter(transfer -> transfer.from().equals(node))
                 .forEach(transfer -> news.addTransfers(LeaderTransfer.newBuilder()
                         .setGroup(transfer.group().value())
@@ -287,8 +288,8 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
         return news.build();
     }
 
-    /** Unlike transfers for balance, these begin without delay, because streams are unavailable until they are done. */
-    private Stream<Transfer> transfersForKeys(NodeId node) {
+    /** Unlike transfers for balance, these begin without delay, because the leader lacks keys or cannot read its disk. */
+    private Stream<Transfer> urgentTransfers(NodeId node) {
         Liveness heard = backend.liveness();
         MetadataImage image = backend.image();
         KeyCoverage keys = new KeyCoverage(image, HeardHealth.of(heard, time.monotonicNanos()));
@@ -296,7 +297,12 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                 .filter(group -> heard.leader(group.id())
                         .filter(claim -> claim.node().equals(node))
                         .isPresent())
-                .flatMap(group -> keys.transfer(group, node).stream());
+                .flatMap(group -> (heard.replica(node, group.id())
+                                        .filter(Replica::failingDisk)
+                                        .isPresent()
+                                ? keys.transferToHealthy(group, node)
+                                : keys.transfer(group, node))
+                        .stream());
     }
 
     @Override

@@ -133,6 +133,7 @@ public record NodeReport(
      * @param commitIndex committed log index as it knows it
      * @param problem why it cannot be relied on now, as the predicate of a sentence; empty if it can
      * @param lostRecords how many records no replica has intact, by the uid of their stream
+     * @param failingDisk whether its disk keeps failing reads
      */
     public record Replica(
             GroupId group,
@@ -141,14 +142,15 @@ public record NodeReport(
             long appliedIndex,
             long commitIndex,
             String problem,
-            Map<Long, Long> lostRecords) {
+            Map<Long, Long> lostRecords,
+            boolean failingDisk) {
         public Replica {
             lostRecords = Map.copyOf(lostRecords);
         }
 
         /** A replica without problems. */
         public Replica(GroupId group, Role role, long term, long appliedIndex, long commitIndex) {
-            this(group, role, term, appliedIndex, commitIndex, "", Map.of());
+            this(group, role, term, appliedIndex, commitIndex, "", Map.of(), false);
         }
     }
 }

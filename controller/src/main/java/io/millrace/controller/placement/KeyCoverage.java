@@ -54,6 +54,18 @@ public final class KeyCoverage {
         return Optional.of(new Transfer(group.id(), leader, best.get(group.id().value() % best.size())));
     }
 
+    /** Returns a transfer away from an unhealthy leader, if a healthy replica can serve as many of the group's streams. */
+    public Optional<Transfer> transferToHealthy(GroupInfo group, NodeId leader) {
+        List<NodeId> heirs = bestLeaders(group).stream()
+                .filter(node -> !node.equals(leader))
+                .filter(node -> unservableStreams(group.id(), node) <= unservableStreams(group.id(), leader))
+                .toList();
+        return heirs.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new Transfer(group.id(), leader, heirs.get(group.id().value() % heirs.size())));
+    }
+
     /** Returns one sentence for each other node that lacks keys which a node has and needs for its replicas. */
     List<String> objectionsToStopping(NodeId node) {
         List<String> objections = new ArrayList<>();

@@ -119,7 +119,8 @@ class ClusterReportTest {
                         6,
                         6,
                         "is 1 log entries and 11 s behind its leader",
-                        Map.of())));
+                        Map.of(),
+                        false)));
         assertThat(problems(2))
                 .containsExactly("The replica of group 1 on c is 1 log entries and 11 s behind its leader.");
         assertThat(StopCheck.objections(image, HeardHealth.of(liveness, 2), NODES.get(1)))

@@ -32,6 +32,7 @@ import io.millrace.proto.internal.v1.ReplicaReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -271,10 +272,15 @@ public final class Heartbeats implements AutoCloseable {
             replica.shard(block.shardUid())
                     .ifPresent(shard -> lost.merge(shard.streamUid(), block.to() - block.from(), Long::sum));
         }
+        Optional<ReplicaIntegrity> integrity = replica.maintenance().integrity();
+        boolean failing = integrity.filter(ReplicaIntegrity::isOnFailingDisk).isPresent();
         return ReplicaReport.newBuilder()
+                .setFailingDisk(failing)
                 .setProblem(replica.log()
                         .problem()
-                        .or(() -> replica.maintenance().integrity().flatMap(ReplicaIntegrity::problem))
+                        .or(() -> integrity.flatMap(ReplicaIntegrity::problem))
+                        .or(() -> Optional.of("is on a disk whose read errors recur")
+                                .filter(reason -> failing))
                         .orElse(""))
                 .putAllLostRecords(lost)
                 .setGroup(replica.group().value())

@@ -4,7 +4,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.node.reader.RemoteBlocks;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.state.ShardView;
-import io.millrace.node.store.StorageFailedException;
+import io.millrace.node.store.files.StorageFailedException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -16,7 +16,8 @@ import io.millrace.node.peer.Routes;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.read.StoredRun;
 import io.millrace.node.replica.state.StoredBlock;
-import io.millrace.node.store.StorageFailedException;
+import io.millrace.node.store.files.StorageFailedException;
+import io.millrace.node.store.files.UnreadableStoreException;
 import io.millrace.proto.internal.v1.FetchBlocksRequest;
 import java.time.Duration;
 import java.util.List;
@@ -70,7 +71,8 @@ final class PeerBlocks {
         MillraceException reason;
         if (cause instanceof StorageFailedException) {
             reason = new MillraceException(ErrorCode.UNAVAILABLE, "This server's disk cannot be read.", cause);
-        } else if (cause instanceof MillraceException known && known.code() == ErrorCode.CORRUPT) {
+        } else if (cause instanceof MillraceException known
+                && (known.code() == ErrorCode.CORRUPT || known.getCause() instanceof UnreadableStoreException)) {
             reason = known;
         } else {
             return CompletableFuture.failedFuture(cause);

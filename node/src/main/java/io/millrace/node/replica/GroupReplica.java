@@ -9,7 +9,7 @@ import io.millrace.node.replica.state.ReplicaHolds;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.shard.BlockOffer;
-import io.millrace.node.store.ShareRows;
+import io.millrace.node.store.index.ShareRows;
 import io.millrace.node.tierstate.TierRows;
 import java.util.Collection;
 import java.util.Optional;

@@ -1,51 +1,47 @@
 package io.millrace.node.replica;
 
 import io.millrace.common.env.Environment;
-import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.removal.RemovalRules;
 import io.millrace.node.replica.read.BlockCache;
 import io.millrace.node.replica.repair.DamageListener;
-import io.millrace.node.store.RocksShared;
-import io.millrace.node.store.StoreConfig;
+import io.millrace.node.store.files.Disk;
+import io.millrace.node.store.index.RocksShared;
+import io.millrace.node.store.index.StoreConfig;
+import io.millrace.node.store.reclaim.Reclaiming;
 import io.prometheus.client.CollectorRegistry;
 import java.nio.file.Path;
+import java.util.List;
 
 /** What the replicas of one server share: RocksDB's memory and threads, the tail cache, metrics. Close it after the replicas. */
 public final class NodeStorage implements AutoCloseable {
 
     private final RocksShared rocks;
-    private final SpaceBudget space;
+    private final Reclaiming reclaiming;
     private final RemovalRules rules;
     private final BlockCache cache;
     private final ReplicaMetrics metrics;
 
-    /** Creates the storage of a tool, whose background jobs do not check for free space. */
-    public NodeStorage(StoreConfig config, Environment environment, CollectorRegistry registry) {
-        this(config, SpaceBudget.UNLIMITED, environment, registry);
-    }
-
-    public NodeStorage(StoreConfig config, SpaceBudget space, Environment environment, CollectorRegistry registry) {
-        this(config, space, RemovalRules.STANDARD, environment, registry);
-    }
-
-    /** Creates a storage whose replicas decide by other rules. All replicas of a group must have the same. */
-    public NodeStorage(
-            StoreConfig config,
-            SpaceBudget space,
-            RemovalRules rules,
-            Environment environment,
-            CollectorRegistry registry) {
-        this(new RocksShared(config, environment), space, rules, registry);
-    }
-
-    /** Creates the storage of a server, which takes over what the stores share. */
-    public NodeStorage(RocksShared rocks, SpaceBudget space, RemovalRules rules, CollectorRegistry registry) {
-        this.space = space;
+    /**
+     * Takes over what the stores share.
+     *
+     * @param rules all replicas of a group must have the same
+     */
+    public NodeStorage(RocksShared rocks, Reclaiming reclaiming, RemovalRules rules, CollectorRegistry registry) {
+        this.reclaiming = reclaiming;
         this.rules = rules;
         this.rocks = rocks;
         cache = new BlockCache(rocks.config().tailCacheBytes());
         metrics = new ReplicaMetrics(cache).register(registry);
+    }
+
+    /** Creates the storage of a tool, which reads and corrects the files of stores, but neither packs nor deletes any. */
+    public static NodeStorage forTool(Environment environment) {
+        return new NodeStorage(
+                new RocksShared(StoreConfig.DEFAULT, Disk.SYSTEM, environment),
+                Reclaiming.never(),
+                RemovalRules.STANDARD,
+                new CollectorRegistry());
     }
 
     /**
@@ -62,12 +58,22 @@ public final class NodeStorage implements AutoCloseable {
         return metrics.packBytes();
     }
 
+    /** Returns the size of the deleted records that the open replicas still have on disk. */
+    public long reclaimableBytes() {
+        return metrics.reclaimableBytes();
+    }
+
+    /** Returns sentences about the recent read errors and defects of the open replicas. */
+    public List<String> problems() {
+        return metrics.problems();
+    }
+
     public RocksShared rocks() {
         return rocks;
     }
 
-    SpaceBudget space() {
-        return space;
+    Reclaiming reclaiming() {
+        return reclaiming;
     }
 
     public RemovalRules rules() {
@@ -84,6 +90,7 @@ public final class NodeStorage implements AutoCloseable {
 
     @Override
     public void close() {
+        reclaiming.close();
         rocks.close();
     }
 }

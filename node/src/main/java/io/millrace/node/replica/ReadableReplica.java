@@ -15,10 +15,9 @@ import io.millrace.node.replica.state.Replacement;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.store.GroupStore;
-import io.millrace.node.store.StoredShards;
+import io.millrace.node.store.reclaim.StoredShards;
 import io.millrace.proto.storage.v1.SkippedRange;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,15 +38,14 @@ public final class ReadableReplica implements StoredShards {
     private final RocksRecords records;
     private volatile BlockCache.Region cache;
 
-    public ReadableReplica(
-            GroupId group, GroupStore store, BlockCache blocks, DamageListener damage, ReentrantLock applying) {
+    public ReadableReplica(GroupId group, GroupStore store, BlockCache blocks, DamageListener damage) {
         this.group = group;
         this.blocks = blocks;
         this.damage = damage;
         cache = blocks.region();
         reader = new BlockReader(store);
         integrity = new ReplicaIntegrity(store, published, reader, this::cache);
-        records = new RocksRecords(store, published, reader, this::source, applying);
+        records = new RocksRecords(store, published, reader, this::source);
     }
 
     GroupId group() {

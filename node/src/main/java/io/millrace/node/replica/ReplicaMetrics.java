@@ -5,8 +5,9 @@ import io.millrace.node.replica.read.BlockCache;
 import io.millrace.node.replica.repair.CorruptBlocks;
 import io.millrace.node.replica.repair.RepairMetrics;
 import io.millrace.node.store.GroupStore;
-import io.millrace.node.store.SpaceReclaimer;
+import io.millrace.node.store.reclaim.SpaceReclaimer;
 import io.prometheus.client.Collector;
+import io.prometheus.client.Collector.MetricFamilySamples;
 import io.prometheus.client.CounterMetricFamily;
 import io.prometheus.client.GaugeMetricFamily;
 import java.util.ArrayList;
@@ -41,6 +42,9 @@ final class ReplicaMetrics extends Collector {
                     "millrace_store_background_errors",
                     "Flush and compaction errors since startup.",
                     "rocksdb.background-errors"));
+
+    /** A failing disk affects all replicas, and a few of them say enough. */
+    private static final int MAX_PROBLEMS = 4;
 
     private final BlockCache cache;
     private final Map<GroupId, GroupStore> stores = new ConcurrentHashMap<>();
@@ -97,11 +101,32 @@ final class ReplicaMetrics extends Collector {
                 "millrace_store_pack_live_bytes",
                 "Bytes of retained blocks in pack files.",
                 store -> store.packTotals().liveBytes()));
-        CounterMetricFamily packed = new CounterMetricFamily(
-                "millrace_store_packed_bytes", "Bytes that were written to pack files.", List.of("group"));
-        stores.forEach((group, store) ->
-                packed.addMetric(List.of(Integer.toString(group.value())), (double) store.packedBytes()));
-        families.add(packed);
+        GaugeMetricFamily reclaimable = new GaugeMetricFamily(
+                "millrace_store_reclaimable_bytes",
+                "Bytes of deleted records that are still on disk.",
+                List.of("group"));
+        stores.keySet().forEach(group -> reclaimable.addMetric(label(group), (double) reclaimableBytes(group)));
+        families.add(reclaimable);
+        families.add(counter(
+                "millrace_store_packed_bytes",
+                "Bytes that were written to pack files.",
+                reclaimers,
+                it -> it.counts().writtenBytes()));
+        families.add(counter(
+                "millrace_store_adopted_files",
+                "Log files that became packs without a rewrite.",
+                reclaimers,
+                it -> it.counts().adoptedFiles()));
+        families.add(counter(
+                "millrace_store_read_errors",
+                "Reads of a replica's files that the disk has failed.",
+                stores,
+                store -> store.faults().readErrors()));
+        families.add(counter(
+                "millrace_store_invariant_violations",
+                "Defects that a store's own checks have found, such as an attempt to delete a file with live records.",
+                stores,
+                store -> store.faults().violations()));
         GaugeMetricFamily stalled = new GaugeMetricFamily(
                 "millrace_store_reclaim_stalled",
                 "1 while records cannot be packed, or the space of deleted ones cannot be freed.",
@@ -132,6 +157,35 @@ final class ReplicaMetrics extends Collector {
         return stores.values().stream()
                 .mapToLong(store -> store.packTotals().bytes())
                 .sum();
+    }
+
+    long reclaimableBytes() {
+        return stores.keySet().stream().mapToLong(this::reclaimableBytes).sum();
+    }
+
+    private long reclaimableBytes(GroupId group) {
+        GroupStore store = stores.get(group);
+        SpaceReclaimer reclaimer = reclaimers.get(group);
+        return store == null || reclaimer == null ? 0 : store.deadBytes() + reclaimer.deadLogBytes();
+    }
+
+    List<String> problems() {
+        return stores.values().stream()
+                .flatMap(store -> store.faults().problems().stream())
+                .sorted()
+                .limit(MAX_PROBLEMS)
+                .toList();
+    }
+
+    private static <T> CounterMetricFamily counter(
+            String name, String help, Map<GroupId, T> sources, ToLongFunction<T> value) {
+        CounterMetricFamily family = new CounterMetricFamily(name, help, List.of("group"));
+        sources.forEach((group, source) -> family.addMetric(label(group), (double) value.applyAsLong(source)));
+        return family;
+    }
+
+    private static List<String> label(GroupId group) {
+        return List.of(Integer.toString(group.value()));
     }
 
     private GaugeMetricFamily gauge(String name, String help, ToLongFunction<GroupStore> value) {

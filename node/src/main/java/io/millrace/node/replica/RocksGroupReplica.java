@@ -16,6 +16,7 @@ import io.millrace.common.log.LogFile;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.LogReader;
 import io.millrace.common.log.ReplicatedStateMachine;
+import io.millrace.common.log.ReplicatedStateMachine.OnDamage;
 import io.millrace.node.replica.read.MoveReader;
 import io.millrace.node.replica.read.PublishedShard;
 import io.millrace.node.replica.read.PublishedShards;
@@ -30,12 +31,13 @@ import io.millrace.node.replica.state.RowCodec;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.shard.BlockOffer;
-import io.millrace.node.store.AppendLayout;
 import io.millrace.node.store.GroupStore;
-import io.millrace.node.store.ShareRows;
-import io.millrace.node.store.SpaceReclaimer;
-import io.millrace.node.store.StorageFailedException;
-import io.millrace.node.store.StoreBatch;
+import io.millrace.node.store.files.StorageFailedException;
+import io.millrace.node.store.index.ApplyLock;
+import io.millrace.node.store.index.ShareRows;
+import io.millrace.node.store.index.StoreBatch;
+import io.millrace.node.store.log.AppendLayout;
+import io.millrace.node.store.reclaim.SpaceReclaimer;
 import io.millrace.node.tierstate.TierRows;
 import io.millrace.proto.storage.v1.GroupCommand;
 import java.io.IOException;
@@ -45,7 +47,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -81,8 +82,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
     private final StateQueries queries;
     private final StoreCheckpoints checkpoints;
 
-    /** It is fair, because the packer takes it for one run after the other. */
-    private final ReentrantLock applying = new ReentrantLock(true);
+    private final ApplyLock applying;
 
     /** Guarded by {@link #applying}, except for what its parts say themselves. */
     private volatile GroupState state = new GroupState();
@@ -97,17 +97,13 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
         this.group = group;
         this.storage = storage;
         store = new GroupStore(directory, storage.rocks());
-        readable = new ReadableReplica(group, store, storage.cache(), damage, applying);
+        applying = store.applying();
+        readable = new ReadableReplica(group, store, storage.cache(), damage);
         published = readable.shards();
         integrity = readable.integrity();
-        reclaimer = new SpaceReclaimer(store, storage.space(), readable, () -> applied.index(), applying);
+        reclaimer = store.reclaimer(storage.reclaiming(), readable, () -> applied.index());
         maintenance = new RocksMaintenance(
-                store,
-                readable,
-                reclaimer,
-                () -> state,
-                applying,
-                storage.metrics().repairs());
+                store, readable, reclaimer, () -> state, storage.metrics().repairs());
         queries = new StateQueries(group, () -> state, published, applying);
         checkpoints = new StoreCheckpoints(group, store);
     }
@@ -130,15 +126,12 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
 
     @Override
     public LogPosition open(OnDamage onDamage) {
-        applying.lock();
-        try {
+        return applying.call(() -> {
             openOrPutAside(onDamage);
             integrity.opened();
             storage.metrics().add(group, store, reclaimer, integrity.corrupt());
             return applied;
-        } finally {
-            applying.unlock();
-        }
+        });
     }
 
     /**
@@ -173,7 +166,10 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
 
     @Override
     public GroupResult apply(LogPosition position, ByteBuffer command) {
-        applying.lock();
+        return applying.call(() -> applyLocked(position, command));
+    }
+
+    private GroupResult applyLocked(LogPosition position, ByteBuffer command) {
         try (StoreBatch batch = store.batch(1024)) {
             if (position.index() <= applied.index()) {
                 // This happens only after installing a checkpoint that was ahead of the log. It has the entry's effect,
@@ -197,37 +193,30 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
             readable.publish(changes);
             reclaim(changes);
             return result;
-        } finally {
-            applying.unlock();
         }
     }
 
     @Override
     public void advance(LogPosition position) {
-        applying.lock();
-        try (StoreBatch batch = store.batch(64)) {
-            if (position.index() > applied.index()) {
-                // The position is written so that a flush makes it durable, because the log is purged up to it.
-                batch.putApplied(RowCodec.applied(position));
-                store.write(batch);
-                applied = position;
+        applying.run(() -> {
+            try (StoreBatch batch = store.batch(64)) {
+                if (position.index() > applied.index()) {
+                    // The position is written so that a flush makes it durable, because the log is purged up to it.
+                    batch.putApplied(RowCodec.applied(position));
+                    store.write(batch);
+                    applied = position;
+                }
             }
-        } finally {
-            applying.unlock();
-        }
+        });
     }
 
     @Override
     public LogPosition flush() {
-        LogPosition before;
-        applying.lock();
-        try {
+        LogPosition before = applying.call(() -> {
             awaitOwnLog();
-            before = applied;
             store.beginFlush();
-        } finally {
-            applying.unlock();
-        }
+            return applied;
+        });
         store.endFlush();
         return before;
     }
@@ -273,21 +262,21 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
 
     @Override
     public FileReuse reuse() {
-        return store.reuse(row -> ShardView.of(RowCodec.shard(row)).garbageBelow());
+        return store.checkpoints()
+                .reuse(row -> ShardView.of(RowCodec.shard(row)).garbageBelow());
     }
 
     /** This may also be called with a peer's checkpoint while the log is being applied, to replace a store whose keys are corrupt. */
     @Override
     public LogPosition install(Checkpoint checkpoint) {
         LogPosition position = checkpoints.prepare(checkpoint);
-        applying.lock();
-        try {
+        return applying.call(() -> {
             if (position.index() < applied.index()) {
                 throw new MillraceException(
                         ErrorCode.INVALID_ARGUMENT,
                         group + ": the checkpoint at " + position + " is older than the state at " + applied);
             }
-            LongPredicate kept = store.handOverFiles();
+            LongPredicate kept = store.checkpoints().handOver();
             LongPredicate trusted = integrity.trusted().and(kept);
             // Requested before, in case of a crash, and after, because a verification of the old state may have
             // finished in between.
@@ -297,22 +286,17 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
             load();
             integrity.requestVerification(trusted);
             return applied;
-        } finally {
-            applying.unlock();
-        }
+        });
     }
 
     @Override
     public void close() {
         reclaimer.close();
         storage.metrics().remove(group);
-        applying.lock();
-        try {
+        applying.run(() -> {
             queries.close();
             store.close();
-        } finally {
-            applying.unlock();
-        }
+        });
         published.farewell();
     }
 

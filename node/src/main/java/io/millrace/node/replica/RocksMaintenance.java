@@ -17,9 +17,9 @@ import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.ShardOffsets;
 import io.millrace.node.store.GroupStore;
-import io.millrace.node.store.SpaceReclaimer;
+import io.millrace.node.store.index.ApplyLock;
+import io.millrace.node.store.reclaim.SpaceReclaimer;
 import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +33,7 @@ final class RocksMaintenance implements ReplicaMaintenance {
     private final GroupStore store;
     private final ReadableReplica readable;
     private final Supplier<GroupState> state;
-    private final ReentrantLock applying;
+    private final ApplyLock applying;
     private final RepairMetrics metrics;
     private final RocksSpace space;
     private final BlockRepair repair;
@@ -44,18 +44,16 @@ final class RocksMaintenance implements ReplicaMaintenance {
             ReadableReplica readable,
             SpaceReclaimer reclaimer,
             Supplier<GroupState> state,
-            ReentrantLock applying,
             RepairMetrics metrics) {
         this.store = store;
         this.readable = readable;
         this.state = state;
-        this.applying = applying;
+        applying = store.applying();
         this.metrics = metrics;
         group = readable.group();
         space = new RocksSpace(store, readable.shards(), readable.reader(), readable.records(), reclaimer);
         repair = new BlockRepair(store);
-        ranges = new ReplicaRanges(
-                group, store, readable.shards(), readable::cache, applying, readable.damage(), metrics);
+        ranges = new ReplicaRanges(group, store, readable.shards(), readable::cache, readable.damage(), metrics);
     }
 
     @Override
@@ -79,8 +77,7 @@ final class RocksMaintenance implements ReplicaMaintenance {
 
     @Override
     public boolean repair(long shardUid, long generation, long baseOffset, byte[] block) {
-        applying.lock();
-        try {
+        return applying.call(() -> {
             if (readable.shards().get(shardUid).view().generation() != generation) {
                 return false;
             }
@@ -96,9 +93,7 @@ final class RocksMaintenance implements ReplicaMaintenance {
                     shardUid,
                     repaired ? "replaced it" : "could not replace it");
             return repaired;
-        } finally {
-            applying.unlock();
-        }
+        });
     }
 
     @Override
@@ -124,8 +119,7 @@ final class RocksMaintenance implements ReplicaMaintenance {
     private ShardDigestResult digest(BlockReader.Source source) {
         long shardUid = source.uid();
         ShardDigest digest = new ShardDigest();
-        applying.lock();
-        try {
+        applying.run(() -> {
             digest.begin(
                     state.get().shard(shardUid).orElseThrow(() -> PublishedShards.absent(shardUid)),
                     readable.records().hidden(shardUid, new OffsetRange(0, Long.MAX_VALUE), Integer.MAX_VALUE));
@@ -134,9 +128,7 @@ final class RocksMaintenance implements ReplicaMaintenance {
             if (state.get().shards().stream().noneMatch(shard -> shard.spec().uid() < shardUid)) {
                 digest.add(state.get().queues());
             }
-        } finally {
-            applying.unlock();
-        }
+        });
         return digest.finish(readable.reader(), source);
     }
 }

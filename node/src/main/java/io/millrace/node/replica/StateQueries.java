@@ -12,11 +12,11 @@ import io.millrace.node.shard.OpenTransaction;
 import io.millrace.node.shard.ProducerMemory;
 import io.millrace.node.shard.Shard;
 import io.millrace.node.shard.TransactionId;
+import io.millrace.node.store.index.ApplyLock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -26,12 +26,12 @@ final class StateQueries implements ReplicaQueues, ReplicaTransactions {
     private final GroupId group;
     private final Supplier<GroupState> state;
     private final PublishedShards published;
-    private final ReentrantLock applying;
+    private final ApplyLock applying;
 
     /** Guarded by {@link #applying}. */
     private boolean closed;
 
-    StateQueries(GroupId group, Supplier<GroupState> state, PublishedShards published, ReentrantLock applying) {
+    StateQueries(GroupId group, Supplier<GroupState> state, PublishedShards published, ApplyLock applying) {
         this.group = group;
         this.state = state;
         this.published = published;
@@ -54,15 +54,12 @@ final class StateQueries implements ReplicaQueues, ReplicaTransactions {
     }
 
     private <T> T withQueues(Function<QueueStates, T> question) {
-        applying.lock();
-        try {
+        return applying.call(() -> {
             if (closed) {
                 throw new MillraceException(ErrorCode.UNAVAILABLE, group + " is closed on this server");
             }
             return question.apply(state.get().queues());
-        } finally {
-            applying.unlock();
-        }
+        });
     }
 
     @Override
@@ -80,11 +77,8 @@ final class StateQueries implements ReplicaQueues, ReplicaTransactions {
 
     @Override
     public Map<ProducerId, ProducerMemory> producers(long shardUid) {
-        applying.lock();
-        try {
+        return applying.call(() -> {
             return state.get().shard(shardUid).map(Shard::producerMemories).orElse(Map.of());
-        } finally {
-            applying.unlock();
-        }
+        });
     }
 }

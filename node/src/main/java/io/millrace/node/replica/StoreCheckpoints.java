@@ -7,7 +7,8 @@ import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.LogPosition;
 import io.millrace.node.replica.state.RowCodec;
 import io.millrace.node.store.GroupStore;
-import io.millrace.node.store.StorageFailedException;
+import io.millrace.node.store.files.StorageFailedException;
+import io.millrace.node.store.transfer.CheckpointFiles;
 import io.millrace.raft.checkpoint.DirectoryCheckpoint;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,8 +29,13 @@ public final class StoreCheckpoints {
     }
 
     public Checkpoint create() {
-        Path directory = store.checkpoint();
-        return new DirectoryCheckpoint(directory, positionOf(directory), () -> discard(directory));
+        CheckpointFiles files = store.checkpoints();
+        Path directory = files.create();
+        return new DirectoryCheckpoint(
+                directory,
+                positionOf(directory),
+                () -> discard(directory),
+                (file, offset) -> files.read(directory, file, offset));
     }
 
     /** Puts a checkpoint's files where {@link GroupStore#replace} finds them, and returns its verified position. */
@@ -45,14 +51,12 @@ public final class StoreCheckpoints {
     }
 
     private LogPosition positionOf(Path directory) {
-        return store.appliedRowOf(directory).map(RowCodec::applied).orElse(LogPosition.NONE);
+        return store.checkpoints().appliedRow(directory).map(RowCodec::applied).orElse(LogPosition.NONE);
     }
 
     private Path stage(Checkpoint checkpoint) {
         try {
-            Path staging = store.newStaging();
-            CheckpointStaging.fill(staging, checkpoint);
-            return staging;
+            return store.checkpoints().stage(checkpoint);
         } catch (IOException e) {
             throw StorageFailedException.of(store.directory(), "receiving a checkpoint", e);
         }
@@ -60,7 +64,7 @@ public final class StoreCheckpoints {
 
     private void discard(Path checkpoint) {
         try {
-            store.deleteCheckpoint(checkpoint);
+            store.checkpoints().delete(checkpoint);
         } catch (IOException e) {
             LOG.warn("{}: checkpoint {} could not be deleted", group, checkpoint, e);
         }

@@ -2,30 +2,46 @@ package io.millrace.node.store;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.file.DurableFiles;
-import io.millrace.common.file.FileTree;
-import io.millrace.common.id.ProducerId;
-import io.millrace.common.log.FileReuse;
 import io.millrace.common.log.LogFile;
 import io.millrace.common.log.LogReader;
 import io.millrace.node.queuestate.Rows;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.TimeIndex;
+import io.millrace.node.store.files.DamagedStoreException;
+import io.millrace.node.store.files.StorageFailedException;
+import io.millrace.node.store.files.StoreDirectories;
+import io.millrace.node.store.files.StoreDisk;
+import io.millrace.node.store.files.StoreFaults;
+import io.millrace.node.store.files.UnreadableStoreException;
+import io.millrace.node.store.index.ApplyLock;
+import io.millrace.node.store.index.BlockCursor;
+import io.millrace.node.store.index.DatabaseGuard;
+import io.millrace.node.store.index.LogKeeper;
+import io.millrace.node.store.index.QueueRows;
+import io.millrace.node.store.index.Retirements;
+import io.millrace.node.store.index.RocksDatabase;
+import io.millrace.node.store.index.RocksShared;
+import io.millrace.node.store.index.RowVisitor;
+import io.millrace.node.store.index.StateRows;
+import io.millrace.node.store.index.StoreBatch;
+import io.millrace.node.store.index.TransactionRows;
+import io.millrace.node.store.pack.Pack;
+import io.millrace.node.store.pack.PackFiles;
+import io.millrace.node.store.pack.PackTotals;
+import io.millrace.node.store.reclaim.Reclaiming;
+import io.millrace.node.store.reclaim.SpaceReclaimer;
+import io.millrace.node.store.reclaim.StoredShards;
+import io.millrace.node.store.transfer.CheckpointFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.Lock;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
-import org.rocksdb.Checkpoint;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -38,10 +54,10 @@ import org.rocksdb.RocksDBException;
 public final class GroupStore implements AutoCloseable {
 
     private final StoreDirectories directories;
-    private final RocksShared shared;
+
     private final DatabaseGuard database;
     private final LogKeeper log = new LogKeeper();
-    private final LongAdder packedBytes = new LongAdder();
+    private final CheckpointFiles checkpoints;
     private final Set<Long> suspectPacks = ConcurrentHashMap.newKeySet();
 
     /**
@@ -50,30 +66,43 @@ public final class GroupStore implements AutoCloseable {
      * @param directory holds all files of the store, and is created if it is missing
      */
     public GroupStore(Path directory, RocksShared shared) {
-        directories = new StoreDirectories(directory);
-        this.shared = shared;
-        database = new DatabaseGuard(directories, shared);
+        database = new DatabaseGuard(directory, shared);
+        directories = database.directories();
+        checkpoints = new CheckpointFiles(database, log);
     }
 
     public Path directory() {
         return directories.base();
     }
 
-    RocksShared shared() {
-        return shared;
+    public StoreDisk disk() {
+        return database.disk();
+    }
+
+    public StoreFaults faults() {
+        return disk().faults();
+    }
+
+    public ApplyLock applying() {
+        return database.applying();
+    }
+
+    public CheckpointFiles checkpoints() {
+        return checkpoints;
+    }
+
+    /**
+     * Returns the background work of this store, which begins when it is told of a change.
+     *
+     * @param applied supplies the index of the last entry that was applied
+     */
+    public SpaceReclaimer reclaimer(Reclaiming reclaiming, StoredShards shards, LongSupplier applied) {
+        return new SpaceReclaimer(database, reclaiming, shards, applied);
     }
 
     /** Sets the log from which blocks are read until they are in one of the store's files. */
     public void attachLog(LogReader reader) {
         log.attach(reader);
-    }
-
-    /** Returns whether a file of a checkpoint is immutable, so that two stores may share it. */
-    public static boolean isNeverChanged(String name) {
-        return name.endsWith(".sst")
-                || name.endsWith(".blob")
-                || isPack(name)
-                || name.startsWith(EntryFiles.DIRECTORY + "/");
     }
 
     /** Returns whether a file of a checkpoint is a pack. Files of that name have the same contents on all replicas and at all times. */
@@ -88,12 +117,12 @@ public final class GroupStore implements AutoCloseable {
 
     /** Returns the directory with the files that a stopped store would open. */
     public static Path filesOfStopped(Path directory) {
-        return new StoreDirectories(directory).newest();
+        return StoreDirectories.newest(directory);
     }
 
     /** Lets the copy of a store open although corruption was found in it, because no other replica is left. */
-    public static void forgetDamage(Path directory) throws IOException {
-        new StoreDirectories(directory).unmarkDamaged();
+    public void forgetDamage() throws IOException {
+        directories.unmarkDamaged();
     }
 
     /**
@@ -115,6 +144,10 @@ public final class GroupStore implements AutoCloseable {
         if (directories.isMarkedDamaged()) {
             throw StorageFailedException.stillDamaged(directory());
         }
+        Optional<Path> unreadable = directories.stillUnreadable();
+        if (unreadable.isPresent()) {
+            throw StorageFailedException.stillUnreadable(directory(), unreadable.get());
+        }
         return directories.live();
     }
 
@@ -135,12 +168,12 @@ public final class GroupStore implements AutoCloseable {
         database.run("reading the last log position", log::load);
         // RocksDB does not sync the name of a directory that it creates.
         database.call("syncing its directory", db -> {
-            DurableFiles.sync(directory());
+            disk().sync(directory());
             return db;
         });
-        database.call("deleting unfinished packs", db -> {
-            db.packFiles().settle(db.packs());
-            return db;
+        database.call("deleting what a crash has left", db -> {
+            Retirements.unfinishedPacks(db);
+            return Retirements.logFiles(db, db.entries().superseded());
         });
     }
 
@@ -200,7 +233,7 @@ public final class GroupStore implements AutoCloseable {
      * @throws StorageFailedException if the write fails; the process must halt
      */
     public void write(StoreBatch batch) {
-        log.beforeWrite(batch);
+        log.beforeWrite(batch, faults());
         database.run("writing", db -> batch.write());
         log.afterWrite(batch);
     }
@@ -229,8 +262,8 @@ public final class GroupStore implements AutoCloseable {
      */
     public void forgetEntriesAfter(long index) {
         database.call("removing log entries", db -> {
-            for (EntryFiles.Kept file : db.entries().cutAfter(index)) {
-                FileContents.forget(db, file);
+            if (!Retirements.logFiles(db, db.entries().cutAfter(index)).isEmpty()) {
+                throw new IOException("the index refers to log entries after its position " + index);
             }
             return index;
         });
@@ -243,15 +276,7 @@ public final class GroupStore implements AutoCloseable {
 
     /** Returns the sums of the packs, which are 0 while they cannot be read. */
     public PackTotals packTotals() {
-        return database.tryRead(
-                db -> {
-                    try {
-                        return db.packs().totals();
-                    } catch (RocksDBException e) {
-                        return PackTotals.NONE;
-                    }
-                },
-                () -> PackTotals.NONE);
+        return database.packTotals();
     }
 
     public List<Long> packIds() {
@@ -267,13 +292,10 @@ public final class GroupStore implements AutoCloseable {
                 - property("rocksdb.live-blob-file-garbage-size");
     }
 
-    /** Returns the bytes that this process has written to packs. */
-    public long packedBytes() {
-        return packedBytes.sum();
-    }
-
-    void countPacked(long bytes) {
-        packedBytes.add(bytes);
+    /** Returns the size of the deleted records in packs and in the database. */
+    public long deadBytes() {
+        PackTotals packs = packTotals();
+        return Math.max(0, packs.bytes() - packs.liveBytes()) + property("rocksdb.live-blob-file-garbage-size");
     }
 
     /** Makes all earlier writes durable. This is slow, and may be called on any thread. */
@@ -293,40 +315,25 @@ public final class GroupStore implements AutoCloseable {
 
     /** Reads a shard's blocks with RocksDB's checksum verification. The cursor is valid only during the call. */
     public <T> T read(long shardUid, Function<BlockCursor, T> reading) {
-        return withCursor(db -> cursor(db, shardUid, true, log.blocks(db)), reading);
+        return database.withCursor(db -> log.cursor(db, shardUid, true), reading);
     }
 
     /** Like {@link #read}, but the cursor returns only the headers of blocks that are stored in the log or in packs. */
     public <T> T headers(long shardUid, Function<BlockCursor, T> reading) {
-        return withCursor(db -> cursor(db, shardUid, true, null), reading);
+        return database.withCursor(db -> BlockCursor.verified(db, shardUid, true, null), reading);
     }
 
     /** Like {@link #read}, for a single pass over all blocks. It does not fill the key cache. */
     public <T> T scan(long shardUid, Function<BlockCursor, T> reading) {
-        return withCursor(db -> cursor(db, shardUid, false, log.blocks(db)), reading);
+        return database.withCursor(db -> log.cursor(db, shardUid, false), reading);
     }
 
     /** Like {@link #headers}, but without RocksDB's verification of blobs. Use it only to locate corruption. */
     public <T> T inspect(long shardUid, Function<BlockCursor, T> reading) {
-        return withCursor(db -> BlockCursor.lenient(db, shardUid), reading);
+        return database.withCursor(db -> BlockCursor.lenient(db, shardUid), reading);
     }
 
-    private static BlockCursor cursor(RocksDatabase db, long shardUid, boolean cached, @Nullable PlacedBlocks placed) {
-        return new BlockCursor(
-                new ShardRows(db, shardUid, cached ? db.verified() : db.scanning(), false),
-                new PackReader(db.packFiles(), cached),
-                placed);
-    }
-
-    private <T> T withCursor(Function<RocksDatabase, BlockCursor> open, Function<BlockCursor, T> reading) {
-        return database.read(db -> {
-            try (BlockCursor cursor = open.apply(db)) {
-                return reading.apply(cursor);
-            }
-        });
-    }
-
-    /** Overwrites a corrupt block. The caller excludes the thread that applies the log. */
+    /** Overwrites a corrupt block. The caller holds the {@link ApplyLock}. */
     public void putBlock(long shardUid, long baseOffset, byte[] block) {
         markRepaired(shardUid, baseOffset);
         database.run("repairing a block", db -> {
@@ -340,69 +347,6 @@ public final class GroupStore implements AutoCloseable {
     /** Records corruption that cannot be repaired block by block, so that the next {@link #open} fails, and returns the exception to throw. */
     public StorageFailedException beyondRepair(DamagedStoreException found) {
         return database.remember(StorageFailedException.keysDamaged(directory(), found));
-    }
-
-    /** Creates a durable checkpoint from hard links, on any thread. The caller deletes the returned directory. */
-    public Path checkpoint() {
-        return withFiles("creating a checkpoint", db -> {
-            // The flush that RocksDB does for a checkpoint may miss the latest writes.
-            db.flush();
-            try (Checkpoint checkpoint = Checkpoint.create(db.rocks())) {
-                Path path = directories.newCheckpoint();
-                checkpoint.createCheckpoint(path.toString());
-                log.addTo(db, path);
-                try (RocksDatabase image = RocksDatabase.openReadOnly(path, shared)) {
-                    for (Pack pack : image.packs().all()) {
-                        var unused = db.packFiles().linkTo(image.packFiles(), pack.id());
-                    }
-                }
-                return path;
-            }
-        });
-    }
-
-    /** Returns the row with the applied position of a checkpoint. */
-    public Optional<byte[]> appliedRowOf(Path checkpoint) {
-        try (RocksDatabase image = RocksDatabase.openReadOnly(checkpoint, shared)) {
-            return StateRows.applied(image);
-        } catch (RocksDBException e) {
-            throw StorageFailedException.of(checkpoint, "reading the applied position", e);
-        }
-    }
-
-    /** Creates an empty directory on the store's file system for a checkpoint that will be installed. */
-    public Path newStaging() throws IOException {
-        return directories.newStaging();
-    }
-
-    /**
-     * Returns what this store contributes to a checkpoint that is going to replace it.
-     *
-     * @param floors reads from the row of a shard the offset below which it needs no block
-     */
-    public FileReuse reuse(ToLongFunction<byte[]> floors) {
-        return new StoreReuse(this, floors);
-    }
-
-    /** Prepares for {@link #replace}, and selects the log indexes and the IDs of packs that will be read from the same files as now. */
-    public LongPredicate handOverFiles() {
-        return withFiles(
-                "installing a checkpoint",
-                db -> LogFileReuse.handOver(db.entries(), directories.staging())
-                        .or(db.packFiles().sharedWith(new PackFiles(directories.staging()))::contains));
-    }
-
-    /** Runs work during which no log file or pack is deleted. */
-    <T> T withFiles(String doing, DatabaseGuard.Access<T> work) {
-        return database.call(doing, db -> {
-            Lock files = db.entries().pin();
-            files.lock();
-            try {
-                return work.on(db);
-            } finally {
-                files.unlock();
-            }
-        });
     }
 
     /** Durably notes that a block is about to be repaired. The repair is in the database, so its log file stays corrupt. */
@@ -441,30 +385,6 @@ public final class GroupStore implements AutoCloseable {
         return directories.live();
     }
 
-    /** Deletes a directory that {@link #checkpoint} created. */
-    public void deleteCheckpoint(Path checkpoint) throws IOException {
-        FileTree.delete(checkpoint);
-    }
-
-    StoreDirectories directories() {
-        return directories;
-    }
-
-    /** Returns whether this database is the open one. */
-    boolean isOpen(RocksDatabase db) {
-        return database.tryRead(open -> open == db, () -> false);
-    }
-
-    /** See {@link DatabaseGuard#isAwaited}. */
-    boolean isAwaited() {
-        return database.isAwaited();
-    }
-
-    /** See {@link DatabaseGuard#background}. */
-    void background(DatabaseGuard.Work work) throws RocksDBException {
-        database.background(work);
-    }
-
     /** Returns a numeric property of RocksDB, or 0 while the store is closed or being replaced. */
     public long property(String name) {
         return database.tryRead(db -> property(db, name), () -> 0L);
@@ -481,13 +401,5 @@ public final class GroupStore implements AutoCloseable {
     @Override
     public void close() {
         database.close();
-    }
-
-    /** Receives stored rows. */
-    public interface RowVisitor {
-
-        void shard(long shardUid, byte[] row);
-
-        void producer(long shardUid, ProducerId producer, byte[] row);
     }
 }

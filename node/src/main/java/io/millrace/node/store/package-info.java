@@ -1,9 +1,8 @@
 /**
- * The storage of a replica group. Blocks stay in the Raft log's files, which the store keeps as hard links,
- * until {@code Packer} sorts them into packs. One RocksDB database per group
- * holds the location of each block and the state rows, written in one batch per log entry. It holds a whole block only if the block was
- * repaired, moved out of a mostly expired log file, or written without a location, as earlier versions did. This package handles bytes and
- * keys, not their meaning. Start with {@link io.millrace.node.store.GroupStore}.
+ * The storage of a replica group, which handles bytes and keys, not their meaning. Blocks stay in the Raft log's files until they are sorted
+ * into packs, and one RocksDB database has the place of each. {@link io.millrace.node.store.GroupStore} joins the packages below, of
+ * which each knows only those before it: {@code files}, {@code log}, {@code pack}, {@code index}, and then {@code reclaim} and
+ * {@code transfer}. docs/internals/storage.md explains the life of a block, the locks and what a crash leaves.
  */
 @NullMarked
 package io.millrace.node.store;

@@ -1,6 +1,7 @@
 package io.millrace.node.throttle;
 
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /**
  * When writers are slowed down for want of disk space.
@@ -25,12 +26,19 @@ public record DiskWatermarks(double slowAt, double refuseAt) {
         return Math.min(1, Math.max(0, (fill - slowAt) / (refuseAt - slowAt)));
     }
 
-    /** Returns a sentence for the cluster's status if a node's disk is above the first mark. */
-    public Optional<String> problem(double fill) {
-        return fill <= slowAt
-                ? Optional.empty()
-                : Optional.of("Its disk is " + Math.round(100 * fill) + "% full. Writes that need this node are "
-                        + (fill < refuseAt ? "throttled" : "rejected")
-                        + ", and it stops if the disk fills up. Add disk space.");
+    /**
+     * Returns a sentence for the cluster's status if a node's disk is above the first mark.
+     *
+     * @param reclaimableBytes supplies the size of the deleted records that are still on the disk
+     */
+    public Optional<String> problem(double fill, LongSupplier reclaimableBytes) {
+        if (fill <= slowAt) {
+            return Optional.empty();
+        }
+        long megabytes = reclaimableBytes.getAsLong() / 1_000_000;
+        return Optional.of("Its disk is " + Math.round(100 * fill) + "% full"
+                + (megabytes > 0 ? ", with " + megabytes + " MB of deleted records that are not freed yet" : "")
+                + ". Writes that need this node are " + (fill < refuseAt ? "throttled" : "rejected")
+                + ", and it stops if the disk fills up. Add disk space.");
     }
 }

@@ -8,7 +8,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.LogFile;
-import io.millrace.node.store.ForgedPacks;
+import io.millrace.node.store.index.ForgedPacks;
 import io.millrace.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -15,7 +15,7 @@ import io.millrace.node.replica.repair.DamageListener;
 import io.millrace.node.replica.repair.StoredRanges;
 import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.AppendOutcome;
-import io.millrace.node.store.StorageFailedException;
+import io.millrace.node.store.files.StorageFailedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.millrace.node.replica;
 
+import io.millrace.common.file.DurableFiles;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.CommandLog;
@@ -16,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -27,20 +29,23 @@ import org.jspecify.annotations.Nullable;
 final class FileLog implements CommandLog<GroupResult>, LogReader {
 
     private final Path directory;
+    /** After a crash, the directory has entries that were not applied again yet. */
+    private long applied = Long.MAX_VALUE;
 
     FileLog(Path directory) {
         this.directory = directory;
     }
 
     void add(long index, ByteBuffer command) {
+        applied = index;
         byte[] bytes = new byte[command.remaining()];
         command.duplicate().get(bytes);
         run(() -> Files.write(Files.createDirectories(directory).resolve(Long.toString(index)), bytes));
     }
 
-    /** Makes one file of all entries, gives it to the replica and deletes it. */
+    /** Makes one file of all applied entries, gives it to the replica and deletes it. */
     void close(RocksGroupReplica replica) {
-        TreeSet<Long> indexes = indexes();
+        NavigableSet<Long> indexes = indexes().headSet(applied, true);
         if (indexes.isEmpty()) {
             return;
         }
@@ -52,7 +57,7 @@ final class FileLog implements CommandLog<GroupResult>, LogReader {
         long first = before + 1;
         Path file = directory.resolveSibling("closed");
         run(() -> {
-            EntryFile.write(file, first, last, this::command);
+            DurableFiles.replace(file, EntryFile.contents(first, last, this::command));
             return file;
         });
         replica.logFileClosed(new LogFile(file, first, last));

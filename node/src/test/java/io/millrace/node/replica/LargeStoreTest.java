@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Longs;
 import io.millrace.common.metadata.TopicInfo;
-import io.millrace.node.store.ForgedPacks;
+import io.millrace.node.store.index.ForgedPacks;
 import io.millrace.proto.storage.v1.BlockAppend;
 import io.millrace.proto.storage.v1.GroupCommand;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.millrace.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.metadata.TopicInfo;
-import io.millrace.node.store.PurgedStore;
+import io.millrace.node.store.reclaim.PurgedStore;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.FileSearch;
 import java.io.IOException;

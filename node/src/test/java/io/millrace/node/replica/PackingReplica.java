@@ -12,10 +12,12 @@ import io.millrace.node.replica.repair.CorruptBlocks;
 import io.millrace.node.replica.repair.ReplicaIntegrity;
 import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.store.GroupStore;
-import io.millrace.node.store.PackRules;
-import io.millrace.node.store.PurgedStore;
-import io.millrace.node.store.RocksShared;
-import io.millrace.node.store.StoreConfig;
+import io.millrace.node.store.files.Disk;
+import io.millrace.node.store.index.RocksShared;
+import io.millrace.node.store.index.StoreConfig;
+import io.millrace.node.store.reclaim.PurgedStore;
+import io.millrace.node.store.reclaim.Reclaiming;
+import io.millrace.node.store.reclaim.plan.PackRules;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.raft.checkpoint.DirectoryCheckpoint;
 import io.millrace.testkit.Await;
@@ -81,7 +83,10 @@ final class PackingReplica implements AutoCloseable {
         tasks.clear();
         environment = new SimulatedEnvironment(seeds.nextLong());
         StoreConfig config = new StoreConfig(8 << 20, 128 << 20, 32 << 20, 0, 256, 1, 0, DELAY.dividedBy(2));
-        rig = new ReplicaRig(directory, system -> new RocksShared(config, rules, environment, tasks::add));
+        rig = new ReplicaRig(
+                directory,
+                system -> new RocksShared(config, Disk.SYSTEM, environment),
+                (it, space) -> new Reclaiming(rules, space, tasks::add));
     }
 
     /** Loses what is not on disk, and applies the missing entries again. */

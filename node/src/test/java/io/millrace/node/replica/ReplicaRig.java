@@ -1,5 +1,7 @@
 package io.millrace.node.replica;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.feature.FeatureLevels;
@@ -8,6 +10,7 @@ import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.log.LogFile;
 import io.millrace.common.log.LogPosition;
+import io.millrace.common.metadata.TopicInfo;
 import io.millrace.common.record.Block;
 import io.millrace.common.record.StoredRecord;
 import io.millrace.common.removal.RemovalRules;
@@ -16,9 +19,12 @@ import io.millrace.node.replica.repair.DamageListener;
 import io.millrace.node.replica.state.GroupResult;
 import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.AppendOutcome;
-import io.millrace.node.store.RocksShared;
-import io.millrace.node.store.StorageFailedException;
-import io.millrace.node.store.StoreConfig;
+import io.millrace.node.store.files.Disk;
+import io.millrace.node.store.files.StorageFailedException;
+import io.millrace.node.store.index.RocksShared;
+import io.millrace.node.store.index.StoreConfig;
+import io.millrace.node.store.reclaim.Reclaiming;
+import io.millrace.node.store.reclaim.plan.PackRules;
 import io.millrace.proto.storage.v1.BlockAppend;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.raft.log.EntryFile;
@@ -33,6 +39,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** A replica over a real RocksDB in a temporary directory, with a log that is closed and given to it every few entries. */
@@ -60,6 +67,9 @@ public final class ReplicaRig implements AutoCloseable {
     /** The size of a disk that has only this replica on it. */
     volatile long diskBytes = ROOMY;
 
+    volatile boolean packsAllowed = true;
+    int expectedViolations;
+
     private long index;
     private int entries;
 
@@ -79,20 +89,31 @@ public final class ReplicaRig implements AutoCloseable {
     ReplicaRig(Path directory, long tailCacheBytes, long memtableBytes, Duration reclaimInterval) {
         this(
                 directory,
-                environment -> new RocksShared(
-                        new StoreConfig(MIB, 64 * MIB, memtableBytes, 0, 256, 1, tailCacheBytes, reclaimInterval),
-                        environment));
+                new StoreConfig(MIB, 64 * MIB, memtableBytes, 0, 256, 1, tailCacheBytes, reclaimInterval),
+                Disk.SYSTEM);
     }
 
-    ReplicaRig(Path directory, Function<Environment, RocksShared> shared) {
+    /** Packs on a real thread, with the sizes of a server. */
+    ReplicaRig(Path directory, StoreConfig config, Disk disk) {
+        this(
+                directory,
+                system -> new RocksShared(config, disk, system),
+                (rig, space) -> Reclaiming.inBackground(
+                        new PackRules(
+                                256 * MIB, Duration.ofHours(1), () -> rig.packsAllowed, stream -> TopicInfo.FOREVER),
+                        space));
+    }
+
+    ReplicaRig(
+            Path directory,
+            Function<Environment, RocksShared> shared,
+            BiFunction<ReplicaRig, SpaceBudget, Reclaiming> reclaiming) {
         this.directory = directory;
+        SpaceBudget space = new SpaceBudget(
+                () -> new SpaceBudget.Disk(diskBytes == ROOMY ? ROOMY : diskBytes - usedBytes(), diskBytes),
+                () -> 0.85);
         storage = new NodeStorage(
-                shared.apply(environment),
-                new SpaceBudget(
-                        () -> new SpaceBudget.Disk(diskBytes == ROOMY ? ROOMY : diskBytes - usedBytes(), diskBytes),
-                        () -> 0.85),
-                RemovalRules.STANDARD,
-                registry);
+                shared.apply(environment), reclaiming.apply(this, space), RemovalRules.STANDARD, registry);
         replica = storage.replica(GROUP, directory, new DamageListener() {
             @Override
             public void blockDamaged(GroupId group, long shardUid, long baseOffset) {
@@ -112,6 +133,7 @@ public final class ReplicaRig implements AutoCloseable {
     /** From now on blocks are stored whole beside the log, as before that feature level. */
     ReplicaRig storingWhole() {
         featureLevel = FeatureLevels.BASE;
+        packsAllowed = false;
         return this;
     }
 
@@ -195,8 +217,13 @@ public final class ReplicaRig implements AutoCloseable {
 
     @Override
     public void close() {
+        Double violations = registry.getSampleValue(
+                "millrace_store_invariant_violations_total", new String[] {"group"}, new String[] {"3"});
         replica.close();
         storage.close();
         environment.close();
+        assertThat(violations == null ? 0 : violations)
+                .as("violated invariants")
+                .isEqualTo(expectedViolations);
     }
 }

@@ -111,6 +111,8 @@ class ReturningReplicaSimTest {
                 ReplicaRig b = new ReplicaRig(base.resolve("b"), 0);
                 ReplicaRig c = new ReplicaRig(base.resolve("c"), 0)) {
             List<ReplicaRig> all = new ArrayList<>(List.of(a, b, c));
+            // PackSimTest covers the copies of replicas that have packs.
+            all.forEach(rig -> rig.packsAllowed = false);
             apply(Commands.open(SHARDS), model, all, random);
             for (int round = 0; round < 5; round++) {
                 write(model, all, random);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.node.replica.offline.SalvagedGroup;
 import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.store.GroupStore;
-import io.millrace.node.store.StoreBatch;
+import io.millrace.node.store.index.StoreBatch;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package io.millrace.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.file.FileTree;
-import io.millrace.node.store.PurgedStore;
+import io.millrace.node.store.reclaim.PurgedStore;
 import io.millrace.proto.storage.v1.BlockAppend;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.TrimShards;
@@ -49,7 +49,9 @@ class StoreCostTest {
             rig.apply(Commands.drop(2));
 
             Await.until("the space is free", () -> rig.usedBytes() < 1.1 * live, () -> rig.usedBytes() + " bytes");
-            assertThat(counted("rchar") - before).isLessThan(2 * live);
+            assertThat(counted("rchar") - before)
+                    .as("the blocks, and the check of their packs")
+                    .isLessThan(5 * live / 2);
             assertThat(rig.replica.maintenance().digest(1).sha256()).isEqualTo(digest);
         }
     }

@@ -32,6 +32,7 @@ import io.millrace.common.metadata.StreamOptions;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.record.BlockEncoder;
 import io.millrace.common.record.UserRecord;
+import io.millrace.common.removal.RemovalRules;
 import io.millrace.controller.command.CommandHandlers;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Outcome;
@@ -58,8 +59,11 @@ import io.millrace.node.replica.RocksGroupReplica;
 import io.millrace.node.replica.repair.DamageListener;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.serving.ServingContext;
-import io.millrace.node.store.StorageFailedException;
-import io.millrace.node.store.StoreConfig;
+import io.millrace.node.store.files.Disk;
+import io.millrace.node.store.files.StorageFailedException;
+import io.millrace.node.store.index.RocksShared;
+import io.millrace.node.store.index.StoreConfig;
+import io.millrace.node.store.reclaim.Reclaiming;
 import io.millrace.node.throttle.Throttles;
 import io.millrace.proto.storage.v1.Append;
 import io.millrace.proto.storage.v1.BlockAppend;
@@ -113,7 +117,11 @@ final class ClockWorld implements AutoCloseable {
     ClockWorld(long seed, Path directory, WrongTime bug, int level) {
         env = new SimulatedEnvironment(seed);
         this.bug = bug;
-        storage = new NodeStorage(StoreConfig.SMALL, env, new CollectorRegistry());
+        storage = new NodeStorage(
+                new RocksShared(StoreConfig.SMALL, Disk.SYSTEM, env),
+                Reclaiming.never(),
+                RemovalRules.STANDARD,
+                new CollectorRegistry());
         replica = storage.replica(GROUP, directory, new Undamaged());
         replica.attach(new OneLog(replica));
         var unused = replica.open();

@@ -17,13 +17,11 @@ import io.millrace.common.metadata.TierInfo;
 import io.millrace.controller.restore.RestoredMetadata;
 import io.millrace.node.replica.NodeStorage;
 import io.millrace.node.replica.repair.ShardDigest;
-import io.millrace.node.store.StoreConfig;
 import io.millrace.objectstore.Place;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.raft.checkpoint.CheckpointCopy.Copied;
 import io.millrace.raft.checkpoint.CheckpointCopy.CopiedFile;
 import io.millrace.server.Version;
-import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -177,7 +175,7 @@ public final class BackupJob {
     }
 
     private NodeStorage storage() {
-        return new NodeStorage(StoreConfig.DEFAULT, narrator.environment(), new CollectorRegistry());
+        return NodeStorage.forTool(narrator.environment());
     }
 
     /**

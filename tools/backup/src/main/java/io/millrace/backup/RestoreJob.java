@@ -29,7 +29,6 @@ import io.millrace.node.replica.offline.ShardCorrections;
 import io.millrace.node.replica.repair.ShardDigest;
 import io.millrace.node.replica.repair.ShardDigestResult;
 import io.millrace.node.replica.state.ShardView;
-import io.millrace.node.store.StoreConfig;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.proto.storage.v1.TransactionOutcome;
 import io.millrace.proto.storage.v1.TransactionPhase;
@@ -38,7 +37,6 @@ import io.millrace.server.config.Role;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.data.DataDirectory;
 import io.millrace.server.tier.MissingObjects;
-import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -112,8 +110,7 @@ public final class RestoreJob {
         try (DataDirectory directory = DataDirectory.open(dir, self)) {
             directory.restoreBegins();
             boolean complete = false;
-            try (NodeStorage storage =
-                    new NodeStorage(StoreConfig.DEFAULT, narrator.environment(), new CollectorRegistry())) {
+            try (NodeStorage storage = NodeStorage.forTool(narrator.environment())) {
                 RestoredGroups begin = new RestoredGroups(dir.resolve(RAFT));
                 for (BackupManifest.Group group : mine) {
                     restore(group, restored, storage);

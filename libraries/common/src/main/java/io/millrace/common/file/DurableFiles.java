@@ -55,7 +55,7 @@ public final class DurableFiles {
 
     /** As {@link #replace(Path, byte[])}, with contents that need not be in memory. */
     public static void replace(Path file, Writer writer) throws IOException {
-        Path fresh = file.resolveSibling(file.getFileName() + TEMPORARY);
+        Path fresh = temporary(file);
         write(fresh, writer);
         Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         sync(directoryOf(file));
@@ -67,6 +67,11 @@ public final class DurableFiles {
      */
     public static void rewrite(Path file) throws IOException {
         replace(file, out -> Files.copy(file, out));
+    }
+
+    /** Returns the name under which a file's replacement is written. */
+    public static Path temporary(Path file) {
+        return file.resolveSibling(file.getFileName() + TEMPORARY);
     }
 
     /** Returns whether a file is the unfinished copy that a crash during {@link #replace} leaves behind. */

@@ -58,6 +58,13 @@ public final class SpaceBudget {
         return Math.max(0, balance(priority));
     }
 
+    /** Returns the share of the disk that may still fill before writers are slowed down. It is negative once they are. */
+    public double headroom() {
+        Disk now = disk.get();
+        double fill = now.sizeBytes() == 0 ? 0 : 1 - (double) now.freeBytes() / (double) now.sizeBytes();
+        return slowAt.getAsDouble() - fill;
+    }
+
     /** Is negative if writers have used space that was reserved or is to stay free. */
     private synchronized long balance(Priority priority) {
         Disk now = disk.get();

@@ -30,7 +30,14 @@ public final class DirectoryCheckpoint implements Checkpoint {
     private final List<File> files;
     private final Map<String, File> byName;
     private final Runnable onClose;
+    private final Opener opener;
     private final AtomicBoolean closed = new AtomicBoolean();
+
+    /** Opens a file for reading from an offset on. */
+    @FunctionalInterface
+    public interface Opener {
+        InputStream open(Path file, long offset) throws IOException;
+    }
 
     /**
      * Lists the directory.
@@ -38,6 +45,12 @@ public final class DirectoryCheckpoint implements Checkpoint {
      * @param onClose run once by the first {@link #close}; usually deletes the directory
      */
     public DirectoryCheckpoint(Path dir, LogPosition position, Runnable onClose) {
+        this(dir, position, onClose, DirectoryCheckpoint::open);
+    }
+
+    /** Lists the directory, whose owner reads its files. */
+    public DirectoryCheckpoint(Path dir, LogPosition position, Runnable onClose, Opener opener) {
+        this.opener = opener;
         this.dir = dir;
         this.position = position;
         this.onClose = onClose;
@@ -83,7 +96,11 @@ public final class DirectoryCheckpoint implements Checkpoint {
         if (!byName.containsKey(name)) {
             throw new FileNotFoundException(name + " is not in the checkpoint");
         }
-        FileChannel channel = FileChannel.open(dir.resolve(name), StandardOpenOption.READ);
+        return opener.open(dir.resolve(name), offset);
+    }
+
+    private static InputStream open(Path file, long offset) throws IOException {
+        FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
         channel.position(offset);
         return Channels.newInputStream(channel);
     }

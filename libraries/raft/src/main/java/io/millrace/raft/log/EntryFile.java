@@ -1,6 +1,7 @@
 package io.millrace.raft.log;
 
 import io.millrace.common.file.DurableFiles;
+import io.millrace.common.file.SectorReader;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -9,7 +10,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.zip.CRC32C;
@@ -37,8 +40,10 @@ public final class EntryFile {
     private final long first;
     private final long[] positions;
     private final int[] lengths;
+    private final boolean readable;
 
-    private EntryFile(Path path, long first, long[] positions, int[] lengths) {
+    private EntryFile(Path path, long first, long[] positions, int[] lengths, boolean readable) {
+        this.readable = readable;
         this.path = path;
         this.first = first;
         this.positions = positions;
@@ -47,19 +52,23 @@ public final class EntryFile {
 
     /** Finds the entries of a file. A corrupt length or index costs only its own entry. */
     public static EntryFile scan(Path path) throws IOException {
+        return scan(path, SectorReader.SYSTEM);
+    }
+
+    /** Like {@link #scan(Path)}, through a reader that reports bad sectors. */
+    public static EntryFile scan(Path path, SectorReader reader) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            return new Scan(channel).run(path);
+            return new Scan(path, channel, reader).run();
         }
     }
 
     /**
-     * Writes a file of applied entries that lie in no file of their own, and syncs it.
+     * Returns the contents of a file of applied entries that lie in no file of their own.
      *
      * @param commands by index; null stands for an entry without a command
      */
-    public static void write(Path path, long first, long last, LongFunction<@Nullable ByteBuffer> commands)
-            throws IOException {
-        DurableFiles.replace(path, out -> {
+    public static DurableFiles.Writer contents(long first, long last, LongFunction<@Nullable ByteBuffer> commands) {
+        return out -> {
             DataOutputStream data = new DataOutputStream(out);
             data.write(MAGIC);
             for (long index = first; index <= last; index++) {
@@ -70,14 +79,14 @@ public final class EntryFile {
                 data.writeInt((int) crc.getValue());
             }
             data.flush();
-        });
+        };
     }
 
     /**
-     * Copies a file without the entries after an index, and syncs the copy. The bytes stay as they are, because
+     * Returns the contents of a file without the entries after an index. The bytes stay as they are, because
      * new checksums would make a corrupt entry look intact.
      */
-    public static void copyUpTo(Path source, long lastIndex, Path target) throws IOException {
+    public static DurableFiles.Writer contentsUpTo(Path source, long lastIndex) throws IOException {
         byte[] bytes = Files.readAllBytes(source);
         SegmentBytes file = new SegmentBytes(bytes);
         long maxIndex = lastIndex + bytes.length / Long.BYTES;
@@ -87,7 +96,7 @@ public final class EntryFile {
         }
         // If the last entry is corrupt, it is kept too, because most of its blocks may be intact.
         int length = entry == null ? bytes.length : entry.index() == lastIndex ? entry.end() : entry.position();
-        DurableFiles.replace(target, out -> out.write(bytes, 0, length));
+        return out -> out.write(bytes, 0, length);
     }
 
     private static byte[] delimited(long index, @Nullable ByteBuffer command) throws IOException {
@@ -136,7 +145,12 @@ public final class EntryFile {
             lengths[i] = in.readUInt32();
             end = positions[i] + lengths[i];
         }
-        return new EntryFile(path, first, positions, lengths);
+        return new EntryFile(path, first, positions, lengths, true);
+    }
+
+    /** Returns false if the scan has met a read error, so that another one may find more. */
+    public boolean wasReadable() {
+        return readable;
     }
 
     public Path path() {
@@ -158,18 +172,21 @@ public final class EntryFile {
         return index >= first && index <= last() && positions[at(index)] != MISSING;
     }
 
-    /** Returns whether a file has all entries of a range and they pass their checksums. Reads the whole file. */
-    public static boolean isIntact(Path path, long first, long last) throws IOException {
-        SegmentBytes file = SegmentBytes.read(path);
+    /** Reads a whole file, and returns the commands of a range of entries if it has them all and they pass their checksums. */
+    public static Optional<List<ByteBuffer>> intactCommands(Path path, long first, long last, SectorReader reader)
+            throws IOException {
+        SegmentBytes file = SegmentBytes.read(path, reader);
+        List<ByteBuffer> commands = new ArrayList<>();
         int position = MAGIC.length;
         for (long index = first; index <= last; index++) {
             SegmentBytes.Entry entry = file.entryAt(position);
             if (entry == null || entry.index() != index) {
-                return false;
+                return Optional.empty();
             }
+            commands.add(entry.command());
             position = entry.end();
         }
-        return true;
+        return Optional.of(commands);
     }
 
     /** Where the command of an entry begins in the file. */
@@ -193,7 +210,9 @@ public final class EntryFile {
     /** One reading of the heads of all entries. */
     private static final class Scan {
 
+        private final Path path;
         private final FileChannel channel;
+        private final SectorReader reader;
         private final long size;
         private final ByteBuffer window = ByteBuffer.allocate(WINDOW).limit(0);
         private long windowAt;
@@ -201,26 +220,30 @@ public final class EntryFile {
         private long[] positions = new long[64];
         private int[] lengths = new int[64];
         private int count;
+        private boolean readable = true;
 
-        Scan(FileChannel channel) throws IOException {
+        Scan(Path path, FileChannel channel, SectorReader reader) throws IOException {
+            this.path = path;
+            this.reader = reader;
             this.channel = channel;
             size = channel.size();
         }
 
-        EntryFile run(Path path) throws IOException {
+        EntryFile run() throws IOException {
             long at = MAGIC.length;
             while (at >= 0 && at < size) {
                 at = take(at);
             }
             if (at < 0) {
-                recover(SegmentBytes.read(path));
+                recover(SegmentBytes.read(path, reader));
             }
             return new EntryFile(
-                    path, Math.max(first, 0), Arrays.copyOf(positions, count), Arrays.copyOf(lengths, count));
+                    path, Math.max(first, 0), Arrays.copyOf(positions, count), Arrays.copyOf(lengths, count), readable);
         }
 
         /** Starts again and trusts only checksums, because the lengths did not lead to the end of the file. */
         private void recover(SegmentBytes file) throws IOException {
+            readable &= file.isComplete();
             first = -1;
             count = 0;
             int end = file.zerosFrom();
@@ -272,7 +295,7 @@ public final class EntryFile {
             long behind = at - windowAt;
             if (behind < 0 || behind + Math.min(EntryHead.MAX_BYTES, size - at) > window.limit()) {
                 window.clear();
-                while (window.hasRemaining() && channel.read(window, at + window.position()) > 0) {}
+                readable &= reader.fill(path, channel, window, at);
                 window.flip();
                 windowAt = at;
                 behind = 0;

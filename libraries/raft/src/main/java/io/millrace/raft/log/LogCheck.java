@@ -95,6 +95,10 @@ public final class LogCheck {
     private Optional<String> check(LogFiles.Segment segment) throws IOException {
         Path path = segment.in(groupDir);
         SegmentBytes file = SegmentBytes.read(path);
+        if (!file.isComplete()) {
+            // The zeros would pass for an interrupted write, and acknowledged entries would be truncated.
+            return Optional.of(path.getFileName() + " has sectors that the disk cannot read");
+        }
         long before = last.index();
         long next = segment.first();
         int position = file.headerBytes();

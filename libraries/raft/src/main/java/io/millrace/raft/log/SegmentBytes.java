@@ -1,9 +1,9 @@
 package io.millrace.raft.log;
 
+import io.millrace.common.file.SectorReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
@@ -18,16 +18,31 @@ final class SegmentBytes {
     private static final int SECTOR_BYTES = 512;
 
     private final byte[] bytes;
+    private final boolean complete;
 
     /** An entry whose checksum is correct; {@code end} is the position after the checksum. */
     record Entry(int position, int end, long term, long index, ByteBuffer command) {}
 
     SegmentBytes(byte[] bytes) {
-        this.bytes = bytes;
+        this(new SectorReader.Contents(bytes, true));
+    }
+
+    private SegmentBytes(SectorReader.Contents contents) {
+        bytes = contents.bytes();
+        complete = contents.complete();
     }
 
     static SegmentBytes read(Path file) throws IOException {
-        return new SegmentBytes(Files.readAllBytes(file));
+        return read(file, SectorReader.SYSTEM);
+    }
+
+    static SegmentBytes read(Path file, SectorReader reader) throws IOException {
+        return new SegmentBytes(reader.readAll(file));
+    }
+
+    /** Returns false if zeros stand in for sectors that the disk could not read. */
+    boolean isComplete() {
+        return complete;
     }
 
     int size() {

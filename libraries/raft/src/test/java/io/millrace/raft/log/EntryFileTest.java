@@ -3,6 +3,8 @@ package io.millrace.raft.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.file.DurableFiles;
+import io.millrace.common.file.SectorReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +22,7 @@ class EntryFileTest {
     void aShortenedCopyEndsAtTheIndex() throws IOException {
         Path copy = directory.resolve("copy");
 
-        EntryFile.copyUpTo(entriesUpTo(9), 7, copy);
+        DurableFiles.write(copy, EntryFile.contentsUpTo(entriesUpTo(9), 7));
 
         assertThat(copy).hasSameBinaryContentAs(entriesUpTo(7));
     }
@@ -30,15 +32,15 @@ class EntryFileTest {
     void aCorruptEntryStaysCorruptInAShortenedCopy(long index) throws IOException {
         Path copy = directory.resolve("copy");
 
-        EntryFile.copyUpTo(corrupt(entriesUpTo(9), index), 7, copy);
+        DurableFiles.write(copy, EntryFile.contentsUpTo(corrupt(entriesUpTo(9), index), 7));
 
         assertThat(copy).hasSameBinaryContentAs(corrupt(entriesUpTo(7), index));
-        assertThat(EntryFile.isIntact(copy, 5, 7)).isFalse();
+        assertThat(EntryFile.intactCommands(copy, 5, 7, SectorReader.SYSTEM)).isEmpty();
     }
 
     private Path entriesUpTo(long last) throws IOException {
         Path file = directory.resolve("up-to-" + last);
-        EntryFile.write(file, 5, last, index -> UTF_8.encode("command " + index));
+        DurableFiles.write(file, EntryFile.contents(5, last, index -> UTF_8.encode("command " + index)));
         return file;
     }
 

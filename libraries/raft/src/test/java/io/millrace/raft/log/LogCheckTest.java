@@ -2,6 +2,7 @@ package io.millrace.raft.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.file.DurableFiles;
 import io.millrace.raft.ratis.SyncMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -138,7 +139,7 @@ class LogCheckTest {
 
     @Test
     void aGapBetweenFilesIsCorrupt() throws IOException {
-        EntryFile.write(open.resolveSibling("log_0-5"), 0, 5, index -> null);
+        DurableFiles.write(open.resolveSibling("log_0-5"), EntryFile.contents(0, 5, index -> null));
         assertThat(check().corruption()).hasValue("log_inprogress_7 does not follow log index 5");
     }
 

@@ -11,7 +11,7 @@ import io.millrace.node.comparison.ReplicaAnswer;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.repair.StoredRanges.ReplaceReason;
 import io.millrace.node.replica.state.StoredBlock;
-import io.millrace.node.store.StorageFailedException;
+import io.millrace.node.store.files.StorageFailedException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

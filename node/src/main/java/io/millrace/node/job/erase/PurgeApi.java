@@ -11,7 +11,7 @@ import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.encryption.DataKeys;
 import io.millrace.node.peer.Replies;
 import io.millrace.node.replica.GroupReplica;
-import io.millrace.node.store.PurgedStore;
+import io.millrace.node.store.reclaim.PurgedStore;
 import io.millrace.proto.internal.v1.PurgeReplicaRequest;
 import io.millrace.proto.internal.v1.PurgeReplicaResponse;
 import io.millrace.proto.internal.v1.PurgeServiceGrpc;

@@ -2,7 +2,6 @@ package io.millrace.node.replica.offline;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.file.DurableFiles;
 import io.millrace.common.record.Block;
 import io.millrace.node.replica.NodeStorage;
 import io.millrace.node.replica.repair.ShardDigest;
@@ -10,13 +9,14 @@ import io.millrace.node.replica.repair.ShardDigestResult;
 import io.millrace.node.replica.state.GroupState;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.Shard;
-import io.millrace.node.store.BlockCursor;
-import io.millrace.node.store.BlockCursor.RawBlock;
-import io.millrace.node.store.DamagedStoreException;
 import io.millrace.node.store.GroupStore;
-import io.millrace.node.store.Place;
-import io.millrace.node.store.Run;
-import io.millrace.node.store.StorageFailedException;
+import io.millrace.node.store.files.DamagedStoreException;
+import io.millrace.node.store.files.StorageFailedException;
+import io.millrace.node.store.files.StoreDisk;
+import io.millrace.node.store.index.BlockCursor;
+import io.millrace.node.store.log.Place;
+import io.millrace.node.store.log.RawBlock;
+import io.millrace.node.store.pack.Run;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -102,17 +102,18 @@ public final class CheckpointIndex {
     /** Reads every retained block of some record files, which lie under their names in another directory. */
     public void verify(Path gathered, List<String> names) throws IOException {
         Path database = directory.resolve(OfflineReplica.DATABASE);
+        StoreDisk disk = storage.rocks().diskOf(directory);
         for (String name : names) {
             Path link = database.resolve(name);
             Files.createDirectories(Objects.requireNonNull(link.getParent()));
-            DurableFiles.linkOrCopy(gathered.resolve(name), link);
+            disk.link(gathered.resolve(name), link);
         }
         var unused = opened(store -> {
             names.forEach(name -> verify(store, name));
             return true;
         });
         for (String name : names) {
-            Files.deleteIfExists(database.resolve(name));
+            disk.discard(database.resolve(name));
         }
     }
 

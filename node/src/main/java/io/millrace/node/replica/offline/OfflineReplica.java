@@ -7,7 +7,6 @@ import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.ReplicatedStateMachine;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.node.queuestate.QueueStates;
-import io.millrace.node.replica.CheckpointStaging;
 import io.millrace.node.replica.NodeStorage;
 import io.millrace.node.replica.RocksGroupReplica;
 import io.millrace.node.replica.repair.DamageListener;
@@ -21,8 +20,10 @@ import io.millrace.node.shard.OpenTransaction;
 import io.millrace.node.shard.Shard;
 import io.millrace.node.shard.TransactionId;
 import io.millrace.node.store.GroupStore;
-import io.millrace.node.store.StorageFailedException;
-import io.millrace.node.store.StoreBatch;
+import io.millrace.node.store.files.StorageFailedException;
+import io.millrace.node.store.files.StoreDisk;
+import io.millrace.node.store.index.StoreBatch;
+import io.millrace.node.store.transfer.CheckpointFiles;
 import io.millrace.node.tierstate.TierRows;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.raft.checkpoint.DirectoryCheckpoint;
@@ -41,7 +42,7 @@ import java.util.stream.Collectors;
 
 /**
  * A replica's files while no server runs on them: of a backup, to be hashed, or of a server that is being restored. One
- * thread. A {@link io.millrace.node.store.StorageFailedException} says that the files cannot be used.
+ * thread. A {@link io.millrace.node.store.files.StorageFailedException} says that the files cannot be used.
  */
 public final class OfflineReplica {
 
@@ -69,7 +70,11 @@ public final class OfflineReplica {
 
     /** Takes over the files of a checkpoint that lie in another directory and stay as they are; most become second names. */
     public void adopt(Path checkpoint) throws IOException {
-        CheckpointStaging.fill(files(), new DirectoryCheckpoint(checkpoint, LogPosition.NONE, () -> {}));
+        CheckpointFiles.fill(files(), new DirectoryCheckpoint(checkpoint, LogPosition.NONE, () -> {}), disk());
+    }
+
+    StoreDisk disk() {
+        return storage.rocks().diskOf(directory);
     }
 
     /**
@@ -80,7 +85,9 @@ public final class OfflineReplica {
      */
     public StoppedLog.Replayed adoptStopped(Path stopped, StoppedLog log) throws IOException {
         adopt(GroupStore.filesOfStopped(stopped));
-        GroupStore.forgetDamage(directory);
+        try (GroupStore store = new GroupStore(directory, storage.rocks())) {
+            store.forgetDamage();
+        }
         try (RocksGroupReplica replica = storage.replica(group, directory, new ThrownAnyway())) {
             StoppedLog.Replayed replayed = log.replay(
                     replica,
@@ -316,7 +323,7 @@ public final class OfflineReplica {
     }
 
     /** Whoever calls gets the exceptions, and no repair is made here. */
-    static final class ThrownAnyway implements DamageListener {
+    public static final class ThrownAnyway implements DamageListener {
 
         @Override
         public void blockDamaged(GroupId group, long shardUid, long baseOffset) {}

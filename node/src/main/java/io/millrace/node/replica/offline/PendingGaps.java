@@ -58,7 +58,7 @@ public record PendingGaps(Map<Long, Long> shardEnds, List<Long> queues) {
         }
         replica.skipOffsets(nextOffsets, restore.startedMillis());
         replica.skipSequences(queues, restore.firstSequence());
-        Files.delete(file);
-        DurableFiles.sync(directory);
+        replica.disk().discard(file);
+        replica.disk().sync(directory);
     }
 }

@@ -26,9 +26,9 @@ import io.millrace.node.shard.ShardOffsets;
 import io.millrace.node.shard.ShardSpec;
 import io.millrace.node.shard.TimeIndex;
 import io.millrace.node.store.GroupStore;
-import io.millrace.node.store.MoveRows;
-import io.millrace.node.store.StoreBatch;
-import io.millrace.node.store.TransactionRows;
+import io.millrace.node.store.index.MoveRows;
+import io.millrace.node.store.index.StoreBatch;
+import io.millrace.node.store.index.TransactionRows;
 import io.millrace.node.tierstate.TierRows;
 import io.millrace.node.tierstate.TierState;
 import io.millrace.proto.storage.v1.CatalogObject;
@@ -43,7 +43,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -382,8 +381,8 @@ public final class SalvagedGroup implements AutoCloseable {
 
     /** Reads the local blocks of one shard. */
     private final class Blocks {
-        private final ReadableReplica readable = new ReadableReplica(
-                group, store, storage.cache(), new OfflineReplica.ThrownAnyway(), new ReentrantLock());
+        private final ReadableReplica readable =
+                new ReadableReplica(group, store, storage.cache(), new OfflineReplica.ThrownAnyway());
         private final Shard shard;
         private int scanBytes = SCAN_BYTES;
 

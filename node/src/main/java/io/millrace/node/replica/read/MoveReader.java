@@ -9,7 +9,7 @@ import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.shard.MoveState;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.ShardOffsets;
-import io.millrace.node.store.MoveRows;
+import io.millrace.node.store.index.MoveRows;
 import io.millrace.node.tierstate.TierRows;
 import io.millrace.proto.internal.v1.ReadFrozenRequest;
 import io.millrace.proto.storage.v1.ObjectRow;

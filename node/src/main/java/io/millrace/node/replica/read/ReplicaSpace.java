@@ -2,7 +2,7 @@ package io.millrace.node.replica.read;
 
 import io.millrace.node.shard.CleanState;
 import io.millrace.node.shard.OffsetRange;
-import io.millrace.node.store.PurgedStore;
+import io.millrace.node.store.reclaim.PurgedStore;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -9,7 +9,6 @@ import io.millrace.node.shard.ShardOffsets;
 import io.millrace.node.shard.TimeIndex;
 import io.millrace.node.store.GroupStore;
 import java.util.List;
-import java.util.concurrent.locks.Lock;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -24,19 +23,13 @@ public final class RocksRecords implements ReplicaRecords {
     private final PublishedShards published;
     private final BlockReader reader;
     private final LongFunction<BlockReader.Source> sources;
-    private final Lock applying;
 
     public RocksRecords(
-            GroupStore store,
-            PublishedShards published,
-            BlockReader reader,
-            LongFunction<BlockReader.Source> sources,
-            Lock applying) {
+            GroupStore store, PublishedShards published, BlockReader reader, LongFunction<BlockReader.Source> sources) {
         this.store = store;
         this.published = published;
         this.reader = reader;
         this.sources = sources;
-        this.applying = applying;
     }
 
     @Override
@@ -112,8 +105,7 @@ public final class RocksRecords implements ReplicaRecords {
                 return result;
             }
             // The replacement is complete when the apply thread has released its lock.
-            applying.lock();
-            applying.unlock();
+            store.applying().run(() -> {});
         }
         throw new MillraceException(
                 ErrorCode.UNAVAILABLE, "The blocks of shard " + shardUid + " are being replaced. Retry the read.");

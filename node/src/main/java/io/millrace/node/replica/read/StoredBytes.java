@@ -1,8 +1,8 @@
 package io.millrace.node.replica.read;
 
-import io.millrace.node.store.BlockCursor;
-import io.millrace.node.store.BlockCursor.RawBlock;
-import io.millrace.node.store.Run;
+import io.millrace.node.store.index.BlockCursor;
+import io.millrace.node.store.log.RawBlock;
+import io.millrace.node.store.pack.Run;
 import java.util.Optional;
 
 /** Computes the size of a shard from a bounded number of index rows, because no replica stores that sum. */

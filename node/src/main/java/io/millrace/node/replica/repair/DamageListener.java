@@ -1,7 +1,7 @@
 package io.millrace.node.replica.repair;
 
 import io.millrace.common.id.GroupId;
-import io.millrace.node.store.StorageFailedException;
+import io.millrace.node.store.files.StorageFailedException;
 import java.util.function.Supplier;
 
 /** Hears of corruption that is found on this replica's disk by others than its log. Thread-safe; must not block. */

@@ -8,11 +8,11 @@ import io.millrace.node.comparison.BlockEntry;
 import io.millrace.node.comparison.Detail;
 import io.millrace.node.comparison.RangeHasher;
 import io.millrace.node.comparison.ReplicaAnswer;
-import io.millrace.node.store.BlockCursor;
-import io.millrace.node.store.BlockCursor.RawBlock;
-import io.millrace.node.store.DamagedStoreException;
 import io.millrace.node.store.GroupStore;
-import io.millrace.node.store.UnreadableStoreException;
+import io.millrace.node.store.files.DamagedStoreException;
+import io.millrace.node.store.files.UnreadableStoreException;
+import io.millrace.node.store.index.BlockCursor;
+import io.millrace.node.store.log.RawBlock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,13 +21,13 @@ import java.util.function.LongConsumer;
 /**
  * One reading of a range from disk: every block, also those behind a corrupt one. Holds one block at a time. One thread.
  */
-final class RangeScan {
+public final class RangeScan {
 
     /** A reading ends after so many bytes; with one more block it may be more. */
     static final int MAX_BYTES = 4 << 20;
 
     /** Bounds the list, and the time for small blocks. */
-    static final int MAX_BLOCKS = 2048;
+    public static final int MAX_BLOCKS = 2048;
 
     /** End of a corrupt block whose header does not tell it. */
     private static final long UNTOLD = -1;

@@ -1,16 +1,17 @@
 package io.millrace.node.replica.repair;
 
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.node.replica.read.BlockCache;
 import io.millrace.node.replica.read.BlockReader;
 import io.millrace.node.replica.read.PublishedShards;
 import io.millrace.node.replica.state.ShardView;
-import io.millrace.node.store.BlockCursor.RawBlock;
-import io.millrace.node.store.DamagedStoreException;
 import io.millrace.node.store.GroupStore;
-import io.millrace.node.store.Run;
-import io.millrace.node.store.StorageFailedException;
-import io.millrace.node.store.UnreadableStoreException;
+import io.millrace.node.store.files.DamagedStoreException;
+import io.millrace.node.store.files.StorageFailedException;
+import io.millrace.node.store.files.UnreadableStoreException;
+import io.millrace.node.store.log.RawBlock;
+import io.millrace.node.store.pack.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,6 +105,7 @@ public final class ReplicaIntegrity {
         try {
             // Corrupt blocks are known only in memory, and a restart must find them again.
             VerificationMarker.write(
+                    store.disk(),
                     marker(),
                     except.equals(NOTHING) || !corrupt.isEmpty()
                             ? Optional.empty()
@@ -129,6 +131,11 @@ public final class ReplicaIntegrity {
             return Optional.of("is repairing corrupt blocks (" + pending + " left)");
         }
         return verifying ? Optional.of("is verifying its records") : Optional.empty();
+    }
+
+    /** Returns whether the disk keeps failing reads of this replica, so that another one should lead. */
+    public boolean isOnFailingDisk() {
+        return store.faults().isFailing();
     }
 
     /**
@@ -245,7 +252,7 @@ public final class ReplicaIntegrity {
         }
         if (!isVerifying() && marked && corrupt.isEmpty()) {
             try {
-                Files.deleteIfExists(marker());
+                store.disk().discard(marker());
             } catch (IOException e) {
                 throw StorageFailedException.of(store.directory(), "ending a verification", e);
             }

@@ -8,17 +8,18 @@ import io.millrace.node.comparison.ReplicaAnswer;
 import io.millrace.node.replica.read.BlockCache;
 import io.millrace.node.replica.read.PublishedShard;
 import io.millrace.node.replica.read.PublishedShards;
+import io.millrace.node.replica.repair.StoredRanges.ReplaceReason;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.replica.state.StoredBlock;
-import io.millrace.node.store.BlockCursor;
-import io.millrace.node.store.BlockCursor.RawBlock;
-import io.millrace.node.store.DamagedStoreException;
 import io.millrace.node.store.GroupStore;
-import io.millrace.node.store.StoreBatch;
-import io.millrace.node.store.UnreadableStoreException;
+import io.millrace.node.store.files.DamagedStoreException;
+import io.millrace.node.store.files.UnreadableStoreException;
+import io.millrace.node.store.index.ApplyLock;
+import io.millrace.node.store.index.BlockCursor;
+import io.millrace.node.store.index.StoreBatch;
+import io.millrace.node.store.log.RawBlock;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -33,7 +34,7 @@ public final class ReplicaRanges implements StoredRanges {
     private final GroupStore store;
     private final PublishedShards published;
     private final Supplier<BlockCache.Region> cache;
-    private final Lock applying;
+    private final ApplyLock applying;
     private final DamageListener damage;
     private final RepairMetrics metrics;
 
@@ -42,14 +43,13 @@ public final class ReplicaRanges implements StoredRanges {
             GroupStore store,
             PublishedShards published,
             Supplier<BlockCache.Region> cache,
-            Lock applying,
             DamageListener damage,
             RepairMetrics metrics) {
         this.group = group;
         this.store = store;
         this.published = published;
         this.cache = cache;
-        this.applying = applying;
+        applying = store.applying();
         this.damage = damage;
         this.metrics = metrics;
     }
@@ -80,8 +80,8 @@ public final class ReplicaRanges implements StoredRanges {
 
     /** What retention or an install took away while it was read is not missing. */
     private ReplicaAnswer unlessChanged(PublishedShard shard, AuditRange range, ReplicaAnswer.Read read) {
-        applying.lock(); // an install changes the store before it says so
-        try {
+        // An installation changes the store before it says so.
+        return applying.call(() -> {
             if (shard.isRetired()) {
                 return new ReplicaAnswer.Absent("the shard was dropped, or its replica rebuilt, while it was read");
             }
@@ -90,9 +90,7 @@ public final class ReplicaRanges implements StoredRanges {
             }
             long first = shard.view().offsets().local();
             return first > range.from() ? new ReplicaAnswer.Trimmed(first) : read;
-        } finally {
-            applying.unlock();
-        }
+        });
     }
 
     @Override
@@ -103,28 +101,8 @@ public final class ReplicaRanges implements StoredRanges {
     private boolean replaced(long shardUid, long generation, List<StoredBlock> blocks, ReplaceReason reason) {
         long from = blocks.get(0).baseOffset();
         long to = blocks.get(blocks.size() - 1).endOffset();
-        applying.lock();
-        try {
-            Optional<ShardView> view = published.find(shardUid).map(PublishedShard::view);
-            if (view.isEmpty()
-                    || view.get().generation() != generation
-                    || to > view.get().offsets().end()
-                    || to <= view.get().offsets().local()) {
-                return false;
-            }
-            List<Long> former = basesWithin(shardUid, from, to);
-            try (StoreBatch batch = store.batch(size(blocks))) {
-                batch.deleteBlocks(shardUid, former.isEmpty() ? from : Math.min(from, former.get(0)), to);
-                store.markRepaired(shardUid, from);
-                blocks.forEach(block -> batch.putBlock(shardUid, block.baseOffset(), block.bytes()));
-                store.write(batch);
-            }
-            checkReadable(shardUid, from);
-            // Readers must not get from memory what is no longer on disk.
-            Stream.concat(former.stream(), blocks.stream().map(StoredBlock::baseOffset))
-                    .forEach(base -> cache.get().remove(shardUid, generation, base));
-        } finally {
-            applying.unlock();
+        if (!applying.call(() -> overwrite(shardUid, generation, blocks, from, to))) {
+            return false;
         }
         blocks.forEach(block -> metrics.blockReplaced(reason));
         LOG.warn(
@@ -134,6 +112,28 @@ public final class ReplicaRanges implements StoredRanges {
                 from,
                 to - 1,
                 reason == ReplaceReason.DAMAGED ? "corrupt" : "different from the majority");
+        return true;
+    }
+
+    private boolean overwrite(long shardUid, long generation, List<StoredBlock> blocks, long from, long to) {
+        Optional<ShardView> view = published.find(shardUid).map(PublishedShard::view);
+        if (view.isEmpty()
+                || view.get().generation() != generation
+                || to > view.get().offsets().end()
+                || to <= view.get().offsets().local()) {
+            return false;
+        }
+        List<Long> former = basesWithin(shardUid, from, to);
+        try (StoreBatch batch = store.batch(size(blocks))) {
+            batch.deleteBlocks(shardUid, former.isEmpty() ? from : Math.min(from, former.get(0)), to);
+            store.markRepaired(shardUid, from);
+            blocks.forEach(block -> batch.putBlock(shardUid, block.baseOffset(), block.bytes()));
+            store.write(batch);
+        }
+        checkReadable(shardUid, from);
+        // Readers must not get from memory what is no longer on disk.
+        Stream.concat(former.stream(), blocks.stream().map(StoredBlock::baseOffset))
+                .forEach(base -> cache.get().remove(shardUid, generation, base));
         return true;
     }
 

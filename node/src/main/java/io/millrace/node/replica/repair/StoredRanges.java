@@ -12,7 +12,7 @@ public interface StoredRanges {
     /**
      * Reads and hashes the blocks of a range, a few MiB at most; corrupt ones are reported as those that readers meet.
      *
-     * @throws io.millrace.node.store.StorageFailedException when the disk fails
+     * @throws io.millrace.node.store.files.StorageFailedException when the disk fails
      */
     ReplicaAnswer read(AuditRange range, Detail detail);
 
@@ -23,14 +23,14 @@ public interface StoredRanges {
      * @param generation the generation of the shard from which the blocks were read
      * @param blocks consecutive blocks
      * @return false if the shard is gone, is at another generation, was trimmed in the meantime, or does not reach that far
-     * @throws io.millrace.node.store.StorageFailedException if the disk fails or its keys are corrupt too; the process then ends
+     * @throws io.millrace.node.store.files.StorageFailedException if the disk fails or its keys are corrupt too; the process then ends
      */
     boolean replace(long shardUid, long generation, List<StoredBlock> blocks, ReplaceReason reason);
 
     /**
      * Makes what was replaced durable. Slow.
      *
-     * @throws io.millrace.node.store.StorageFailedException when the disk fails; when it is corrupt, the process ends
+     * @throws io.millrace.node.store.files.StorageFailedException when the disk fails; when it is corrupt, the process ends
      */
     void sync();
 

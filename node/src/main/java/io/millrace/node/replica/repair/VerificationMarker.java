@@ -1,8 +1,8 @@
 package io.millrace.node.replica.repair;
 
 import com.google.common.hash.Hashing;
-import io.millrace.common.file.DurableFiles;
-import io.millrace.node.store.Run;
+import io.millrace.node.store.files.StoreDisk;
+import io.millrace.node.store.pack.Run;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -21,14 +21,14 @@ final class VerificationMarker {
 
     private VerificationMarker() {}
 
-    static void write(Path file, Optional<List<Long>> packIds) throws IOException {
+    static void write(StoreDisk disk, Path file, Optional<List<Long>> packIds) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(
                 packIds.map(ids -> ids.size() * Long.BYTES + Integer.BYTES).orElse(0));
         if (packIds.isPresent()) {
             packIds.get().forEach(bytes::putLong);
             bytes.putInt(checksum(bytes));
         }
-        DurableFiles.replace(file, bytes.array());
+        disk.replace(file, out -> out.write(bytes.array()));
     }
 
     /** Selects the packs that need not be read. */

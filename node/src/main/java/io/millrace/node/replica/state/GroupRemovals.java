@@ -10,7 +10,7 @@ import io.millrace.node.shard.MoveState;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.Shard;
 import io.millrace.node.shard.ShardOffsets;
-import io.millrace.node.store.HoldRows;
+import io.millrace.node.store.index.HoldRows;
 import io.millrace.node.tierstate.TierState;
 import io.millrace.proto.storage.v1.BackupHold;
 import io.millrace.proto.storage.v1.ReplaceBlocks;

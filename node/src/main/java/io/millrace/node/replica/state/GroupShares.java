@@ -1,7 +1,7 @@
 package io.millrace.node.replica.state;
 
 import io.millrace.node.shard.Shard;
-import io.millrace.node.store.ShareRows;
+import io.millrace.node.store.index.ShareRows;
 import io.millrace.proto.storage.v1.ShareRow;
 import io.millrace.proto.storage.v1.ShareWrite;
 import io.millrace.proto.storage.v1.ShareWrites;

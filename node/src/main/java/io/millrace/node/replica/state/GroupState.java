@@ -20,7 +20,8 @@ import io.millrace.node.shard.Shard;
 import io.millrace.node.shard.ShardSpec;
 import io.millrace.node.shard.TransactionId;
 import io.millrace.node.store.GroupStore;
-import io.millrace.node.store.ShareRows;
+import io.millrace.node.store.index.RowVisitor;
+import io.millrace.node.store.index.ShareRows;
 import io.millrace.node.tierstate.TierState;
 import io.millrace.proto.storage.v1.Append;
 import io.millrace.proto.storage.v1.BlockAppend;
@@ -104,7 +105,7 @@ public final class GroupState {
     /** Restores the shards, producers and transactions that a store has. */
     public void load(GroupStore store) {
         store.loadEndedTransactions(transactions::remember);
-        store.load(new GroupStore.RowVisitor() {
+        store.load(new RowVisitor() {
             @Override
             public void shard(long shardUid, byte[] row) {
                 restoreShard(RowCodec.shard(row));

@@ -12,7 +12,7 @@ import io.millrace.node.replica.NodeStorage;
 import io.millrace.node.replica.RocksGroupReplica;
 import io.millrace.node.replica.repair.DamageListener;
 import io.millrace.node.replica.state.GroupResult;
-import io.millrace.node.store.StorageFailedException;
+import io.millrace.node.store.files.StorageFailedException;
 import io.millrace.proto.storage.v1.GroupCommand;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -7,6 +7,7 @@ import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
@@ -18,6 +19,7 @@ import io.millrace.common.metadata.NodeInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamMode;
 import io.millrace.common.metadata.StreamOptions;
+import io.millrace.common.removal.RemovalRules;
 import io.millrace.controller.MetadataResult;
 import io.millrace.controller.MetadataStateMachine;
 import io.millrace.controller.SnapshotStore;
@@ -44,7 +46,11 @@ import io.millrace.node.replica.offline.DecidedTransactions;
 import io.millrace.node.replica.offline.OfflineReplica;
 import io.millrace.node.replica.offline.ShardCorrections;
 import io.millrace.node.replica.state.ShardView;
-import io.millrace.node.store.StoreConfig;
+import io.millrace.node.store.files.Disk;
+import io.millrace.node.store.index.RocksShared;
+import io.millrace.node.store.index.StoreConfig;
+import io.millrace.node.store.reclaim.Reclaiming;
+import io.millrace.node.store.reclaim.plan.PackRules;
 import io.millrace.proto.internal.v1.MoveStepRequest;
 import io.millrace.proto.internal.v1.MoveStepResponse;
 import io.millrace.proto.storage.v1.BackupAnnouncement;
@@ -110,8 +116,14 @@ final class MoveWorld implements AutoCloseable, SnapshotStore {
         random = env.random("world");
         // Space is reclaimed on a real thread, and soon, because that must never delete a copied block.
         storage = new NodeStorage(
-                new StoreConfig(1 << 20, 16 << 20, 4 << 20, 0, 64, 1, 0, Duration.ofMillis(200)),
-                system,
+                new RocksShared(
+                        new StoreConfig(1 << 20, 16 << 20, 4 << 20, 0, 64, 1, 0, Duration.ofMillis(200)),
+                        Disk.SYSTEM,
+                        system),
+                Reclaiming.inBackground(
+                        new PackRules(256L << 20, Duration.ofHours(1), () -> true, stream -> Duration.ofDays(1)),
+                        SpaceBudget.UNLIMITED),
+                RemovalRules.STANDARD,
                 new CollectorRegistry());
         metadata = new MetadataStateMachine(this, MetadataStateMachine.Rules.REAL, (records, image) -> {});
         NodeId node = new NodeId("n1");

@@ -36,7 +36,11 @@ import io.millrace.node.reader.Page;
 import io.millrace.node.reader.ReadLimit;
 import io.millrace.node.replica.NodeStorage;
 import io.millrace.node.replica.state.GroupResult;
-import io.millrace.node.store.StoreConfig;
+import io.millrace.node.store.files.Disk;
+import io.millrace.node.store.index.RocksShared;
+import io.millrace.node.store.index.StoreConfig;
+import io.millrace.node.store.reclaim.Reclaiming;
+import io.millrace.node.store.reclaim.plan.PackRules;
 import io.millrace.objectstore.DirectoryObjectStore;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.proto.storage.v1.GroupCommand;
@@ -100,10 +104,14 @@ final class SimulatedCluster implements AutoCloseable {
         random = env.random("cluster");
         bucket = new DirectoryObjectStore(Files.createDirectories(tier), "", random::nextLong, problem -> "");
         storage = new NodeStorage(
-                new StoreConfig(1 << 20, 16 << 20, 4 << 20, 0, 64, 1, 0, Duration.ofMillis(500)),
-                SpaceBudget.UNLIMITED,
+                new RocksShared(
+                        new StoreConfig(1 << 20, 16 << 20, 4 << 20, 0, 64, 1, 0, Duration.ofMillis(500)),
+                        Disk.SYSTEM,
+                        system),
+                Reclaiming.inBackground(
+                        new PackRules(256L << 20, Duration.ofHours(1), () -> true, stream -> Duration.ofDays(1)),
+                        SpaceBudget.UNLIMITED),
                 rules,
-                system,
                 new CollectorRegistry());
         metadata = new MetadataStateMachine(
                 Files.createDirectories(directory(NODES.get(0)).resolve("metadata")), (records, image) -> {});

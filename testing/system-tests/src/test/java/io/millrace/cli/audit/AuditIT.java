@@ -11,12 +11,13 @@ import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.terminal.Terminal;
 import io.millrace.cli.terminal.TerminalTraits;
 import io.millrace.client.MillraceClient;
-import io.millrace.node.store.BlockCursor.RawBlock;
 import io.millrace.node.store.GroupStore;
-import io.millrace.node.store.RocksShared;
-import io.millrace.node.store.ShareRows;
-import io.millrace.node.store.StoreBatch;
-import io.millrace.node.store.StoreConfig;
+import io.millrace.node.store.files.Disk;
+import io.millrace.node.store.index.RocksShared;
+import io.millrace.node.store.index.ShareRows;
+import io.millrace.node.store.index.StoreBatch;
+import io.millrace.node.store.index.StoreConfig;
+import io.millrace.node.store.log.RawBlock;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.ListShardsRequest;
 import io.millrace.proto.api.v1.Shard;
@@ -134,7 +135,7 @@ class AuditIT {
     void aRowOfAShareGroupThatOnlyOneReplicaHasIsReported() throws IOException {
         Shard shard = shards().get(0);
         cluster.stop(2);
-        try (RocksShared shared = new RocksShared(StoreConfig.DEFAULT, cluster.environment());
+        try (RocksShared shared = new RocksShared(StoreConfig.DEFAULT, Disk.SYSTEM, cluster.environment());
                 GroupStore group = new GroupStore(store(2, shard), shared)) {
             group.open();
             try (StoreBatch batch = group.batch(64)) {
@@ -195,7 +196,7 @@ class AuditIT {
     /** Changes the first block of a shard on the disk of a server that is stopped. */
     private void forge(int server, Shard shard, int variant) {
 
-        try (RocksShared shared = new RocksShared(StoreConfig.DEFAULT, cluster.environment());
+        try (RocksShared shared = new RocksShared(StoreConfig.DEFAULT, Disk.SYSTEM, cluster.environment());
                 GroupStore group = new GroupStore(store(server, shard), shared)) {
             group.open();
             RawBlock block =

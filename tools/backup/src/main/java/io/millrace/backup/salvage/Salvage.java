@@ -17,14 +17,12 @@ import io.millrace.controller.coordination.transactionstate.Transactions;
 import io.millrace.node.replica.NodeStorage;
 import io.millrace.node.replica.offline.SalvagedGroup;
 import io.millrace.node.shard.ShardOffsets;
-import io.millrace.node.store.StoreConfig;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.Place;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.data.DataDirectoryException;
 import io.millrace.server.data.StoppedDirectory;
 import io.millrace.server.tier.TierConnection;
-import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +70,7 @@ public final class Salvage implements AutoCloseable {
         this.config = config;
         this.narrator = narrator;
         this.scratch = ScratchDirectory.in(scratch.toAbsolutePath().normalize());
-        storage = new NodeStorage(StoreConfig.DEFAULT, narrator.environment(), new CollectorRegistry());
+        storage = NodeStorage.forTool(narrator.environment());
     }
 
     /**

@@ -1,0 +1,139 @@
+package io.millrace.node.store.files;
+
+import io.millrace.common.env.TimeSource;
+import io.millrace.common.job.RepeatedWarnings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What has gone wrong in one store without stopping it: failed reads, and violated invariants. Each is logged, counted, and shown in the
+ * cluster's status until none has happened for {@link #WINDOW}.
+ *
+ * <p>One bad sector fails several reads, until its blocks are repaired and its file is rewritten. So read errors count as
+ * <em>recurring</em> only if they reach a second file, or outlast the time that this takes. Thread-safe.
+ */
+public final class StoreFaults {
+
+    public static final Duration WINDOW = Duration.ofMinutes(10);
+    public static final Duration REPAIR_TIME = Duration.ofMinutes(2);
+
+    private static final Logger LOG = LoggerFactory.getLogger(StoreFaults.class);
+    private static final int MAX_BAD_FILES = 1024;
+
+    private final Path store;
+    private final TimeSource time;
+    private final RepeatedWarnings<String> warnings;
+
+    // Guarded by this.
+    private final Set<String> badFiles = new TreeSet<>();
+    private long readErrors;
+    private long violations;
+    private @Nullable Fault firstReadError;
+    private @Nullable Fault lastReadError;
+    private @Nullable Fault lastViolation;
+    private boolean recurring;
+
+    /** @param subject the name of a file, or the description of a violation */
+    private record Fault(String subject, long nanos) {}
+
+    public StoreFaults(Path store, TimeSource time) {
+        this.store = store;
+        this.time = time;
+        warnings = new RepeatedWarnings<>(time);
+    }
+
+    /** Notes a read error that is tied to a place on the disk, so that the file is rewritten. */
+    synchronized void badSector(Path file, IOException cause) {
+        if (badFiles.size() < MAX_BAD_FILES) {
+            badFiles.add(nameOf(file.toString()));
+        }
+        readFailed(file.toString(), cause);
+    }
+
+    /** Notes any failed read. */
+    public synchronized void readFailed(String file, Exception cause) {
+        // A checkpoint has the same file in another directory.
+        Fault error = new Fault(nameOf(file), time.monotonicNanos());
+        if (firstReadError == null || recent(lastReadError).isEmpty()) {
+            firstReadError = error;
+            recurring = false;
+        }
+        recurring |= !error.subject.equals(firstReadError.subject)
+                || error.nanos - firstReadError.nanos > REPAIR_TIME.toNanos();
+        lastReadError = error;
+        readErrors++;
+        if (warnings.admit(error.subject)) {
+            LOG.error("Store {}: the disk cannot read {} ({}); check the disk", store, file, cause.getMessage());
+        }
+    }
+
+    /** Notes a defect of this program. The caller must not do what the invariant forbids. */
+    public synchronized void violated(String invariant) {
+        lastViolation = new Fault(invariant, time.monotonicNanos());
+        violations++;
+        if (warnings.admit(invariant)) {
+            LOG.error(
+                    "Store {}: an invariant is violated: {}; see MillraceStoreInvariantViolated in docs/operate/alerts.md",
+                    store,
+                    invariant,
+                    new IllegalStateException(invariant));
+        }
+    }
+
+    /** Returns the names of the files with bad sectors, without their directories. */
+    public synchronized Set<String> badFiles() {
+        return new TreeSet<>(badFiles);
+    }
+
+    public synchronized boolean hasBadSector(Path file) {
+        return badFiles.contains(nameOf(file.toString()));
+    }
+
+    synchronized void deleted(Path file) {
+        badFiles.remove(nameOf(file.toString()));
+    }
+
+    public synchronized long readErrors() {
+        return readErrors;
+    }
+
+    public synchronized long violations() {
+        return violations;
+    }
+
+    /** Returns whether read errors recur, in which case another replica should lead. */
+    public synchronized boolean isFailing() {
+        return recurring && recent(lastReadError).isPresent();
+    }
+
+    /** Returns sentences for the cluster's status. */
+    public synchronized List<String> problems() {
+        return Stream.concat(
+                        recent(lastReadError).stream()
+                                .map(file -> "Its disk could not read " + file + " in " + store
+                                        + ". Other replicas serve and repair those records. Check the disk."),
+                        recent(lastViolation).stream()
+                                .map(invariant -> "The store in " + store + " has found a defect: " + invariant
+                                        + ". Keep the server's log, and run 'millrace cluster audit'."))
+                .toList();
+    }
+
+    private Optional<String> recent(@Nullable Fault fault) {
+        return Optional.ofNullable(fault)
+                .filter(it -> time.monotonicNanos() - it.nanos < WINDOW.toNanos())
+                .map(Fault::subject);
+    }
+
+    private static String nameOf(String file) {
+        return file.substring(file.lastIndexOf('/') + 1);
+    }
+}

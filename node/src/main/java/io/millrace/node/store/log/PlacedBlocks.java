@@ -1,0 +1,92 @@
+package io.millrace.node.store.log;
+
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.log.LogReader;
+import io.millrace.common.record.BlockHeader;
+import io.millrace.node.store.files.DamagedStoreException;
+import io.millrace.node.store.files.RecordReader;
+import io.millrace.node.store.files.UnreadableStoreException;
+import io.millrace.raft.log.EntryFile;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Reads blocks from where they lie in the log, for one cursor: the next one is mostly in the same file. One thread. */
+public final class PlacedBlocks implements AutoCloseable {
+
+    private final EntryFiles files;
+    private final @Nullable LogReader log;
+    private final RecordReader reader;
+
+    public PlacedBlocks(EntryFiles files, @Nullable LogReader log) {
+        this.files = files;
+        this.log = log;
+        reader = files.reader();
+    }
+
+    /**
+     * The whole block, unchecked.
+     *
+     * @throws DamagedStoreException when its entry is nowhere
+     * @throws UnreadableStoreException when it cannot be read now
+     */
+    public byte[] read(Place place) {
+        byte[] block = Arrays.copyOf(place.header(), place.blockLength());
+        ByteBuffer body = ByteBuffer.wrap(block, BlockHeader.SIZE, block.length - BlockHeader.SIZE);
+        try {
+            Optional<EntryFile> file = files.holding(place.index());
+            if (file.isEmpty()) {
+                // The newest entries are in a file that Raft still writes. It may have become ours while we asked.
+                file = copyFromLog(place, body) ? Optional.empty() : Optional.of(found(place));
+            }
+            if (file.isPresent()) {
+                copy(file.get(), place, body);
+            }
+            return block;
+        } catch (UncheckedIOException e) {
+            throw new UnreadableStoreException("log entry " + place.index() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private EntryFile found(Place place) {
+        return files.holding(place.index())
+                .orElseThrow(() -> new DamagedStoreException("log entry " + place.index() + " is not in any file"));
+    }
+
+    private boolean copyFromLog(Place place, ByteBuffer body) {
+        if (log == null) {
+            return false;
+        }
+        ByteBuffer command;
+        try {
+            command = log.command(place.index());
+        } catch (MillraceException notNow) {
+            throw new UnreadableStoreException(String.valueOf(notNow.getMessage()), notNow);
+        }
+        if (command == null) {
+            return false;
+        }
+        int from = place.offset() + BlockHeader.SIZE;
+        if (from + body.remaining() > command.remaining()) {
+            throw new DamagedStoreException("log entry " + place.index() + " is too short");
+        }
+        body.put(command.slice(command.position() + from, body.remaining()));
+        return true;
+    }
+
+    private void copy(EntryFile file, Place place, ByteBuffer body) {
+        int from = place.offset() + BlockHeader.SIZE;
+        if (from + body.remaining() > file.length(place.index())) {
+            throw new DamagedStoreException("log entry " + place.index() + " is too short in " + file.path());
+        }
+        // What the file has lost stays zero, and fails the block's checksum.
+        var unused = reader.fill(file.path(), file.position(place.index()) + from, body);
+    }
+
+    @Override
+    public void close() {
+        reader.close();
+    }
+}

@@ -1,0 +1,33 @@
+package io.millrace.node.store.transfer;
+
+import io.millrace.common.file.SpaceBudget;
+import io.millrace.common.log.Checkpoint;
+import io.millrace.common.log.FileReuse;
+import io.millrace.node.store.files.StorageFailedException;
+import io.millrace.node.store.index.DatabaseGuard;
+import io.millrace.node.store.index.LogKeeper;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/** Reuses a store's log files and packs. A failure here ends only the transfer. */
+record StoreReuse(DatabaseGuard database, LogKeeper log, ToLongFunction<byte[]> floors) implements FileReuse {
+
+    @Override
+    public FileReuse.Plan prepare(List<Checkpoint.File> offered, Path staging) throws IOException {
+        try {
+            return PackReuse.without(
+                    database.withFiles("linking its log files", db -> LogFileReuse.prepare(db, offered, staging)),
+                    staging);
+        } catch (StorageFailedException e) {
+            throw new IOException(e.getCause());
+        }
+    }
+
+    @Override
+    public void complete(List<Checkpoint.File> offered, Path staging, FileReuse.Sender sender)
+            throws IOException, SpaceBudget.NoSpaceException {
+        PackReuse.complete(database, log, offered, staging, sender, floors);
+    }
+}
