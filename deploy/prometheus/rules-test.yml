@@ -340,6 +340,12 @@ tests:
       - eval_time: 60m
         alertname: MillraceBlocksDamaged
         exp_alerts: []
+      - eval_time: 60m
+        alertname: MillraceDiskReadErrors
+        exp_alerts: []
+      - eval_time: 60m
+        alertname: MillraceStoreInvariantViolated
+        exp_alerts: []
       - eval_time: 20m
         alertname: MillraceAuditNotCompleting
         exp_alerts: []
@@ -1040,6 +1046,38 @@ tests:
             exp_annotations:
               summary: "group-1: an audit found blocks that fail their checksums"
               runbook: docs/operate/alerts.md#millraceblocksdamaged
+  - name: MillraceDiskReadErrors
+    interval: 15s
+    input_series:
+      - series: 'millrace_store_read_errors_total{group="1",instance="a"}'
+        values: '0x40 2x400'
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: MillraceDiskReadErrors
+        exp_alerts: []
+      - eval_time: 15m
+        alertname: MillraceDiskReadErrors
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: a}
+            exp_annotations:
+              summary: "a: its disk has failed reads"
+              runbook: docs/operate/alerts.md#millracediskreaderrors
+  - name: MillraceStoreInvariantViolated
+    interval: 15s
+    input_series:
+      - series: 'millrace_store_invariant_violations_total{group="1",instance="a"}'
+        values: '0x40 2x400'
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: MillraceStoreInvariantViolated
+        exp_alerts: []
+      - eval_time: 15m
+        alertname: MillraceStoreInvariantViolated
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: a}
+            exp_annotations:
+              summary: "a: a store has found a defect"
+              runbook: docs/operate/alerts.md#millracestoreinvariantviolated
   - name: MillraceAuditNotCompleting
     interval: 15s
     input_series:

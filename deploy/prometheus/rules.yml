@@ -304,6 +304,18 @@ groups:
         annotations:
           summary: "{{ $labels.group }}: an audit found blocks that fail their checksums"
           runbook: docs/operate/alerts.md#millraceblocksdamaged
+      - alert: MillraceDiskReadErrors
+        expr: sum by (instance) (increase(millrace_store_read_errors_total[1d])) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }}: its disk has failed reads"
+          runbook: docs/operate/alerts.md#millracediskreaderrors
+      - alert: MillraceStoreInvariantViolated
+        expr: sum by (instance) (increase(millrace_store_invariant_violations_total[1d])) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }}: a store has found a defect"
+          runbook: docs/operate/alerts.md#millracestoreinvariantviolated
       - alert: MillraceRecordsLost
         expr: max by (group) (millrace_lost_blocks) > 0
         labels: {severity: page}

@@ -8,7 +8,9 @@ import io.millrace.local.LocalCluster;
 import io.millrace.proto.api.v1.PutRecordRequest;
 import io.millrace.testkit.Await;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -95,6 +97,50 @@ class DiskWatermarkIT {
             cluster.start(0);
             cluster.awaitHealthy();
             cluster.checkRecords(0);
+        }
+    }
+
+    @Test
+    void deletingOneOfSixStreamsFreesItsShareOfFullDisks() throws IOException {
+        List<String> streams = List.of("a", "b", "c", "d", "e", "f");
+        try (OperatedCluster cluster = new OperatedCluster(ClusterUnderTest.builder("delete-on-full-disks")
+                        .groups(1)
+                        .setting("raft.segment-size", "1MiB")
+                        .setting("raft.keep-log", "1MiB")
+                        .setting("raft.flush-interval", "1s")
+                        .setting("storage.pack-delay", "1s")
+                        .setting("retention.reclaim-interval", "1s"));
+                SmallDisk first = SmallDisk.mount(cluster.server(0).dataDir(), MEBIBYTES);
+                SmallDisk second = SmallDisk.mount(cluster.server(1).dataDir(), MEBIBYTES);
+                SmallDisk third = SmallDisk.mount(cluster.server(2).dataDir(), MEBIBYTES)) {
+            List<SmallDisk> disks = List.of(first, second, third);
+            cluster.start(0, 1, 2);
+            cluster.running().createStream("probe", 1);
+            streams.forEach(stream -> cluster.running().createStream(stream, 1));
+            List<NumberedWriter> writers = streams.stream()
+                    .map(stream ->
+                            new NumberedWriter(cluster.running().client().producer(stream), new Payload(4000), 10))
+                    .toList();
+            for (int i = 0; i < 450; i++) {
+                writers.forEach(writer -> writer.write(10));
+            }
+            for (int server = 0; server < disks.size(); server++) {
+                Path entries = cluster.server(server).dataDir().resolve("groups/group-1/db/entries");
+                cluster.await("the records are packed", () -> entries.toFile().list().length == 0);
+                disks.get(server)
+                        .fill((int) Math.ceil((0.925 - disks.get(server).used()) * MEBIBYTES));
+            }
+
+            try (ServerProbe probe = cluster.probe(0)) {
+                cluster.await("writes are rejected", () -> rejection(probe).contains("% full"));
+                cluster.running().client().admin().deleteStream("a");
+
+                cluster.await("the space is free", () -> disks.stream().allMatch(disk -> disk.used() < 0.84));
+                cluster.await("writes are accepted", () -> rejection(probe).isEmpty());
+                new StreamCheck(writers.get(1)).ownReplicas("b", probe).everythingAcknowledgedIsThere();
+            }
+            System.out.println("The disks are this full: "
+                    + disks.stream().map(SmallDisk::used).toList());
         }
     }
 

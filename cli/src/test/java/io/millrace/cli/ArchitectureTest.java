@@ -64,6 +64,7 @@ class ArchitectureTest {
         "io.millrace.node.queuestate..",
         "io.millrace.node.shard..",
         "io.millrace.node.sharestate..",
+        "io.millrace.node.store.reclaim.plan..",
         "io.millrace.node.tierstate..",
         "io.millrace.node.load.sketch..",
         "io.millrace.controller.autoscale..",
@@ -222,6 +223,25 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule topLevelPackagesOfTheControllerFormLayers =
             slices().matching("io.millrace.controller.(*)..").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule onePackageOwnsTheFilesOfAStore = noClasses()
+            .that()
+            .resideInAPackage("io.millrace.node.store..")
+            .and()
+            .resideOutsideOfPackage("io.millrace.node.store.files")
+            .and()
+            // It unpacks a library into a temporary directory.
+            .doNotHaveSimpleName("RocksLibrary")
+            .should()
+            .callMethodWhere(DescribedPredicate.describe(
+                    "syncs, links, renames or deletes",
+                    call -> call.getTarget()
+                            .getFullName()
+                            .matches(
+                                    ".*\\.(Files\\.(delete|move|createLink)|File\\.(delete|renameTo)|FileChannel\\.force"
+                                            + "|FileTree\\.delete|DurableFiles\\.(?!isTemporary)).*")))
+            .because("a simulated crash must know every one of these calls");
 
     @ArchTest
     static final ArchRule recordsAreReadThroughTheShardReader = noClasses()

@@ -73,6 +73,9 @@ class AlertCausesIT {
     /** Lost records stay lost, so the cluster would not be whole for the next cause: {@code RepairIT} has it. */
     private static final String RECORDS_LOST = "MillraceRecordsLost";
 
+    /** The containers' disks fail no reads, and only a defect violates an invariant: {@code ReadErrorTest} and {@code RetirementTest} read the metrics. */
+    private static final Set<String> STORE = Set.of("MillraceDiskReadErrors", "MillraceStoreInvariantViolated");
+
     /** It needs ten million records: {@code RetentionTest} reads the metric. */
     private static final String COMPACTED_TOPIC = "MillraceCompactedTopicGrows";
 
@@ -119,6 +122,7 @@ class AlertCausesIT {
         caused.add(DATA_KEY_UNAVAILABLE);
         caused.addAll(QUEUES);
         caused.add(RECORDS_LOST);
+        caused.addAll(STORE);
         caused.add(COMPACTED_TOPIC);
         caused.add(COMPACTION_STALLED);
         caused.add(RETENTION_STALLED);

@@ -25,7 +25,8 @@ final class BlockForger {
         long shardUid = Long.parseLong(args[1]);
         int variant = Integer.parseInt(args[2]);
         try (SystemEnvironment environment = new SystemEnvironment();
-                RocksShared shared = new RocksShared(StoreConfig.DEFAULT, Disk.SYSTEM, environment);
+                RocksShared shared =
+                        new RocksShared(StoreConfig.DEFAULT, io.millrace.node.store.files.Disk.SYSTEM, environment);
                 GroupStore group = new GroupStore(store, shared)) {
             group.open();
             RawBlock block = group.read(

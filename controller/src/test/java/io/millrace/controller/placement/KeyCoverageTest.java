@@ -52,6 +52,15 @@ class KeyCoverageTest {
     }
 
     @Test
+    void anUnhealthyLeaderHandsOverOnlyToANodeThatHasItsKeys() {
+        report(N2);
+        assertThat(coverage().transferToHealthy(group, N1)).contains(new Transfer(group.id(), N1, N3));
+
+        report(N2, N3);
+        assertThat(coverage().transferToHealthy(group, N1)).isEmpty();
+    }
+
+    @Test
     void onlyTheNodeWithoutKeysMayStop() {
         report(N1);
 

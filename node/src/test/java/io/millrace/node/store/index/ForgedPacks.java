@@ -68,9 +68,32 @@ public final class ForgedPacks {
 
     /** Rewrites the rows of all log files in the format of feature level 7, as if each had only its first block. */
     public static void knowOnlyFirstBlock(Path database, long shardUid, int blockBytes) {
+        listOnlyFirstBlock(database, shardUid, blockBytes, 0);
+    }
+
+    /** Like {@link #knowOnlyFirstBlock}, in the current format, whose rows are trusted. */
+    public static void trustOnlyFirstBlock(Path database, long shardUid, int blockBytes) {
+        listOnlyFirstBlock(database, shardUid, blockBytes, 1);
+    }
+
+    /** Subtracts a shard's runs from the sums of their packs, but keeps their rows. Returns the violations that this has caused. */
+    public static long uncountRuns(Path database, long shardUid) {
+        LongAdder violations = new LongAdder();
+        edit(database, db -> {
+            PackEdit.write(db, edit -> {
+                for (Run run : db.packs().runs(shardUid, 0, Long.MAX_VALUE, Integer.MAX_VALUE)) {
+                    edit.remove(new Run(-1, run.from(), run.to(), run.pack(), run.position(), run.contents()));
+                }
+            });
+            violations.add(db.disk().faults().violations());
+        });
+        return violations.sum();
+    }
+
+    private static void listOnlyFirstBlock(Path database, long shardUid, int blockBytes, int markBytes) {
         edit(database, db -> {
             for (EntryFiles.Kept file : db.entries().all()) {
-                ByteBuffer row = ByteBuffer.allocate(4 * Long.BYTES).putLong(file.last());
+                ByteBuffer row = ByteBuffer.allocate(4 * Long.BYTES + markBytes).putLong(file.last());
                 row.putLong(shardUid).putLong(blockBytes).putLong(1);
                 db.rocks().put(db.state(), db.write(), Keys.logFile(file.first()), row.array());
             }
