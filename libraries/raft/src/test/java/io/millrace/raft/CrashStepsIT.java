@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -152,6 +153,26 @@ class CrashStepsIT {
         assertThat(group.append(3, at(3, 8), entries(3, 9, 9)).join().getMatchIndex())
                 .isEqualTo(9);
         Await.until("the purge is finished", () -> !Files.exists(file("log_3-5")));
+    }
+
+    @Test
+    void aPurgeIsReportedOnlyWhenItIsDurable() {
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        CompletableFuture<Void> syncing = new CompletableFuture<>();
+        group.disk.beforeEachStep((step, path) -> {
+            if (step == Step.SYNC && !Files.exists(file("log_3-5")) && syncing.complete(null)) {
+                resumed.join();
+            }
+        });
+        try {
+            purgeThrough(5);
+            Await.until("the deletions are being synced", syncing::isDone);
+            assertThat(group.cluster.log(SELF).status().firstLogIndex()).isZero();
+        } finally {
+            resumed.complete(null);
+        }
+        Await.until(
+                "the purge is reported", () -> group.cluster.log(SELF).status().firstLogIndex() == 6);
     }
 
     @Test

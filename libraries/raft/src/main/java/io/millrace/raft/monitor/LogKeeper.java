@@ -146,8 +146,7 @@ public final class LogKeeper {
         if (last != null) {
             group.machine().cutAfter(new LogPosition(last.getTerm(), last.getIndex()));
         }
-        var unused = division.getRaftLog().purge(upTo);
-        assert unused != null;
+        group.handle().purge(division.getRaftLog(), upTo);
     }
 
     /** A group that was removed meanwhile fails here too, and the watchdog reports one that has closed itself. */

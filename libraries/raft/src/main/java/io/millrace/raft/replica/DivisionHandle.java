@@ -12,8 +12,11 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -53,6 +56,10 @@ public final class DivisionHandle implements LogReader {
     private final ClientId client;
     private final AtomicLong calls;
     private final GroupProgress progress;
+
+    /** Where the log began before each purge whose files may still be on disk, oldest first. */
+    private final Queue<Long> unfinishedPurges = new ConcurrentLinkedQueue<>();
+
     private volatile @Nullable Division division;
     private volatile long logBytes;
 
@@ -74,6 +81,7 @@ public final class DivisionHandle implements LogReader {
 
     public void closed() {
         division = null;
+        unfinishedPurges.clear();
     }
 
     public @Nullable Division division() {
@@ -82,6 +90,13 @@ public final class DivisionHandle implements LogReader {
 
     void discardThrough(long index) {
         progress.discardThrough(index);
+    }
+
+    /** Ratis forgets the entries at once, and deletes their files later. An erasure must wait for that, and so does the status. */
+    public void purge(RaftLog log, long upTo) {
+        Long start = log.getStartIndex();
+        unfinishedPurges.add(start);
+        var unused = log.purge(upTo).thenRun(() -> unfinishedPurges.remove(start));
     }
 
     /** Measured now and then by the host. */
@@ -215,11 +230,13 @@ public final class DivisionHandle implements LogReader {
             return new LogStatus(durable, durable, durable, 0, logBytes, pendingBytes);
         }
         RaftLog log = running.getRaftLog();
+        // This is read first, because a purge is noted before it moves the start.
+        long start = log.getStartIndex();
         return new LogStatus(
                 log.getLastCommittedIndex(),
                 running.getInfo().getLastAppliedIndex(),
                 durable,
-                log.getStartIndex(),
+                Objects.requireNonNullElse(unfinishedPurges.peek(), start),
                 logBytes,
                 pendingBytes);
     }
