@@ -47,7 +47,7 @@ public final class DataDirectory implements AutoCloseable {
     public static DataDirectory open(Path path, NodeId node) {
         FileChannel lock = null;
         try {
-            Files.createDirectories(path);
+            DurableFiles.createDirectories(path);
             lock = FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             lock(path, lock);
             checkComplete(path);

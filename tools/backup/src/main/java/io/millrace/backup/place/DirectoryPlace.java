@@ -1,6 +1,7 @@
 package io.millrace.backup.place;
 
 import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.common.file.DurableFiles;
 import io.millrace.common.file.FileTree;
 import io.millrace.objectstore.DirectoryObjectStore;
 import java.io.IOException;
@@ -42,7 +43,7 @@ final class DirectoryPlace extends BackupPlace {
         if (Files.exists(finished)) {
             throw CommandFailure.refused(finished + " already exists; try again in a second");
         }
-        Files.createDirectories(root);
+        DurableFiles.createDirectories(root);
         return DirectoryDraft.create(this, root.resolve(folder + PARTIAL), finished, before);
     }
 
