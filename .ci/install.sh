@@ -40,6 +40,8 @@ install_missing() {
     command -v openssl >/dev/null || missing+=(openssl)
     # The smallest shell and tools with which the launcher must work.
     command -v busybox >/dev/null || missing+=(busybox)
+    # Compiles the library that traces a server's files.
+    { command -v gcc >/dev/null && [ -e /usr/include/stdio.h ]; } || missing+=(gcc libc6-dev)
     # The reference for the queries of deliveries.
     command -v jq >/dev/null || missing+=(jq)
     # A destination of deliveries.

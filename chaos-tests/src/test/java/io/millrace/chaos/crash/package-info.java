@@ -1,0 +1,9 @@
+/**
+ * Explores the states in which a crash can leave the files of a real server.
+ *
+ * <p>A {@link io.millrace.chaos.crash.Scenario} runs the product once, while a preloaded library traces its file operations
+ * and a {@link io.millrace.chaos.crash.Ledger} notes what it has promised by each of them. The {@link
+ * io.millrace.chaos.crash.Explorer} then cuts that trace at many points, builds what a {@link io.millrace.chaos.crash.Crash}
+ * may leave there, and has the scenario check each state against the promises that were made before the cut.
+ */
+package io.millrace.chaos.crash;
