@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
@@ -107,7 +108,7 @@ final class Load {
     private Runnable prepare(String topic, int size) {
         String key = "key-" + random.nextInt(KEYS);
         byte[] data = new byte[size];
-        random.nextBytes(data);
+        new SplittableRandom(random.nextLong()).nextBytes(data);
         return () -> put(topic, key, data);
     }
 
