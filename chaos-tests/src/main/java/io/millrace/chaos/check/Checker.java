@@ -19,6 +19,7 @@ public interface Checker {
                 new GroupChecker(),
                 new TransactionChecker(),
                 new StatusChecker(),
-                new RecoveryChecker());
+                new RecoveryChecker(),
+                new CoverageChecker());
     }
 }

@@ -63,6 +63,8 @@ public record Op(
     public static final String HEAL = "heal";
     /** What the servers' metrics say of repairs. */
     public static final String REPAIRED = "repaired";
+    /** What the servers have done to their files. An outcome other than OK is a finding, whose kind is the {@link #key}. */
+    public static final String COVERED = "covered";
     /** All clients have stopped and all faults are healed; what follows is the reading at the end. */
     public static final String SETTLED = "settled";
 

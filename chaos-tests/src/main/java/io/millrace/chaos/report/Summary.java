@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
  * @param faults faults injected
  * @param unavailableSeconds seconds in which clients called and nothing happened
  * @param longestGapMillis longest time without any acknowledged write, while clients worked
+ * @param coverage what the servers did to their files, or empty if the history does not say
  * @param findings what the checkers found
  */
 public record Summary(
@@ -35,6 +36,7 @@ public record Summary(
         long faults,
         long unavailableSeconds,
         long longestGapMillis,
+        String coverage,
         List<Finding> findings) {
 
     private static final long SECOND = 1_000_000;
@@ -56,6 +58,10 @@ public record Summary(
                 history.faults().filter(op -> op.function().equals(Op.FAULT)).count(),
                 unavailable(history),
                 longestGap(history),
+                history.faults()
+                        .filter(op -> op.function().equals(Op.COVERED) && op.isOk())
+                        .map(Op::note)
+                        .collect(Collectors.joining()),
                 findings);
     }
 
@@ -127,6 +133,9 @@ public record Summary(
                 .append(isGood() ? ": good. " : ": NOT GOOD. ")
                 .append(ok + " operations, " + refused + " refused, " + unknown + " unknown; " + faults + " faults; ")
                 .append("unavailable " + unavailableSeconds + " s, longest gap of writes " + longestGapMillis + " ms.");
+        if (!coverage.isEmpty()) {
+            text.append("\n  covered: ").append(coverage);
+        }
         findingsByKind().forEach((kind, count) -> {
             text.append("\n  ").append(kind).append(": ").append(count).append('\n');
             findings.stream()

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.Network;
 
@@ -44,6 +45,7 @@ final class ContainerCluster implements HistoryCluster, AutoCloseable {
     private final Map<String, String> moreSettings;
     private final List<Network> zones = new ArrayList<>();
     private final List<ChaosServer> servers = new CopyOnWriteArrayList<>();
+    private final List<String> removedLogs = new CopyOnWriteArrayList<>();
     private final String unique = "chaos-" + ProcessHandle.current().pid() + "-" + Long.toHexString(System.nanoTime());
     private final Router router;
     private final String image;
@@ -132,6 +134,7 @@ final class ContainerCluster implements HistoryCluster, AutoCloseable {
     /** Takes a server away with its disk; keeps its log. */
     void remove(ChaosServer server) {
         keepLog(server);
+        removedLogs.add(server.log());
         servers.remove(server);
         server.close();
     }
@@ -296,11 +299,19 @@ final class ContainerCluster implements HistoryCluster, AutoCloseable {
     /** The ends of the servers' logs, for failures. */
     String logs() {
         return servers.stream()
-                .map(server -> "--- " + server.id() + "\n"
-                        + server.log().lines().toList().stream()
-                                .skip(Math.max(0, server.log().lines().count() - 25))
-                                .collect(Collectors.joining("\n")))
+                .map(server -> "--- " + server.id() + "\n" + tail(server.log()))
                 .collect(Collectors.joining("\n", "\n", "\n"));
+    }
+
+    private static String tail(String log) {
+        List<String> lines = log.lines().filter(line -> !line.contains(" DEBUG ")).toList();
+        return String.join("\n", lines.subList(Math.max(0, lines.size() - 25), lines.size()));
+    }
+
+    /** Returns all that the servers have logged, including those that were removed. */
+    Stream<String> logLines() {
+        return Stream.concat(removedLogs.stream(), servers.stream().map(ChaosServer::log))
+                .flatMap(String::lines);
     }
 
     /** Keeps the servers' logs, then removes everything. */

@@ -45,6 +45,11 @@ enum FaultSet implements Scenario {
         return faults.contains(Fault.CLOCK) || faults.contains(Fault.SLOW_DISK) || this == SICK;
     }
 
+    @Override
+    public boolean corruptsFiles() {
+        return contains(Fault.DAMAGE) || contains(Fault.CORRUPTION) || contains(Fault.DAMAGE_THEN_REPLACE);
+    }
+
     boolean contains(Fault fault) {
         return faults.contains(fault);
     }

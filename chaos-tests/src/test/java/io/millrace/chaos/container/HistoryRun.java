@@ -55,7 +55,10 @@ final class HistoryRun {
         return verdicts(recorders);
     }
 
-    /** Runs it on a cluster that others used and will use; none of them with a workload of this run. */
+    /**
+     * Runs it on a cluster that others used and will use; none of them with a workload of this run. The servers need {@link
+     * CoverageWatch#SERVER_SETTINGS}.
+     */
     List<Summary> runOn(ContainerCluster cluster) {
         HistoryDirectory.emptied(plan.name());
         List<Recorder> recorders = recorders();
@@ -65,6 +68,7 @@ final class HistoryRun {
 
     private Map<String, String> withWorkloadSettings(Map<String, String> settings) {
         Map<String, String> all = new HashMap<>(settings);
+        all.putAll(CoverageWatch.SERVER_SETTINGS);
         all.putAll(plan.scenario().settings());
         if (plan.scenario().movesPartitions()) {
             all.putAll(MovingWorkload.SERVER_SETTINGS);
@@ -85,6 +89,7 @@ final class HistoryRun {
 
     private void run(ContainerCluster cluster, List<Recorder> recorders) {
         List<Workload> workloads = new ArrayList<>();
+        CoverageWatch coverage = new CoverageWatch(cluster::logLines, plan.mustCover());
         try {
             for (int i = 0; i < recorders.size(); i++) {
                 Workload workload = plan.workloads().get(i).make(cluster, recorders.get(i), plan.seed());
@@ -101,10 +106,12 @@ final class HistoryRun {
             Course course = plan.scenario().course(cluster, recorders, plan.seed(), plan.seconds());
             course.run();
             workloads.forEach(Workload::awaitRecovery);
+            coverage.awaitWanted();
             workloads.forEach(Workload::stopWriting);
             settle(cluster, recorders, workloads.stream().map(Workload::label).toList());
             workloads.forEach(workload -> workload.finish(CATCH_UP));
             course.tell();
+            coverage.record(recorders, plan.scenario().corruptsFiles());
         } finally {
             workloads.forEach(Workload::close);
         }

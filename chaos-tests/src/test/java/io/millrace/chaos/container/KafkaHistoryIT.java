@@ -2,6 +2,7 @@ package io.millrace.chaos.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.chaos.check.StorageEvent;
 import io.millrace.chaos.report.Summary;
 import io.millrace.proto.api.v1.ClusterStatusResponse;
 import java.util.List;
@@ -24,6 +25,7 @@ class KafkaHistoryIT {
     @Test
     void nothingIsLostDuplicatedOrReordered() {
         try (ProcessCluster cluster = new ProcessCluster("kafka-processes")) {
+            cluster.mustCover(StorageEvent.ROLL, StorageEvent.PURGE, StorageEvent.PACK);
             cluster.start(cluster.nodes(), ProcessCluster.THIS_VERSION);
 
             List<Summary> summaries = cluster.record(Map.of("kafka", KafkaWorkload::new), workloads -> {

@@ -2,6 +2,7 @@ package io.millrace.chaos.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.chaos.check.StorageEvent;
 import io.millrace.chaos.report.Summary;
 import io.millrace.testkit.Seeds;
 import java.util.List;
@@ -20,6 +21,7 @@ class MoveHistoryIT {
     @Test
     void nothingIsLostDuplicatedOrReordered() {
         try (ProcessCluster cluster = new ProcessCluster("move-processes")) {
+            cluster.mustCover(StorageEvent.ROLL, StorageEvent.PURGE, StorageEvent.PACK);
             cluster.start(cluster.nodes(), ProcessCluster.THIS_VERSION);
             List<Summary> summaries = cluster.record(
                     Map.of(

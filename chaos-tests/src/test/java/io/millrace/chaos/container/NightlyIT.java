@@ -75,7 +75,7 @@ class NightlyIT {
         RunPlan plan = left.remove();
         Path directory = HistoryDirectory.emptied("cluster-" + plan.name());
         try (ContainerCluster cluster =
-                ContainerCluster.start(directory, plan.layout(), plan.scenario().needsShim())) {
+                ContainerCluster.start(directory, plan.layout(), plan.scenario().needsShim(), CoverageWatch.SERVER_SETTINGS)) {
             while (isGood(plan, cluster, done) && !left.isEmpty() && System.nanoTime() < end) {
                 plan = left.remove();
             }

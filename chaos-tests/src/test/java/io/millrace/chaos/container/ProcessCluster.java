@@ -1,6 +1,7 @@
 package io.millrace.chaos.container;
 
 import io.grpc.StatusRuntimeException;
+import io.millrace.chaos.check.StorageEvent;
 import io.millrace.chaos.history.Header;
 import io.millrace.chaos.history.Op;
 import io.millrace.chaos.history.Outcome;
@@ -42,6 +43,7 @@ final class ProcessCluster implements HistoryCluster, AutoCloseable {
     private final List<ProcessServer> servers;
     private final Map<List<ProcessServer>, List<LinkProxy>> links = new HashMap<>();
     private final List<Recorder> recorders = new ArrayList<>();
+    private Set<StorageEvent> mustCover = Set.of();
 
     /** Prepares servers whose logs and histories go to the {@linkplain HistoryDirectory directory} with this name. */
     ProcessCluster(String name) {
@@ -52,6 +54,13 @@ final class ProcessCluster implements HistoryCluster, AutoCloseable {
                 .mapToObj(index -> new ProcessServer(index, directory))
                 .toList();
         servers.forEach(from -> servers.forEach(to -> links.put(List.of(from, to), from.linksTo(to))));
+    }
+
+    /** Gives the servers small files before they start, and has each history fail unless it covers these events. */
+    void mustCover(StorageEvent... events) {
+        mustCover = Set.of(events);
+        CoverageWatch.SERVER_SETTINGS.forEach(
+                (name, value) -> servers.forEach(server -> server.configure(name + "=" + value)));
     }
 
     @Override
@@ -119,6 +128,7 @@ final class ProcessCluster implements HistoryCluster, AutoCloseable {
     List<Summary> record(
             Map<String, BiFunction<HistoryCluster, Recorder, Workload>> kinds, Consumer<List<Workload>> course) {
         List<Workload> workloads = new ArrayList<>();
+        CoverageWatch coverage = new CoverageWatch(() -> servers.stream().flatMap(ProcessServer::logLines), mustCover);
         try {
             new TreeMap<>(kinds).forEach((label, kind) -> {
                 Recorder recorder = HistoryRun.recorder(
@@ -140,6 +150,7 @@ final class ProcessCluster implements HistoryCluster, AutoCloseable {
             recorders.forEach(recorder -> recorder.begin(start));
             workloads.forEach(Workload::start);
             course.accept(workloads);
+            coverage.awaitWanted();
             workloads.forEach(Workload::stopWriting);
             Await.until(
                     "all replicas are level",
@@ -151,6 +162,7 @@ final class ProcessCluster implements HistoryCluster, AutoCloseable {
                     () -> status().toString());
             recorders.forEach(recorder -> recorder.settled(Outcome.OK, "all replicas are level"));
             workloads.forEach(workload -> workload.finish(TIMEOUT));
+            coverage.record(recorders, false);
             return recorders.stream().map(HistoryRun::verdict).toList();
         } finally {
             workloads.forEach(Workload::close);

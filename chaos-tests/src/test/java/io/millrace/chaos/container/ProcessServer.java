@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * One server of a {@link ProcessCluster}. It has a hosts file of its own in which {@code localhost} is the address of
@@ -34,7 +35,7 @@ final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
     private final ServerProbe probe = new ServerProbe(endpoint(), ContainerCluster.SECRET);
     private Optional<Program> program = Optional.empty();
     private final List<String> variables = new ArrayList<>();
-    private int starts;
+    private final List<Program> runs = new ArrayList<>();
 
     ProcessServer(int index, Path directory) {
         this.index = index;
@@ -120,6 +121,7 @@ final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
                 "MILLRACE_CLUSTER_SECRET=" + ContainerCluster.SECRET,
                 "MILLRACE_CLUSTER_GROUPS_PER_THREE_NODES=2",
                 "MILLRACE_LIMITS_PROFILE=unlimited",
+                "MILLRACE_LOG_LEVEL=debug",
                 "MILLRACE_LISTEN_HOST=127.0.0.1",
                 "MILLRACE_LISTEN_ADVERTISED_HOST=localhost",
                 "MILLRACE_LISTEN_GRPC_PORT=" + grpcPort,
@@ -143,7 +145,13 @@ final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
                 classPath,
                 "io.millrace.server.MillraceMain",
                 "server"));
-        program = Optional.of(Program.start(directory.resolve(id() + "-" + ++starts + ".log"), directory, command));
+        program = Optional.of(Program.start(directory.resolve(id() + "-" + (runs.size() + 1) + ".log"), directory, command));
+        runs.add(program.orElseThrow());
+    }
+
+    /** Returns what it has logged in all its runs. */
+    Stream<String> logLines() {
+        return runs.stream().flatMap(run -> run.output().lines());
     }
 
     void awaitReady() {

@@ -1,5 +1,6 @@
 package io.millrace.chaos.container;
 
+import io.millrace.chaos.check.Finding;
 import io.millrace.chaos.history.History;
 import io.millrace.chaos.history.HistoryFile;
 import io.millrace.chaos.history.Item;
@@ -114,6 +115,13 @@ final class Recorder {
 
     void settled(Outcome outcome, String note) {
         add(new Op(Op.NEMESIS, Op.SETTLED, outcome, now(), now(), "", "", "", "", "", List.of(), note));
+    }
+
+    void covered(String counts, List<Finding> findings) {
+        nemesis(Op.COVERED, now(), counts);
+        for (Finding finding : findings) {
+            add(new Op(Op.NEMESIS, Op.COVERED, Outcome.FAIL, now(), now(), finding.kind(), "", "", "", "", List.of(), finding.detail()));
+        }
     }
 
     private void add(Op op) {

@@ -1,6 +1,8 @@
 package io.millrace.chaos.container;
 
+import io.millrace.chaos.check.StorageEvent;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -16,6 +18,21 @@ record RunPlan(Layout layout, Scenario scenario, List<WorkloadKind> workloads, l
 
     RunPlan {
         workloads = List.copyOf(workloads);
+    }
+
+    /**
+     * Returns what the history must cover. Truncations, installations and torn tails depend on the moment of a fault, and these
+     * workloads have no blocks that are large enough for an adoption, so those are only counted.
+     */
+    Set<StorageEvent> mustCover() {
+        if (workloads.stream().allMatch(WorkloadKind.CONTROL::equals)) {
+            return Set.of();
+        }
+        // A purge takes 2 MiB of log in one group, which a short, slow or divided load would have to wait for.
+        boolean purges = seconds >= 60 && !scenario.movesPartitions() && !workloads.contains(WorkloadKind.TRANSACTIONS);
+        return purges
+                ? Set.of(StorageEvent.ROLL, StorageEvent.PACK, StorageEvent.PURGE)
+                : Set.of(StorageEvent.ROLL, StorageEvent.PACK);
     }
 
     /** Also the name of its directory. */

@@ -17,6 +17,11 @@ interface Scenario {
         return Boolean.getBoolean("chaos.moves");
     }
 
+    /** Whether it damages files. Otherwise, a server that finds its files corrupt fails the history. */
+    default boolean corruptsFiles() {
+        return false;
+    }
+
     /** Returns the environment variables that its servers need. */
     default Map<String, String> settings() {
         return Map.of();

@@ -1,5 +1,6 @@
 package io.millrace.chaos.whole;
 
+import io.millrace.chaos.check.Coverage;
 import io.millrace.client.ClusterDescription;
 import io.millrace.client.MillraceClient;
 import java.io.IOException;
@@ -50,6 +51,11 @@ final class Cluster implements AutoCloseable {
 
     List<Server> members() {
         return List.copyOf(members);
+    }
+
+    /** Returns what all present and former members have done to their files. */
+    Coverage coverage() {
+        return Coverage.of(known.stream().flatMap(Server::logLines));
     }
 
     String endpoints() {

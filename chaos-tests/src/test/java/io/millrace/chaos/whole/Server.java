@@ -12,10 +12,12 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** A server process that keeps its ports when it is killed, emptied or upgraded. One thread controls it. */
 final class Server implements AutoCloseable {
@@ -29,7 +31,7 @@ final class Server implements AutoCloseable {
     private final int kafkaPort = TestPorts.next();
     private Optional<Program> program = Optional.empty();
     private List<String> environment = List.of();
-    private int starts;
+    private final List<Program> runs = new ArrayList<>();
 
     Server(String id, int zone, Path directory) {
         this.id = id;
@@ -97,8 +99,14 @@ final class Server implements AutoCloseable {
     }
 
     void launch(List<String> version) {
-        Path log = directory.resolve(id + "-" + ++starts + ".log");
+        Path log = directory.resolve(id + "-" + (runs.size() + 1) + ".log");
         program = Optional.of(Jvm.millrace(log, environment, version, "server", "--config", config().toString()));
+        runs.add(program.orElseThrow());
+    }
+
+    /** Returns what it has logged in all its runs. */
+    Stream<String> logLines() {
+        return runs.stream().flatMap(run -> run.output().lines());
     }
 
     /** Reads a page of its admin port, and fails the test if the process has ended by itself. */

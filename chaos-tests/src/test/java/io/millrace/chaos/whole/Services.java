@@ -44,6 +44,8 @@ record Services(Path directory, FakeVault vault, S3Proxy bucket, LocalPostgres p
         settings.put("tier.place", "records=" + bucket.url());
         settings.put("tier.local-retention", "15s");
         settings.put("cleaner.interval", "5s");
+        // Rolls and purges are counted in the log.
+        settings.put("log.level", "debug");
         settings.put("delivery.iceberg.catalog", postgres.url());
         settings.put("delivery.iceberg.user", LocalPostgres.USER);
         settings.put("delivery.iceberg.access-key", LocalPostgres.PASSWORD);
@@ -58,6 +60,10 @@ record Services(Path directory, FakeVault vault, S3Proxy bucket, LocalPostgres p
             settings.put("storage.pack-delay", "30s");
             settings.put("retention.deleted-streams", "1h");
             settings.put("audit.read-rate", "64MiB");
+        } else {
+            settings.put("storage.pack-size", "2MiB");
+            settings.put("storage.pack-delay", "2s");
+            settings.put("retention.reclaim-interval", "2s");
         }
         return settings;
     }

@@ -3,10 +3,13 @@ package io.millrace.chaos.whole;
 import io.millrace.chaos.accounting.Ledger;
 import io.millrace.chaos.accounting.LedgerChecker;
 import io.millrace.chaos.accounting.Write;
+import io.millrace.chaos.check.Coverage;
 import io.millrace.chaos.check.Finding;
+import io.millrace.chaos.check.StorageEvent;
 import io.millrace.chaos.history.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,6 +45,12 @@ final class Verdict {
                             .forEach(output -> counts.append("    %8d in %s\n"
                                     .formatted(output.sightings().size(), output.name())));
                 });
+    }
+
+    /** Checks what the servers have done to their files. This history damages none. */
+    void check(Coverage coverage, Set<StorageEvent> wanted) {
+        findings.addAll(coverage.findings(wanted, false));
+        counts.append("Covered: ").append(coverage).append('\n');
     }
 
     private static long count(List<Write> writes, Outcome outcome) {

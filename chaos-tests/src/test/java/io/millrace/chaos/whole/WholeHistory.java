@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.chaos.accounting.LedgerChecker;
 import io.millrace.chaos.check.Finding;
+import io.millrace.chaos.check.StorageEvent;
 import io.millrace.client.TierDescription;
 import io.millrace.local.LocalCluster;
 import io.millrace.testkit.BackgroundFailures;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -85,10 +87,14 @@ final class WholeHistory {
         Resources resources = new Resources(directory, journal);
         try (Loops owner = new Loops(journal)) {
             WholeHistory history = new WholeHistory(plan, directory, journal, owner);
-            history.runOriginal(verdict, resources);
-            history.runRestored(verdict);
-            if (plan.volume() == Volume.FULL) {
-                history.runFromBucket(verdict);
+            try {
+                history.runOriginal(verdict, resources);
+                history.runRestored(verdict);
+                if (plan.volume() == Volume.FULL) {
+                    history.runFromBucket(verdict);
+                }
+            } finally {
+                verdict.check(history.cluster.coverage(), history.mustCover());
             }
         } catch (Exception | AssertionError e) {
             journal.fail("The history broke off", e);
@@ -98,6 +104,18 @@ final class WholeHistory {
         Files.writeString(directory.resolve("summary.txt"), summary);
         System.out.println(summary);
         return verdict.findings();
+    }
+
+    /** A light load may never fill the log that is kept. Only a long absence is certain to end in an installation. */
+    private Set<StorageEvent> mustCover() {
+        Set<StorageEvent> events = EnumSet.of(StorageEvent.ROLL, StorageEvent.PACK);
+        if (plan.volume() == Volume.FULL) {
+            events.add(StorageEvent.PURGE);
+        }
+        if (journal.events().containsKey(Round.Fault.LONG_ABSENCE.name())) {
+            events.add(StorageEvent.INSTALLATION);
+        }
+        return events;
     }
 
     private void runOriginal(Verdict verdict, Resources resources) throws Exception {
@@ -197,6 +215,7 @@ final class WholeHistory {
                 () -> cluster.members().stream()
                         .anyMatch(server ->
                                 CLEANED.matcher(server.page("/metrics")).find()));
+        waits.untilNone("the history has covered all that it must", () -> cluster.coverage().missing(mustCover()));
         waits.untilNone(
                 "all moves have ended",
                 () -> cluster.client().operations().balance().moves());

@@ -383,6 +383,13 @@ public final class RatisStateMachine<R> extends BaseStateMachine implements Snap
         }
     }
 
+    /** Ratis removes the entries itself. A new leader lacks them, so nobody was told that they are stored. */
+    @Override
+    public CompletableFuture<Void> truncate(long logIndex) {
+        LOG.info("{}: removing uncommitted entries from log index {} on", group, logIndex);
+        return CompletableFuture.completedFuture(null);
+    }
+
     /** Nothing: Ratis says so before it closes the log, whose last file the state is still to get. */
     @Override
     public void close() {}

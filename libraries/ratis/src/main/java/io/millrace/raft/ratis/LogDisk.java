@@ -11,6 +11,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The changes of a log's files. Ratis cannot be given a disk, so each step is announced through its own hook for tests, where a test
@@ -20,6 +22,8 @@ public final class LogDisk {
 
     /** The name of the hook. It gets the path and the {@link Step}. */
     public static final String HOOK = "LogDisk.step";
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogDisk.class);
 
     /** What is about to happen, except that {@code SYNCED} follows a successful sync. */
     public enum Step {
@@ -66,6 +70,12 @@ public final class LogDisk {
         announce(Step.RENAME, from);
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         syncName(to);
+    }
+
+    /** Gives a full log file its final name. */
+    public static void close(Path open, Path closed) throws IOException {
+        rename(open, closed);
+        LOG.debug("Closed the log file {}", closed);
     }
 
     /** Durably shortens a file. */
