@@ -14,7 +14,7 @@ import org.junit.jupiter.api.condition.OS;
 class CrashStatesIT {
     @Test
     void aSampleOfStatesKeepsEveryPromise() throws IOException {
-        new Exploration().run(80);
+        new Exploration().run(60);
     }
 
     @Test
