@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 
 /**
  * Chooses where traces are cut. Nearly all operations are appends to the log, so a uniform choice would miss the steps that
- * happen once. Instead, the {@linkplain Operation#kind kind} that was tried most rarely goes first. Not thread-safe.
+ * happen once. Instead, the {@linkplain Operation#kind kind} that was tried most rarely goes first. Many kinds belong to a start
+ * or a stop, when nothing is in flight, so every third point is uniform after all. Not thread-safe.
  */
 final class CrashPoints {
     /** No recovery reads these files. */
@@ -35,6 +36,10 @@ final class CrashPoints {
         Collections.shuffle(kinds, random);
         List<Integer> points = new ArrayList<>();
         while (points.size() < count) {
+            if (points.size() % 3 == 2) {
+                points.add(random.nextInt(trace.inherited(), trace.operations().size()));
+                continue;
+            }
             String kind = Collections.min(kinds, Comparator.comparing(tries::get));
             tries.merge(kind, 1, Integer::sum);
             List<Integer> candidates = byKind.get(kind);
