@@ -304,7 +304,8 @@ final class ContainerCluster implements HistoryCluster, AutoCloseable {
     }
 
     private static String tail(String log) {
-        List<String> lines = log.lines().filter(line -> !line.contains(" DEBUG ")).toList();
+        List<String> lines =
+                log.lines().filter(line -> !line.contains(" DEBUG ")).toList();
         return String.join("\n", lines.subList(Math.max(0, lines.size() - 25), lines.size()));
     }
 

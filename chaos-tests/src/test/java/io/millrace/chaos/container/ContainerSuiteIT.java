@@ -79,7 +79,8 @@ class ContainerSuiteIT {
     private static List<Summary> run(Layout layout, RunPlan... plans) {
         Path directory = HistoryDirectory.emptied("suite-" + layout.name().toLowerCase(Locale.ROOT));
         List<Summary> summaries = new ArrayList<>();
-        try (ContainerCluster cluster = ContainerCluster.start(directory, layout, false, CoverageWatch.SERVER_SETTINGS)) {
+        try (ContainerCluster cluster =
+                ContainerCluster.start(directory, layout, false, CoverageWatch.SERVER_SETTINGS)) {
             for (RunPlan plan : plans) {
                 summaries.addAll(new HistoryRun(plan).runOn(cluster));
             }

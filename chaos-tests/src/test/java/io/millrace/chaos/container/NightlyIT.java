@@ -74,8 +74,8 @@ class NightlyIT {
     private void runOnOneCluster(Deque<RunPlan> left, DoneRuns done, long end) {
         RunPlan plan = left.remove();
         Path directory = HistoryDirectory.emptied("cluster-" + plan.name());
-        try (ContainerCluster cluster =
-                ContainerCluster.start(directory, plan.layout(), plan.scenario().needsShim(), CoverageWatch.SERVER_SETTINGS)) {
+        try (ContainerCluster cluster = ContainerCluster.start(
+                directory, plan.layout(), plan.scenario().needsShim(), CoverageWatch.SERVER_SETTINGS)) {
             while (isGood(plan, cluster, done) && !left.isEmpty() && System.nanoTime() < end) {
                 plan = left.remove();
             }

@@ -145,7 +145,8 @@ final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
                 classPath,
                 "io.millrace.server.MillraceMain",
                 "server"));
-        program = Optional.of(Program.start(directory.resolve(id() + "-" + (runs.size() + 1) + ".log"), directory, command));
+        program = Optional.of(
+                Program.start(directory.resolve(id() + "-" + (runs.size() + 1) + ".log"), directory, command));
         runs.add(program.orElseThrow());
     }
 

@@ -120,7 +120,19 @@ final class Recorder {
     void covered(String counts, List<Finding> findings) {
         nemesis(Op.COVERED, now(), counts);
         for (Finding finding : findings) {
-            add(new Op(Op.NEMESIS, Op.COVERED, Outcome.FAIL, now(), now(), finding.kind(), "", "", "", "", List.of(), finding.detail()));
+            add(new Op(
+                    Op.NEMESIS,
+                    Op.COVERED,
+                    Outcome.FAIL,
+                    now(),
+                    now(),
+                    finding.kind(),
+                    "",
+                    "",
+                    "",
+                    "",
+                    List.of(),
+                    finding.detail()));
         }
     }
 

@@ -35,7 +35,8 @@ final class BackupScenario implements Scenario {
         try (BackedUpServer source = new BackedUpServer(site, random)) {
             for (int i = 0; i < 2; i++) {
                 Promises saved = source.writeAndBackUp(recorder.root().resolve(PLACE));
-                ledger.milestone(promises -> promises.records().putAll(saved.copy().records()));
+                ledger.milestone(
+                        promises -> promises.records().putAll(saved.copy().records()));
             }
         }
         return new Recording(recorder.finish(), ledger);
@@ -45,7 +46,8 @@ final class BackupScenario implements Scenario {
     public boolean check(Site site, Path state, Promises promises) throws IOException {
         Path place = state.resolve(PLACE);
         for (Path folder : folders(place)) {
-            if (Files.exists(folder.resolve(BackupPlace.MANIFEST)) || !folder.toString().endsWith(".partial")) {
+            if (Files.exists(folder.resolve(BackupPlace.MANIFEST))
+                    || !folder.toString().endsWith(".partial")) {
                 verifyFiles(folder);
             }
         }

@@ -121,7 +121,9 @@ enum Crash {
     private Set<Integer> queues(Operation operation) {
         return operation.names().isEmpty()
                 ? Set.of()
-                : operation.names().stream().map(name -> queue(name.directory())).collect(Collectors.toSet());
+                : operation.names().stream()
+                        .map(name -> queue(name.directory()))
+                        .collect(Collectors.toSet());
     }
 
     private int queue(int directory) {

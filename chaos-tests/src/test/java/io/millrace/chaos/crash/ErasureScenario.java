@@ -41,12 +41,15 @@ final class ErasureScenario implements Scenario {
                 server.client().put(Load.KEPT, KEY, SECRET.getBytes(UTF_8));
                 load.smallBlocks(0.4, OTHER);
             }
-            server.await("the key is in a pack", () -> filesWithSecret(home).stream()
-                    .anyMatch(file -> file.toString().endsWith(".pack")));
+            server.await(
+                    "the key is in a pack",
+                    () -> filesWithSecret(home).stream()
+                            .anyMatch(file -> file.toString().endsWith(".pack")));
         }
         TraceRecorder recorder = new TraceRecorder(Trace.of(Image.read(home)));
         Ledger ledger = new Ledger(written.latest(), recorder::position);
-        try (RunningServer server = new RunningServer(site.single(recorder.root().resolve(DATA)))) {
+        try (RunningServer server =
+                new RunningServer(site.single(recorder.root().resolve(DATA)))) {
             server.awaitReady();
             server.client().put(Load.KEPT, KEY, SECRET.getBytes(UTF_8));
             assertThat(erase(server)).as("erased records").isGreaterThanOrEqualTo(7);

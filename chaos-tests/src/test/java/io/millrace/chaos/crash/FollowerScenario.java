@@ -43,7 +43,8 @@ final class FollowerScenario implements Scenario {
             run.follow();
             run.fallBehind();
             run.catchUp(recorder);
-            return new Recording(recorder.finish(), run.ledger, List.of(site.directory().resolve(WITNESS)));
+            return new Recording(
+                    recorder.finish(), run.ledger, List.of(site.directory().resolve(WITNESS)));
         }
     }
 
@@ -120,8 +121,9 @@ final class FollowerScenario implements Scenario {
             CompletableFuture<?> put = CompletableFuture.runAsync(
                     () -> leader.client().put(Load.KEPT, "key", UNCOMMITTED.getBytes(UTF_8)),
                     task -> new Thread(task).start());
-            leader.await("the leader has appended the record", () -> !FileSearch.filesWith(data[follower], UNCOMMITTED)
-                    .isEmpty());
+            leader.await(
+                    "the leader has appended the record",
+                    () -> !FileSearch.filesWith(data[follower], UNCOMMITTED).isEmpty());
             stop(follower);
             assertThat(put.handle((result, failure) -> failure).join())
                     .as("the failure of a put without a majority")
@@ -168,8 +170,10 @@ final class FollowerScenario implements Scenario {
             load.largeBlocks(3, OTHER);
             long ahead = applied(successor);
             load.largeBlocks(2.2, OTHER);
-            servers[successor].await("no log reaches back to index " + behind, () -> IntStream.of(successor, third)
-                    .allMatch(server -> servers[server].files().firstInRaftLog() > (behind + ahead) / 2));
+            servers[successor].await(
+                    "no log reaches back to index " + behind,
+                    () -> IntStream.of(successor, third)
+                            .allMatch(server -> servers[server].files().firstInRaftLog() > (behind + ahead) / 2));
         }
 
         void catchUp(TraceRecorder recorder) throws IOException {
@@ -202,7 +206,8 @@ final class FollowerScenario implements Scenario {
             RunningServer any = servers[1] == null ? servers[2] : servers[1];
             any.await("the group has a leader", () -> {
                 leader[0] = IntStream.rangeClosed(1, 3)
-                        .filter(server -> servers[server] != null && servers[server].metric("millrace_raft_leader") == 1)
+                        .filter(server ->
+                                servers[server] != null && servers[server].metric("millrace_raft_leader") == 1)
                         .findFirst()
                         .orElse(0);
                 return leader[0] > 0;

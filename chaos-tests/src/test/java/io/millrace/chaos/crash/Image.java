@@ -65,7 +65,8 @@ record Image(Map<Integer, Map<String, Integer>> directories, Map<Integer, byte[]
         paths.put(path, number);
         directories
                 .getOrDefault(number, Map.of())
-                .forEach((name, child) -> collect(directories, path.isEmpty() ? name : path + "/" + name, child, paths));
+                .forEach(
+                        (name, child) -> collect(directories, path.isEmpty() ? name : path + "/" + name, child, paths));
     }
 
     /** Returns a copy of the directories that may be changed. */

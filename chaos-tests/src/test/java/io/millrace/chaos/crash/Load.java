@@ -80,7 +80,8 @@ final class Load {
         List<CompletableFuture<Void>> writers = new ArrayList<>();
         for (int writer = 0; writer < WRITERS; writer++) {
             List<Runnable> share = puts.subList(writer * puts.size() / WRITERS, (writer + 1) * puts.size() / WRITERS);
-            writers.add(CompletableFuture.runAsync(() -> share.forEach(Runnable::run), task -> new Thread(task).start()));
+            writers.add(
+                    CompletableFuture.runAsync(() -> share.forEach(Runnable::run), task -> new Thread(task).start()));
         }
         CompletableFuture.allOf(writers.toArray(CompletableFuture[]::new)).join();
     }

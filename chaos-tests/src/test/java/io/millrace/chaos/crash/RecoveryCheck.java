@@ -74,8 +74,10 @@ final class RecoveryCheck {
                         .as("acknowledged records that %s lacks %s", topic, when)
                         .isEmpty());
         if (!promises.deletedTopics().isEmpty()) {
-            server.await("the deleted topics are gone " + when, () -> client.admin().listStreams().stream()
-                    .noneMatch(stream -> promises.deletedTopics().contains(stream.name())));
+            server.await(
+                    "the deleted topics are gone " + when,
+                    () -> client.admin().listStreams().stream()
+                            .noneMatch(stream -> promises.deletedTopics().contains(stream.name())));
         }
         server.assertSound();
     }
@@ -94,7 +96,8 @@ final class RecoveryCheck {
                 .filter(record -> byNumber.containsKey(record.sequenceNumber())
                         ? !byNumber.get(record.sequenceNumber()).equals(record)
                         : !latest.containsKey(record.key())
-                                || latest.get(record.key()).compareTo(SequenceNumber.parse(record.sequenceNumber())) < 0)
+                                || latest.get(record.key()).compareTo(SequenceNumber.parse(record.sequenceNumber()))
+                                        < 0)
                 .toList();
     }
 
@@ -104,7 +107,10 @@ final class RecoveryCheck {
         Await.until(topic + " can be read", () -> {
             records.set(new ArrayList<>());
             for (ShardDescription shard : client.admin().listShards(topic)) {
-                read(client, client.getShardIterator(topic, shard.shardId(), StartPosition.trimHorizon()), records.get());
+                read(
+                        client,
+                        client.getShardIterator(topic, shard.shardId(), StartPosition.trimHorizon()),
+                        records.get());
             }
             return true;
         });

@@ -108,7 +108,9 @@ final class RunningServer implements AutoCloseable {
 
     /** Returns the sum of a metric over all groups. */
     long sum(String name) {
-        return (long) samples(Set.of(name)).stream().mapToDouble(sample -> sample.value).sum();
+        return (long) samples(Set.of(name)).stream()
+                .mapToDouble(sample -> sample.value)
+                .sum();
     }
 
     private List<Sample> samples(Set<String> names) {

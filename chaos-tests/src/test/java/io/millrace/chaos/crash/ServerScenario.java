@@ -47,7 +47,8 @@ final class ServerScenario implements Scenario {
         TraceRecorder recorder = new TraceRecorder(before);
         Ledger ledger = new Ledger(promises, recorder::position);
         Duration flushInterval = Duration.ofSeconds(FLUSH_SECONDS.get(runs++ % FLUSH_SECONDS.size()));
-        try (RunningServer server = new RunningServer(site.single(recorder.root().resolve(DATA), flushInterval))) {
+        try (RunningServer server =
+                new RunningServer(site.single(recorder.root().resolve(DATA), flushInterval))) {
             server.awaitReady();
             RecoveryCheck.verify(server, promises, "after a recorded recovery");
             work(new Load(server, ledger, random), recorder);
@@ -68,8 +69,9 @@ final class ServerScenario implements Scenario {
         load.smallBlocks(1.5, Load.COMPACTED, Load.BRIEF);
         load.delete(large);
         load.delete(small);
-        load.trickleUntil("the trace has " + covers(), () -> covers().stream()
-                .allMatch(step -> step.countIn(recorder.trace()) > 0));
+        load.trickleUntil(
+                "the trace has " + covers(),
+                () -> covers().stream().allMatch(step -> step.countIn(recorder.trace()) > 0));
     }
 
     @Override

@@ -78,7 +78,8 @@ final class Site {
         return settings(server, List.of(1, 2, 3), data, SHORTEST_FLUSH_INTERVAL, Duration.ofSeconds(20));
     }
 
-    private Path settings(int server, List<Integer> members, Path data, Duration flushInterval, Duration firstElection) throws IOException {
+    private Path settings(int server, List<Integer> members, Path data, Duration flushInterval, Duration firstElection)
+            throws IOException {
         Map<String, Object> own = new TreeMap<>();
         own.put("node.id", id(server));
         own.put("node.zone", "zone-" + server);

@@ -215,7 +215,9 @@ final class WholeHistory {
                 () -> cluster.members().stream()
                         .anyMatch(server ->
                                 CLEANED.matcher(server.page("/metrics")).find()));
-        waits.untilNone("the history has covered all that it must", () -> cluster.coverage().missing(mustCover()));
+        waits.untilNone(
+                "the history has covered all that it must",
+                () -> cluster.coverage().missing(mustCover()));
         waits.untilNone(
                 "all moves have ended",
                 () -> cluster.client().operations().balance().moves());
