@@ -64,7 +64,9 @@ final class ComponentSettings {
 
     PackRules packs(Supplier<MetadataImage> images) {
         return new PackRules(
-                config.storage().packSize().bytes(),
+                PackRules.packBytesOn(
+                        SpaceBudget.Disk.of(config.data().dir()).sizeBytes(),
+                        config.storage().packSize().bytes()),
                 config.storage().packDelay(),
                 () -> images.get().cluster().allows(FeatureLevels.PACKS),
                 uid -> localLifetime(images.get(), uid));

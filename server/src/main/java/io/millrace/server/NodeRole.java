@@ -131,7 +131,8 @@ final class NodeRole implements AutoCloseable {
                 dataPlane::missingKeys,
                 dataPlane::cleanerStalls,
                 () -> Stream.of(
-                                live.watermarks().problem(disk.get().fill(), storage::reclaimableBytes).stream(),
+                                live.watermarks().problem(disk.get().fill(), storage::reclaimableBytes).stream()
+                                        .flatMap(full -> Stream.concat(Stream.of(full), storage.stalls().stream())),
                                 storage.problems().stream(),
                                 identity.problem().stream(),
                                 raft.stalls().stream(),

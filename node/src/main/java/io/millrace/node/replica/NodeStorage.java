@@ -63,6 +63,11 @@ public final class NodeStorage implements AutoCloseable {
         return metrics.reclaimableBytes();
     }
 
+    /** Returns sentences about the open replicas that cannot pack records or free space. */
+    public List<String> stalls() {
+        return metrics.stalls();
+    }
+
     /** Returns sentences about the recent read errors and defects of the open replicas. */
     public List<String> problems() {
         return metrics.problems();

@@ -131,8 +131,8 @@ final class ReplicaMetrics extends Collector {
                 "millrace_store_reclaim_stalled",
                 "1 while records cannot be packed, or the space of deleted ones cannot be freed.",
                 List.of("group"));
-        reclaimers.forEach((group, reclaimer) ->
-                stalled.addMetric(List.of(Integer.toString(group.value())), reclaimer.isStalled() ? 1 : 0));
+        reclaimers.forEach((group, reclaimer) -> stalled.addMetric(
+                List.of(Integer.toString(group.value())), reclaimer.stall().isPresent() ? 1 : 0));
         families.add(stalled);
         GaugeMetricFamily lost = new GaugeMetricFamily(
                 "millrace_lost_blocks", "Blocks for which no replica has an intact copy.", List.of("group"));
@@ -167,6 +167,18 @@ final class ReplicaMetrics extends Collector {
         GroupStore store = stores.get(group);
         SpaceReclaimer reclaimer = reclaimers.get(group);
         return store == null || reclaimer == null ? 0 : store.deadBytes() + reclaimer.deadLogBytes();
+    }
+
+    List<String> stalls() {
+        return reclaimers.entrySet().stream()
+                .flatMap(entry -> entry
+                        .getValue()
+                        .stall()
+                        .map(reason -> "Freeing the space of " + entry.getKey() + " " + reason + ".")
+                        .stream())
+                .sorted()
+                .limit(MAX_PROBLEMS)
+                .toList();
     }
 
     List<String> problems() {

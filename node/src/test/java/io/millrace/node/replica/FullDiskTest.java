@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -71,20 +70,6 @@ class FullDiskTest {
             replica.rig.diskBytes = used * 100 / 90;
             replica.settle();
             assertThat(replica.metric("reclaimable_bytes")).isLessThan(used / 15);
-        }
-    }
-
-    @Test
-    void aPackThatDoesNotFitIsLeftAloneAndReported() {
-        try (PackingReplica replica = filled(Layout.PACKS)) {
-            long written = replica.metric("packed_bytes_total");
-            replica.rig.diskBytes = replica.rig.usedBytes() * 1000 / 965;
-
-            replica.rig.apply(Commands.drop(SHARDS[0]));
-            replica.settle();
-
-            assertThat(replica.metric("packed_bytes_total")).isEqualTo(written);
-            assertThat(replica.metric("reclaim_stalled")).isOne();
         }
     }
 

@@ -139,15 +139,19 @@ class RetirementTest {
     }
 
     /** A thread that installs a checkpoint holds the lock until it knows the new shards. */
-    @Test
-    void noFileIsJudgedWhileTheShardsAreUnknown() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noFileIsJudgedWhileTheShardsAreUnknown(boolean purges) {
         write();
         try (BareStore bare = new BareStore(directory, disk)) {
             bare.store
                     .applying()
                     .call(() -> {
                         bare.floor = Long.MAX_VALUE;
-                        Contender round = new Contender(bare::round).assertWaiting();
+                        if (purges) {
+                            var unused = bare.reclaimer.purge(1, entry -> true, activity -> {});
+                        }
+                        Contender round = new Contender(purges ? bare::runTasks : bare::round).assertWaiting();
                         bare.floor = 0;
                         return round;
                     })
@@ -218,6 +222,45 @@ class RetirementTest {
             }
 
             closing.get(0).join();
+        }
+    }
+
+    @Test
+    void theDatabaseIsNotReplacedWhileItIsRead() {
+        write();
+        try (BareStore bare = new BareStore(directory, disk)) {
+            bare.store
+                    .read(1, cursor -> new Contender(bare.store::open).assertWaiting())
+                    .join();
+        }
+    }
+
+    @Test
+    void aFileThatAnEarlierVersionJudgedTooEarlyIsReadBeforeItIsPacked() {
+        Path file = write();
+        ForgedPacks.knowOnlyFirstBlock(directory.resolve("db"), 1, block(0).length);
+        try (BareStore bare = new BareStore(directory, disk)) {
+            bare.round();
+            bare.round(Duration.ofDays(2));
+
+            assertThat(file).doesNotExist();
+            assertThat(bare.store.faults().violations()).isZero();
+        }
+    }
+
+    @Test
+    void aCorruptFileWithoutAReliableRowMayHaveAnyShard() throws IOException {
+        Path file = write();
+        ForgedPacks.knowOnlyFirstBlock(directory.resolve("db"), 1, block(0).length);
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length - 1] ^= 1;
+        Files.write(file, bytes);
+        try (BareStore bare = new BareStore(directory, disk)) {
+            bare.round();
+            bare.round(Duration.ofDays(2));
+
+            assertThat(file).doesNotExist();
+            assertThat(bare.store.faults().violations()).isZero();
         }
     }
 

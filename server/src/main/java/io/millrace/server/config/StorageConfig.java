@@ -5,7 +5,8 @@ import java.time.Duration;
 /** Packs. */
 public record StorageConfig(
         @Setting(
-                doc = "The size of a full pack. A replica packs its closed log files as soon as they fill one.",
+                doc =
+                        "The size of a full pack. A replica packs its closed log files as soon as they fill one. A pack has at most 1/32 of the size that the disk has at the start, so that it can be rewritten when the disk is full.",
                 fallback = "256MiB")
         DataSize packSize,
 

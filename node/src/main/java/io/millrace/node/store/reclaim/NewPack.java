@@ -62,9 +62,7 @@ record NewPack(ReclaimContext context, Pack pack, List<Run> runs) {
 
     private boolean swap(PackEdit edit, Run run) throws RocksDBException {
         long uid = run.shardUid();
-        if (run.to() <= context.shards().garbageBelow(uid)) {
-            return false;
-        }
+
         List<Long> loose = new ArrayList<>();
         long freedBytes = 0;
         long digest = 0;

@@ -53,7 +53,7 @@ public final class SpaceReclaimer implements AutoCloseable {
     /** Only the reclaiming thread uses this. */
     private @Nullable Steps steps;
 
-    private volatile boolean stalled;
+    private volatile Optional<String> stall = Optional.empty();
     private volatile long deadLogBytes;
 
     /** The shards in which blocks were replaced since the last run. */
@@ -109,9 +109,9 @@ public final class SpaceReclaimer implements AutoCloseable {
                 .start(db -> stepsOf(db).deleteTrimmed());
     }
 
-    /** Returns whether the last run had to leave garbage behind. The log has the reason. */
-    public boolean isStalled() {
-        return stalled;
+    /** Says why the last round had to leave work behind, if it had to, as the predicate of a sentence. */
+    public Optional<String> stall() {
+        return stall;
     }
 
     /** Returns about how many bytes in log files belong to deleted records. */
@@ -158,7 +158,7 @@ public final class SpaceReclaimer implements AutoCloseable {
             // Space is all that is lost; if the store is broken, the next write says so.
             report(Optional.of("has failed: " + e.getMessage()));
         } catch (RuntimeException e) {
-            if (!stalled) {
+            if (stall.isEmpty()) {
                 LOG.error(
                         "Store {}: its background work has failed unexpectedly",
                         database.directories().base(),
@@ -170,7 +170,7 @@ public final class SpaceReclaimer implements AutoCloseable {
 
     private void report(Optional<String> obstacle) {
         if (obstacle.isPresent()) {
-            if (!stalled) {
+            if (stall.isEmpty()) {
                 LOG.warn(
                         "Store {}: packing records or freeing the space of deleted ones {}; it is retried",
                         database.directories().base(),
@@ -178,7 +178,7 @@ public final class SpaceReclaimer implements AutoCloseable {
             }
             schedule();
         }
-        stalled = obstacle.isPresent();
+        stall = obstacle;
     }
 
     private Steps stepsOf(RocksDatabase db) {

@@ -24,6 +24,16 @@ public record PackRules(long packBytes, Duration delay, BooleanSupplier allowed,
 
     private static final int MAX_LEVEL = 4;
 
+    /**
+     * Limits the size of packs on a small disk. A pack is on disk twice while it is rewritten, and a disk that rejects writes has only a
+     * twentieth left for that.
+     *
+     * @param diskBytes 0 if the size of the disk is not known
+     */
+    public static long packBytesOn(long diskBytes, long wantedBytes) {
+        return diskBytes == 0 ? wantedBytes : Math.min(wantedBytes, Math.max(1 << 20, diskBytes / 32));
+    }
+
     /** Shards that share packs, because their records expire together. */
     public record Company(long lifetimeMillis, List<Long> shardUids, long bytes) {}
 

@@ -24,6 +24,12 @@ class PlannerTest {
                 .hasSize(rewritten ? 1 : 0);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0,256", "16,1", "1024,32", "8192,256", "100000,256"})
+    void aPackFitsIntoWhatAFullDiskHasLeft(long diskMebibytes, long packMebibytes) {
+        assertThat(PackRules.packBytesOn(diskMebibytes << 20, 256 << 20)).isEqualTo(packMebibytes << 20);
+    }
+
     @Test
     void theSparsestPackComesFirst() {
         List<Pack> packs = List.of(pack(1, 70), pack(2, 100), pack(3, 20));
