@@ -2,6 +2,7 @@ package io.millrace.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.file.FileTree;
 import io.millrace.common.record.BlockHeader;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -56,10 +57,11 @@ record DamagedFiles(Path directory) {
     }
 
     private List<Path> files() throws IOException {
-        try (Stream<Path> files =
-                Stream.concat(Files.walk(directory.resolve("db")), Files.walk(directory.resolve("log")))) {
-            return files.filter(Files::isRegularFile).toList();
-        }
+        return Stream.concat(
+                        FileTree.childrenFirst(directory.resolve("db")).stream(),
+                        FileTree.childrenFirst(directory.resolve("log")).stream())
+                .filter(Files::isRegularFile)
+                .toList();
     }
 
     private record Place(Path file, long at) {}

@@ -1,32 +1,18 @@
 package io.millrace.node.replica;
 
 import io.millrace.common.file.DurableFiles;
-import io.millrace.common.id.GroupId;
-import io.millrace.common.id.NodeId;
-import io.millrace.common.log.CommandLog;
-import io.millrace.common.log.Committed;
-import io.millrace.common.log.Leadership;
 import io.millrace.common.log.LogFile;
-import io.millrace.common.log.LogReader;
-import io.millrace.common.log.LogStatus;
-import io.millrace.node.replica.state.GroupResult;
 import io.millrace.raft.log.EntryFile;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.NavigableSet;
-import java.util.Optional;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The log of a {@link ReplicaRig}: each entry is a small file until a whole file of them is closed, as Raft does. Nobody proposes. */
-final class FileLog implements CommandLog<GroupResult>, LogReader {
+/** A log for tests without power failures: each entry is a small file until a whole file of them is closed, and nothing is replayed. */
+final class FileLog extends RigLog {
 
     private final Path directory;
     /** After a crash, the directory has entries that were not applied again yet. */
@@ -36,6 +22,7 @@ final class FileLog implements CommandLog<GroupResult>, LogReader {
         this.directory = directory;
     }
 
+    @Override
     void add(long index, ByteBuffer command) {
         applied = index;
         byte[] bytes = new byte[command.remaining()];
@@ -44,6 +31,7 @@ final class FileLog implements CommandLog<GroupResult>, LogReader {
     }
 
     /** Makes one file of all applied entries, gives it to the replica and deletes it. */
+    @Override
     void close(RocksGroupReplica replica) {
         NavigableSet<Long> indexes = indexes().headSet(applied, true);
         if (indexes.isEmpty()) {
@@ -65,6 +53,7 @@ final class FileLog implements CommandLog<GroupResult>, LogReader {
         indexes.forEach(index -> run(() -> Files.deleteIfExists(directory.resolve(Long.toString(index)))));
     }
 
+    @Override
     int size() {
         return indexes().size();
     }
@@ -99,66 +88,5 @@ final class FileLog implements CommandLog<GroupResult>, LogReader {
     @Override
     public long flushedIndex() {
         return Long.MAX_VALUE;
-    }
-
-    @Override
-    public Optional<LogReader> reader() {
-        return Optional.of(this);
-    }
-
-    @Override
-    public GroupId group() {
-        return ReplicaRig.GROUP;
-    }
-
-    @Override
-    public CompletableFuture<Committed<GroupResult>> propose(ByteBuffer command) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletableFuture<Void> readBarrier() {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public int maxCommandBytes() {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Leadership leadership() {
-        return Leadership.UNKNOWN;
-    }
-
-    @Override
-    public void onLeadershipChange(Consumer<Leadership> listener) {}
-
-    @Override
-    public LogStatus status() {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletableFuture<Void> transferLeadership(NodeId target, Duration timeout) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletableFuture<Void> stepDown() {
-        throw new UnsupportedOperationException();
-    }
-
-    @FunctionalInterface
-    private interface Work<T> {
-        T run() throws IOException;
-    }
-
-    private static <T> T run(Work<T> work) {
-        try {
-            return work.run();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -100,7 +100,7 @@ class PackCostTest {
         try (PackingReplica replica = replica("a", 8 * MIB)) {
             for (int i = 0; i < 40; i++) {
                 replica.rig.append(i, Commands.block(FIRST, Commands.random(i, 1, 60_000)));
-                replica.rig.log.close(replica.rig.replica);
+                replica.log.roll(replica.rig.replica);
             }
             replica.settle();
 
@@ -137,12 +137,10 @@ class PackCostTest {
                 replica.step();
             }
             replica.crash(List.of());
-            // The simulated crash copies the files, whereas a real one keeps their links.
-            Path pack = replica.files("packs").get(0);
-            Path adopted = replica.files("entries").get(0);
-            assertThat(pack).hasSameBinaryContentAs(adopted);
-            Files.delete(pack);
-            Files.createLink(pack, adopted);
+            assertThat(Files.isSameFile(
+                            replica.files("packs").get(0),
+                            replica.files("entries").get(0)))
+                    .isTrue();
             replica.rig.diskBytes = replica.rig.usedBytes() * 100 / 84;
             replica.settle();
 

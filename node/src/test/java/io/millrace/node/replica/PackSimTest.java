@@ -11,6 +11,7 @@ import io.millrace.node.comparison.Detail;
 import io.millrace.node.replica.read.ReplicaSpace;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.replica.state.StoredBlock;
+import io.millrace.node.rig.StorageEvent;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.ShardOffsets;
 import io.millrace.node.store.index.ForgedPacks;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
@@ -41,7 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Three real replicas pack at their own pace, with tiny packs. Commands, crashes, full disks, corruption, erasures and copies fall
- * between any two steps of their packers. All must stay equal to a replica that only applies the log, and in the end have no other
+ * between any two steps of their packers, and the power also fails within steps and copies. All must stay equal to a replica that only applies the log, and in the end have no other
  * files than those of their rows.
  */
 class PackSimTest {
@@ -50,6 +52,8 @@ class PackSimTest {
 
     @TempDir
     Path directory;
+
+    private final Set<StorageEvent> events = EnumSet.noneOf(StorageEvent.class);
 
     enum PlantedBug {
         NONE,
@@ -62,6 +66,9 @@ class PackSimTest {
         for (int seed = Seeds.shifted(1); seed <= Seeds.shifted(Integer.getInteger("packs.seeds", 2)); seed++) {
             run(seed, PlantedBug.NONE);
         }
+        assertThat(events)
+                .containsAll(StorageEvent.BASIC)
+                .contains(StorageEvent.PACK_RETIRED, StorageEvent.CHECKPOINT_INSTALLED);
     }
 
     @ParameterizedTest
@@ -82,6 +89,7 @@ class PackSimTest {
         Path base = directory.resolve("seed-" + seed);
         try (World world = new World(base, seed, bug)) {
             world.run();
+            world.all.forEach(replica -> events.addAll(replica.events));
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
         }
@@ -104,6 +112,7 @@ class PackSimTest {
             for (String name : List.of("a", "b", "c")) {
                 all.add(new PackingReplica(base.resolve(name), random.nextLong(), PACK_BYTES, PackWorkload::lifetime));
             }
+            all.forEach(replica -> replica.damageIsInjected = false);
         }
 
         void run() throws Exception {
@@ -115,21 +124,26 @@ class PackSimTest {
                 Collections.shuffle(all, random);
                 PackingReplica away = all.get(0);
                 List<PackingReplica> present = all.subList(1, 3);
-                List<GroupCommand> reached = List.copyOf(log);
+
                 work(present);
-                if (!copy(present.get(0), away, random.nextInt(4)) && random.nextBoolean()) {
-                    away.crash(reached);
+                int maxCalls = random.nextInt(4);
+                if (random.nextBoolean()) {
+                    copy(present.get(0), away, maxCalls);
+                } else {
+                    away.crashDuring(() -> copy(present.get(0), away, maxCalls));
                 }
                 if (random.nextBoolean()) {
                     work(present);
                 }
                 PackingReplica sender = present.get(random.nextInt(2));
                 boolean corrupt = random.nextInt(4) == 0 && damage(sender);
+                away.damageIsInjected = corrupt;
                 copy(sender, away, Integer.MAX_VALUE);
                 if (random.nextInt(3) == 0) {
-                    away.crash(log);
+                    away.crash();
                 }
                 int repaired = away.repairFrom(model);
+                away.damageIsInjected = false;
                 if (corrupt) {
                     repair(sender);
                 } else {
@@ -163,7 +177,7 @@ class PackSimTest {
                     step(replica);
                 }
                 switch (random.nextInt(60)) {
-                    case 0, 1 -> replica.crash(log);
+                    case 0, 1 -> replica.crash();
                     case 2 -> replica.rig.diskBytes = replica.rig.usedBytes() + random.nextInt(20_000);
                     case 3, 4, 5, 6, 7, 8 -> replica.rig.diskBytes = ReplicaRig.ROOMY;
                     case 9 -> {
@@ -201,22 +215,28 @@ class PackSimTest {
             log.add(command);
             model.applyAt(log.size() - 1, command);
             for (PackingReplica replica : replicas) {
-                replica.rig.applyAt(log.size() - 1, command);
+                replica.apply(1, command);
                 if (random.nextInt(8) == 0) {
-                    replica.rig.log.close(replica.rig.replica);
+                    replica.log.roll(replica.rig.replica);
+                }
+                if (random.nextInt(20) == 0) {
+                    replica.log.purge(replica.rig.replica);
                 }
             }
         }
 
-        private boolean copy(PackingReplica sender, PackingReplica receiver, int maxCalls) throws Exception {
-            return receiver.copyFrom(sender, maxCalls, staging -> {
+        private void copy(PackingReplica sender, PackingReplica receiver, int maxCalls) {
+            Transfer transfer = new Transfer(sender, receiver);
+            transfer.maxCalls = maxCalls;
+            transfer.beforePacks = staging -> {
                 for (long uid : bug == PlantedBug.A_COPY_OVERLOOKS_REPLACEMENTS ? PackWorkload.SHARDS : new long[0]) {
                     NavigableMap<Long, byte[]> before = new TreeMap<>();
                     PackWorkload.blocks(receiver.rig.replica, uid)
                             .forEach(block -> before.put(block.baseOffset(), block.bytes()));
                     ForgedPacks.hideReplacements(staging, uid, before);
                 }
-            });
+            };
+            transfer.run();
         }
 
         private boolean damage(PackingReplica replica) throws IOException {
@@ -224,6 +244,7 @@ class PackSimTest {
             if (packs.isEmpty()) {
                 return false;
             }
+            replica.damageIsInjected = true;
             Path pack = packs.get(random.nextInt(packs.size()));
             byte[] bytes = Files.readAllBytes(pack);
             int from = random.nextInt(bytes.length + 1);
@@ -250,6 +271,7 @@ class PackSimTest {
         private void repair(PackingReplica replica) {
             replica.rig.replica.maintenance().integrity().orElseThrow().requestVerification();
             replica.repairFrom(model);
+            replica.damageIsInjected = false;
         }
 
         /** After a purge, no file has the body of any block that the first stream once had and no longer has. */

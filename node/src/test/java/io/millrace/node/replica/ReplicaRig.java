@@ -8,6 +8,7 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.LogFile;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.metadata.TopicInfo;
@@ -17,6 +18,7 @@ import io.millrace.common.removal.RemovalRules;
 import io.millrace.node.replica.offline.OfflineReplica;
 import io.millrace.node.replica.repair.DamageListener;
 import io.millrace.node.replica.state.GroupResult;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.store.files.Disk;
@@ -37,7 +39,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -60,7 +65,8 @@ public final class ReplicaRig implements AutoCloseable {
     final List<GroupId> beyondRepair = new CopyOnWriteArrayList<>();
     final NodeStorage storage;
     public final RocksGroupReplica replica;
-    final FileLog log;
+    final RigLog log;
+    private final GroupId group;
     private int featureLevel = FeatureLevels.BLOCKS_IN_THE_LOG;
     private final SystemEnvironment environment = new SystemEnvironment();
 
@@ -108,13 +114,24 @@ public final class ReplicaRig implements AutoCloseable {
             Path directory,
             Function<Environment, RocksShared> shared,
             BiFunction<ReplicaRig, SpaceBudget, Reclaiming> reclaiming) {
+        this(directory, GROUP, RemovalRules.STANDARD, shared, reclaiming, new FileLog(directory.resolve("log")));
+    }
+
+    ReplicaRig(
+            Path directory,
+            GroupId group,
+            RemovalRules rules,
+            Function<Environment, RocksShared> shared,
+            BiFunction<ReplicaRig, SpaceBudget, Reclaiming> reclaiming,
+            RigLog log) {
+        this.group = group;
+        this.log = log;
         this.directory = directory;
         SpaceBudget space = new SpaceBudget(
                 () -> new SpaceBudget.Disk(diskBytes == ROOMY ? ROOMY : diskBytes - usedBytes(), diskBytes),
                 () -> 0.85);
-        storage = new NodeStorage(
-                shared.apply(environment), reclaiming.apply(this, space), RemovalRules.STANDARD, registry);
-        replica = storage.replica(GROUP, directory, new DamageListener() {
+        storage = new NodeStorage(shared.apply(environment), reclaiming.apply(this, space), rules, registry);
+        replica = storage.replica(group, directory, new DamageListener() {
             @Override
             public void blockDamaged(GroupId group, long shardUid, long baseOffset) {
                 damaged.add(baseOffset);
@@ -126,7 +143,6 @@ public final class ReplicaRig implements AutoCloseable {
             }
         });
         index = replica.open().index();
-        log = new FileLog(directory.resolve("log"));
         replica.attach(log);
     }
 
@@ -142,18 +158,31 @@ public final class ReplicaRig implements AutoCloseable {
     }
 
     GroupResult applyAt(long at, GroupCommand command) {
-        index = at;
-        ByteBuffer bytes = ByteBuffer.wrap(command.toBuilder()
-                .setFeatureLevel(Math.max(command.getFeatureLevel(), featureLevel))
-                .build()
-                .toByteArray());
-        log.add(at, bytes);
-        GroupResult result = replica.apply(new LogPosition(1, at), bytes);
+        GroupResult result = applyInOpenFile(new LogPosition(1, at), command);
         entries++;
         if (entries % ENTRIES_IN_A_FILE == 0) {
             log.close(replica);
         }
         return result;
+    }
+
+    /** Leaves it to the caller to close the log's file. */
+    GroupResult applyInOpenFile(LogPosition position, GroupCommand command) {
+        ByteBuffer bytes = ByteBuffer.wrap(command.toBuilder()
+                .setFeatureLevel(Math.max(command.getFeatureLevel(), featureLevel))
+                .build()
+                .toByteArray());
+        log.add(position.index(), bytes);
+        return applyFromLog(position, bytes);
+    }
+
+    GroupResult applyFromLog(LogPosition position, ByteBuffer command) {
+        index = position.index();
+        return replica.apply(position, command);
+    }
+
+    void install(Checkpoint checkpoint) {
+        index = replica.install(checkpoint).index();
     }
 
     public AppendOutcome append(long arrivalMillis, BlockAppend block) {
@@ -170,7 +199,7 @@ public final class ReplicaRig implements AutoCloseable {
 
     /** Returns the files of the replica, which must be closed. */
     public OfflineReplica offline() {
-        return new OfflineReplica(GROUP, directory, storage);
+        return new OfflineReplica(group, directory, storage);
     }
 
     long usedBytes() {
@@ -184,8 +213,20 @@ public final class ReplicaRig implements AutoCloseable {
                 : Arrays.stream(children).mapToLong(ReplicaRig::bytesIn).sum();
     }
 
-    long index() {
+    public long index() {
         return index;
+    }
+
+    /** Reads all records, and returns a hash of each shard by its UID. */
+    Map<Long, String> digests() {
+        Map<Long, String> digests = new TreeMap<>();
+        for (ShardView shard : replica.shards()) {
+            digests.put(
+                    shard.uid(),
+                    HexFormat.of()
+                            .formatHex(replica.maintenance().digest(shard.uid()).sha256()));
+        }
+        return digests;
     }
 
     /** Payloads of all records from an offset on. */
@@ -218,7 +259,9 @@ public final class ReplicaRig implements AutoCloseable {
     @Override
     public void close() {
         Double violations = registry.getSampleValue(
-                "millrace_store_invariant_violations_total", new String[] {"group"}, new String[] {"3"});
+                "millrace_store_invariant_violations_total",
+                new String[] {"group"},
+                new String[] {Integer.toString(group.value())});
         replica.close();
         storage.close();
         environment.close();

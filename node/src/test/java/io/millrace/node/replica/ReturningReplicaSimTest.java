@@ -3,27 +3,25 @@ package io.millrace.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.common.error.ErrorCode;
-import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.id.ProducerId;
 import io.millrace.common.log.Checkpoint;
-import io.millrace.common.log.FileReuse;
+import io.millrace.common.metadata.TopicInfo;
 import io.millrace.node.replica.repair.CorruptBlocks;
 import io.millrace.node.replica.repair.ReplicaIntegrity;
 import io.millrace.node.replica.state.ShardView;
+import io.millrace.node.rig.StorageEvent;
 import io.millrace.proto.storage.v1.GroupCommand;
-import io.millrace.raft.checkpoint.DirectoryCheckpoint;
 import io.millrace.testkit.Seeds;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Three real replicas take turns at being away, and return through checkpoints that reuse their own log files. Their files begin at
- * different entries, each frees space by itself, and copies break off and continue from another sender. All must stay equal to a
+ * different entries, each frees space by itself, and copies break off, or lose the power, and continue from another sender. Packs are allowed
+ * only in the last rounds, because until then the log files are what is copied. All must stay equal to a
  * replica that only applies the log.
  */
 class ReturningReplicaSimTest {
@@ -43,6 +42,7 @@ class ReturningReplicaSimTest {
     @TempDir
     Path directory;
 
+    private final Set<StorageEvent> events = EnumSet.noneOf(StorageEvent.class);
     private long offeredBytes;
     private long downloadedBytes;
 
@@ -58,6 +58,7 @@ class ReturningReplicaSimTest {
             run(seed, Bug.NONE);
         }
         assertThat(downloadedBytes).isLessThan(offeredBytes * 2 / 3);
+        assertThat(events).containsAll(StorageEvent.BASIC).contains(StorageEvent.CHECKPOINT_INSTALLED);
     }
 
     @ParameterizedTest
@@ -69,8 +70,7 @@ class ReturningReplicaSimTest {
                         run(seed, bug);
                     }
                 })
-                .isInstanceOfSatisfying(
-                        MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CORRUPT));
+                .hasMessageFindingMatch("corrupt|not in any file");
     }
 
     @ParameterizedTest
@@ -78,24 +78,26 @@ class ReturningReplicaSimTest {
     void ownFilesAreVerifiedOnlyIfABlockWasEverRepaired(boolean repaired) throws IOException {
         byte[] own = Commands.random(1, 1, 1000);
         byte[] missed = Commands.random(2, 1, 1000);
-        try (ReplicaRig sender = new ReplicaRig(directory.resolve("sender"), 0);
-                ReplicaRig away = new ReplicaRig(directory.resolve("away"), 0)) {
-            for (ReplicaRig rig : List.of(sender, away)) {
-                rig.apply(Commands.open(1));
-                rig.append(0, Commands.block(1, own));
-                rig.persist();
+        try (PackingReplica sender = replica(directory.resolve("sender"), 1);
+                PackingReplica away = replica(directory.resolve("away"), 2)) {
+            for (PackingReplica replica : List.of(sender, away)) {
+                replica.damageIsInjected = true;
+                replica.rig.apply(Commands.open(1));
+                replica.rig.append(0, Commands.block(1, own));
+                replica.rig.persist();
             }
-            sender.append(0, Commands.block(1, missed));
-            sender.persist();
-            new DamagedFiles(sender.directory).flipIn(missed, 500);
-            new DamagedFiles(away.directory).flipIn(own, 500);
+            sender.rig.append(0, Commands.block(1, missed));
+            sender.rig.persist();
+            new DamagedFiles(sender.rig.directory).flipIn(missed, 500);
+            new DamagedFiles(away.rig.directory).flipIn(own, 500);
             if (repaired) {
-                assertThat(away.replica.maintenance().repair(1, 0, 0, own)).isTrue();
+                assertThat(away.rig.replica.maintenance().repair(1, 0, 0, own)).isTrue();
             }
 
             copy(sender, away, Integer.MAX_VALUE, Bug.NONE);
 
-            ReplicaIntegrity integrity = away.replica.maintenance().integrity().orElseThrow();
+            ReplicaIntegrity integrity =
+                    away.rig.replica.maintenance().integrity().orElseThrow();
             while (integrity.verifySome()) {}
             assertThat(integrity.corrupt().due(1, 10))
                     .extracting(CorruptBlocks.Id::offset)
@@ -107,47 +109,53 @@ class ReturningReplicaSimTest {
         Random random = new Random(seed);
         Path base = directory.resolve("seed-" + seed);
         try (ReplicaRig model = new ReplicaRig(base.resolve("model"), 0, 16 << 20, Duration.ofDays(1));
-                ReplicaRig a = new ReplicaRig(base.resolve("a"), 0);
-                ReplicaRig b = new ReplicaRig(base.resolve("b"), 0);
-                ReplicaRig c = new ReplicaRig(base.resolve("c"), 0)) {
-            List<ReplicaRig> all = new ArrayList<>(List.of(a, b, c));
-            // PackSimTest covers the copies of replicas that have packs.
-            all.forEach(rig -> rig.packsAllowed = false);
+                PackingReplica a = replica(base.resolve("a"), random.nextLong());
+                PackingReplica b = replica(base.resolve("b"), random.nextLong());
+                PackingReplica c = replica(base.resolve("c"), random.nextLong())) {
+            List<PackingReplica> all = new ArrayList<>(List.of(a, b, c));
             apply(Commands.open(SHARDS), model, all, random);
             for (int round = 0; round < 5; round++) {
+                for (PackingReplica replica : all) {
+                    replica.allowed = round >= 3;
+                }
                 write(model, all, random);
                 Collections.shuffle(all, random);
-                List<ReplicaRig> present = all.subList(1, 3);
+                PackingReplica away = all.get(0);
+                List<PackingReplica> present = all.subList(1, 3);
                 write(model, present, random);
-                copy(present.get(0), all.get(0), random.nextInt(3), bug);
+                int maxFiles = random.nextInt(3);
+                if (random.nextInt(3) == 0) {
+                    away.crashDuring(() -> copy(present.get(0), away, maxFiles, bug));
+                } else {
+                    copy(present.get(0), away, maxFiles, bug);
+                }
                 write(model, present, random);
-                copy(present.get(random.nextInt(2)), all.get(0), Integer.MAX_VALUE, bug);
-                for (ReplicaRig rig : all) {
-                    for (long uid : SHARDS) {
-                        assertThat(rig.replica.maintenance().digest(uid).sha256())
-                                .as("seed %d, round %d, shard %d", seed, round, uid)
-                                .isEqualTo(
-                                        model.replica.maintenance().digest(uid).sha256());
-                    }
+                if (random.nextInt(3) == 0) {
+                    present.get(0).crash();
+                }
+                copy(present.get(random.nextInt(2)), away, Integer.MAX_VALUE, bug);
+                for (PackingReplica replica : all) {
+                    assertThat(replica.rig.digests())
+                            .as("seed %d, round %d", seed, round)
+                            .isEqualTo(model.digests());
                 }
             }
             // A purge empties every file that is left, whichever replica has written it.
-            a.replica
-                    .maintenance()
-                    .space()
-                    .purge(1, entry -> true, activity -> {})
-                    .join();
-            assertThat(a.directory.resolve("db/entries")).as("seed %d", seed).isEmptyDirectory();
-            for (long uid : SHARDS) {
-                assertThat(a.replica.maintenance().digest(uid).sha256())
-                        .as("seed %d", seed)
-                        .isEqualTo(model.replica.maintenance().digest(uid).sha256());
-            }
+            a.purge(1, entry -> true);
+            assertThat(a.files("entries")).as("seed %d", seed).isEmpty();
+            assertThat(a.rig.digests()).as("seed %d", seed).isEqualTo(model.digests());
+            all.forEach(replica -> events.addAll(replica.events));
         }
         FileTree.delete(base);
     }
 
-    private static void write(ReplicaRig model, List<ReplicaRig> rigs, Random random) {
+    private static PackingReplica replica(Path base, long seed) {
+        PackingReplica replica = new PackingReplica(base, seed, 32 << 10, stream -> TopicInfo.FOREVER);
+        replica.damageIsInjected = false;
+        return replica;
+    }
+
+    private static void write(ReplicaRig model, List<PackingReplica> rigs, Random random) {
         for (int left = 5 + random.nextInt(30); left > 0; left--) {
             long uid = SHARDS[random.nextInt(SHARDS.length)];
             ShardView shard = model.replica.shard(uid).orElseThrow();
@@ -163,52 +171,39 @@ class ReturningReplicaSimTest {
         }
     }
 
-    private static void apply(GroupCommand command, ReplicaRig model, List<ReplicaRig> rigs, Random random) {
+    private static void apply(GroupCommand command, ReplicaRig model, List<PackingReplica> replicas, Random random) {
         model.apply(command);
-        for (ReplicaRig rig : rigs) {
-            rig.applyAt(model.index(), command);
+        for (PackingReplica replica : replicas) {
+            replica.apply(1, command);
             if (random.nextInt(12) == 0) {
-                rig.log.close(rig.replica);
+                replica.log.roll(replica.rig.replica);
+            } else if (random.nextInt(20) == 0) {
+                replica.work();
             }
         }
     }
 
     /** Does what a transfer does, and breaks off after a number of files. */
-    private void copy(ReplicaRig sender, ReplicaRig receiver, int maxFiles, Bug bug) throws IOException {
-        Path staging = Files.createDirectories(receiver.directory.resolve("incoming"));
-        try (Checkpoint offered = sender.replica.checkpoint()) {
-            FileReuse.Plan plan = receiver.replica.reuse().prepare(offered.files(), staging);
-            for (Path file : FileTree.childrenFirst(staging)) {
-                if (Files.isRegularFile(file)
-                        && !plan.reused().contains(staging.relativize(file).toString())) {
-                    Files.delete(file);
-                }
-            }
-            boolean complete = maxFiles >= plan.needed().size();
-            for (Checkpoint.File file : plan.needed().stream()
-                    .skip(bug == Bug.TAKES_A_PARTLY_COVERED_FILE_FOR_WHOLE ? 1 : 0)
-                    .limit(maxFiles)
-                    .toList()) {
-                try (InputStream in = offered.read(file.name(), 0)) {
-                    Files.write(
-                            staging.resolve(file.name()),
-                            in.readNBytes(
-                                    (int) file.size() / (bug == Bug.KEEPS_HALF_OF_A_DOWNLOAD && !complete ? 2 : 1)));
-                }
-                downloadedBytes += logBytes(file);
-            }
-            if (complete) {
-                offeredBytes += offered.files().stream()
-                        .mapToLong(ReturningReplicaSimTest::logBytes)
-                        .sum();
-                FileTree.delete(receiver.directory.resolve("log"));
-                receiver.replica.install(new DirectoryCheckpoint(staging, offered.position(), () -> {}));
-                FileTree.delete(staging);
-            }
+    private void copy(PackingReplica sender, PackingReplica receiver, int maxFiles, Bug bug) {
+        Transfer transfer = new Transfer(sender, receiver);
+        int share = bug == Bug.KEEPS_HALF_OF_A_DOWNLOAD && maxFiles < Integer.MAX_VALUE ? 2 : 1;
+        transfer.maxFiles = maxFiles;
+        transfer.downloads = needed -> {
+            downloadedBytes += logBytes(needed);
+            return needed.stream()
+                    .skip(bug == Bug.TAKES_A_PARTLY_COVERED_FILE_FOR_WHOLE && logBytes(needed) > 0 ? 1 : 0)
+                    .map(file -> new Checkpoint.File(file.name(), file.size() / share))
+                    .toList();
+        };
+        if (transfer.run()) {
+            offeredBytes += logBytes(transfer.offeredFiles);
         }
     }
 
-    private static long logBytes(Checkpoint.File file) {
-        return file.name().startsWith("entries/") ? file.size() : 0;
+    private static long logBytes(List<Checkpoint.File> files) {
+        return files.stream()
+                .filter(file -> file.name().startsWith("entries/"))
+                .mapToLong(Checkpoint.File::size)
+                .sum();
     }
 }

@@ -1,15 +1,18 @@
 package io.millrace.node.job.audit;
 
+import com.google.common.collect.Lists;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.record.Block;
+import io.millrace.common.removal.RemovalRules;
 import io.millrace.node.fake.FakeLog;
 import io.millrace.node.fake.ManualEnvironment;
 import io.millrace.node.fake.ServingNode;
 import io.millrace.node.replica.Commands;
+import io.millrace.node.replica.PackingReplica;
 import io.millrace.node.replica.ReplicaRig;
 import io.millrace.node.replica.repair.StoredRanges.ReplaceReason;
 import io.millrace.node.replica.state.GroupResult;
@@ -35,21 +38,30 @@ public final class AuditTrio implements AutoCloseable {
 
     final ManualEnvironment env = new ManualEnvironment();
     final List<ServingNode> nodes;
-    public final List<ReplicaRig> rigs = new ArrayList<>();
+    public final List<PackingReplica> stores = new ArrayList<>();
+
+    /** The processes that run on the stores now. */
+    public final List<ReplicaRig> rigs = Lists.transform(stores, store -> store.rig);
+
     private final List<FakeLog> logs = new ArrayList<>();
-    private final Path directory;
+
     private long passes;
 
     /** The first node leads. */
     public AuditTrio(Path directory) {
-        this.directory = directory;
+        this(directory, 0);
+    }
+
+    public AuditTrio(Path directory, long seed) {
         nodes = ServingNode.start(env, Limits.UNLIMITED, "a", "b", "c");
         List<NodeId> members = nodes.stream().map(node -> node.id).toList();
         for (ServingNode node : nodes) {
-            ReplicaRig rig = new ReplicaRig(directory.resolve(node.id.value()));
+            PackingReplica store = PackingReplica.simulated(
+                    directory.resolve(node.id.value()), GROUP, RemovalRules.STANDARD, 3 * seed + stores.size());
+            ReplicaRig rig = store.rig;
             FakeLog log = new FakeLog(GROUP, node.id, bytes -> new GroupResult.Done());
             rig.replica.attach(log);
-            rigs.add(rig);
+            stores.add(store);
             logs.add(log);
             node.cluster.replica(rig.replica);
         }
@@ -57,13 +69,11 @@ public final class AuditTrio implements AutoCloseable {
         nodes.forEach(node -> node.cluster.learn(MetadataRecords.group(GROUP, members)));
     }
 
-    /** Closes a replica and opens it again. */
-    public void restart(int index) {
-        rigs.get(index).close();
-        ReplicaRig rig = new ReplicaRig(directory.resolve(nodes.get(index).id.value()));
-        rig.replica.attach(logs.get(index));
-        rigs.set(index, rig);
-        nodes.get(index).cluster.replica(rig.replica);
+    /** Cuts the power of a replica, and starts it again. */
+    public void crash(int index) {
+        stores.get(index).crash();
+        rigs.get(index).replica.attach(logs.get(index));
+        nodes.get(index).cluster.replica(rigs.get(index).replica);
     }
 
     public void leader(int index) {
@@ -88,6 +98,7 @@ public final class AuditTrio implements AutoCloseable {
 
     /** One replica's block gets other bytes and right checksums. */
     void forge(int node, long uid, long base) {
+        stores.get(node).damageIsInjected = true;
         StoredBlock before = block(node, uid, base);
         byte[] forged = ForgedBlock.of(before.bytes(), 1);
         rigs.get(node)
@@ -103,6 +114,7 @@ public final class AuditTrio implements AutoCloseable {
 
     /** One replica's block fails its checksums. */
     void damage(int node, long uid, long base) {
+        stores.get(node).damageIsInjected = true;
         StoredBlock before = block(node, uid, base);
         byte[] damaged = before.bytes().clone();
         damaged[damaged.length - 1] ^= 1;
@@ -151,6 +163,6 @@ public final class AuditTrio implements AutoCloseable {
     @Override
     public void close() {
         nodes.forEach(ServingNode::close);
-        rigs.forEach(ReplicaRig::close);
+        stores.forEach(PackingReplica::close);
     }
 }

@@ -110,6 +110,7 @@ class ReplacementAuditTest {
 
     /** A corrupt header lets any copy fit. The read reports the block, so the scrubber asks the peers for one. */
     private static void corruptAndRead(AuditTrio trio, int node, long base) {
+        trio.stores.get(node).damageIsInjected = true;
         GroupReplica replica = trio.rigs.get(node).replica;
         try {
             StoredBlock intact = trio.block(node, UID, base);

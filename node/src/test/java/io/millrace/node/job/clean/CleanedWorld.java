@@ -100,8 +100,12 @@ final class CleanedWorld implements AutoCloseable {
     record Seen(long offset, String key, String value, long timestamp, String extras) {}
 
     CleanedWorld(Path directory, Map<String, String> configs, long mapBytes) {
+        this(directory, configs, mapBytes, 0);
+    }
+
+    CleanedWorld(Path directory, Map<String, String> configs, long mapBytes, long seed) {
         this.mapBytes = mapBytes;
-        trio = new AuditTrio(directory);
+        trio = new AuditTrio(directory, seed);
         view.learn(
                 Samples.cluster(),
                 MetadataRecords.group(GROUP, List.of(view.self())),
@@ -182,12 +186,12 @@ final class CleanedWorld implements AutoCloseable {
     GroupResult commit(GroupCommand command) {
         log.add(command);
         applied[leader]++;
-        return trio.rigs.get(leader).apply(command);
+        return trio.stores.get(leader).apply(1, command);
     }
 
     void catchUp(int node) {
         while (applied[node] < log.size()) {
-            trio.rigs.get(node).apply(log.get(applied[node]++));
+            trio.stores.get(node).apply(1, log.get(applied[node]++));
         }
     }
 

@@ -18,12 +18,14 @@ import io.millrace.common.record.BlockEncoder;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.common.record.UserRecord;
 import io.millrace.node.job.clean.CleanedWorld.Seen;
+import io.millrace.node.rig.StorageEvent;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.Nothing;
 import io.millrace.testkit.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Compares a cleaned partition with a map, while a seed chooses writes, steps of the cleaner, lost responses, restarts, leader
+ * Compares a cleaned partition with a map, while a seed chooses writes, steps of the cleaner, packing, lost responses, power failures, leader
  * changes, audits and new shards. One replica is away for most of each run. {@code -Dcleaner.seeds=N} runs more seeds.
  */
 class CleanerSimTest {
@@ -52,6 +54,8 @@ class CleanerSimTest {
 
     @TempDir
     Path directory;
+
+    private final Set<StorageEvent> events = EnumSet.noneOf(StorageEvent.class);
 
     /** The bugs change what the cleaner proposes. */
     enum PlantedBug {
@@ -90,6 +94,7 @@ class CleanerSimTest {
     @Test
     void readersFromAnyOffsetEndWithTheRightState() {
         IntStream.range(0, SEEDS).map(Seeds::shifted).forEach(seed -> run(seed, (command, random) -> command));
+        assertThat(events).containsAll(StorageEvent.BASIC);
     }
 
     @ParameterizedTest
@@ -110,12 +115,16 @@ class CleanerSimTest {
                 Map.of("min.compaction.lag.ms", "" + MIN_LAG_MILLIS, "delete.retention.ms", "" + RETENTION_MILLIS);
         // The small map holds five keys, so that passes end within blocks.
         try (CleanedWorld world =
-                new CleanedWorld(directory.resolve("seed-" + seed), configs, seed % 2 == 0 ? 6 * 24 : 1 << 20)) {
+                new CleanedWorld(directory.resolve("seed-" + seed), configs, seed % 2 == 0 ? 6 * 24 : 1 << 20, seed)) {
             world.beforeLog = command -> bug.apply(mayFail(random, ErrorCode.NOT_LEADER, command), random);
             world.afterLog = () -> mayFail(random, ErrorCode.OUTCOME_UNKNOWN, world);
             Checker checker = new Checker(world, "seed " + seed);
             for (int step = 0; step < STEPS; step++) {
                 act(world, random, step, step < 30 || step > STEPS - 40 ? 3 : AWAY);
+                if (step % 60 == 59) {
+                    world.trio.crash(world.leader);
+                    world.lead(world.leader);
+                }
                 checker.checkLeader(random);
             }
             world.beforeLog = command -> bug.apply(command, random);
@@ -126,6 +135,7 @@ class CleanerSimTest {
                 checker.checkLeader(random);
             }
             checker.checkEnd();
+            world.trio.stores.forEach(store -> events.addAll(store.events));
         }
     }
 
@@ -141,6 +151,7 @@ class CleanerSimTest {
         int choice = random.nextInt(100);
         if (choice < 25) {
             world.append(block(random, step));
+            world.trio.stores.get(node).work();
         } else if (choice < 75) {
             IntStream.range(0, 3).forEach(i -> world.cleaner.step());
         } else if (choice < 90) {
@@ -150,7 +161,7 @@ class CleanerSimTest {
         } else if (choice < 95) {
             world.lead(node);
         } else if (choice < 96) {
-            world.trio.restart(node);
+            world.trio.crash(node);
             world.lead(world.leader);
         } else if (choice < 98) {
             assertThat(world.trio.audited(world.leader).getPass().getTotals().getDivergent())

@@ -11,14 +11,18 @@ import io.millrace.node.job.tier.TieredWorld.Seen;
 import io.millrace.node.job.tier.TieredWorld.Server;
 import io.millrace.node.reader.Page;
 import io.millrace.node.replica.Commands;
+import io.millrace.node.replica.ReplicaRig;
+import io.millrace.node.rig.StorageEvent;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.TierTotalsRow;
 import io.millrace.testkit.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -27,13 +31,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tiers a shard with a store that fails, stalls and loses responses, while the leader changes between any two steps. */
+/** Tiers a shard with a store that fails, stalls and loses responses, while the leader changes between any two steps. The
+ * replicas pack their blocks and lose power. */
 class TierSimTest {
     private static final int SEEDS = Seeds.count("tier.seeds", 1, 3);
     private static final int STEPS = 250;
 
     @TempDir
     Path directory;
+
+    private final Set<StorageEvent> events = EnumSet.noneOf(StorageEvent.class);
 
     enum Bug {
         EVICTS_WHAT_IS_NOT_UPLOADED,
@@ -46,6 +53,7 @@ class TierSimTest {
         for (int seed = Seeds.shifted(0); seed < Seeds.shifted(SEEDS); seed++) {
             simulate(seed, null);
         }
+        assertThat(events).containsAll(StorageEvent.BASIC).contains(StorageEvent.PACK_RETIRED);
     }
 
     @ParameterizedTest
@@ -65,8 +73,9 @@ class TierSimTest {
     }
 
     private void simulate(int seed, Bug bug) {
-        try (TieredWorld world = new TieredWorld(directory.resolve("seed" + seed), 3, 4000)) {
+        try (TieredWorld world = new TieredWorld(directory.resolve("seed" + seed), 3, 4000, ReplicaRig.GROUP, seed)) {
             new Run(world, seed, bug).run();
+            world.servers.forEach(server -> events.addAll(server.disk.events));
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError("Seed " + seed + " failed.", e);
         }
@@ -127,6 +136,12 @@ class TierSimTest {
             }
             for (int step = 0; step < STEPS; step++) {
                 step();
+                if (step % 40 == 25) {
+                    append();
+                    world.crash(world.leader);
+                } else if (step % 2 == 0) {
+                    world.servers.get(step % 3).disk.work();
+                }
             }
             calm = true;
             world.store.finishStalled();

@@ -31,6 +31,7 @@ import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.metadata.TierInfo;
 import io.millrace.common.record.BatchBlocks;
 import io.millrace.common.record.BlockCipher;
+import io.millrace.common.removal.RemovalRules;
 import io.millrace.node.catalog.StreamCatalog;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.encryption.DataKeys;
@@ -57,6 +58,7 @@ import io.millrace.node.reader.RemoteBlocks;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.Commands;
 import io.millrace.node.replica.GroupReplica;
+import io.millrace.node.replica.PackingReplica;
 import io.millrace.node.replica.ReplicaRig;
 import io.millrace.node.replica.state.GroupResult;
 import io.millrace.node.serving.ServingContext;
@@ -141,11 +143,22 @@ final class TieredWorld implements AutoCloseable {
     }
 
     TieredWorld(Path directory, int replicas, int objectBytes, GroupId group) {
+        this(directory, replicas, objectBytes, group, 0);
+    }
+
+    TieredWorld(Path directory, int replicas, int objectBytes, GroupId group, long seed) {
         this.group = group;
         ShardInfo shard = new ShardInfo(UID, new ShardId(0), HashKeyRange.ALL, group, 1000, List.of(), 0, -1);
         settings = new TierSettings(64 << 20, 0, objectBytes);
         for (int i = 0; i < replicas; i++) {
-            servers.add(new Server(i, directory.resolve("node" + i)));
+            servers.add(new Server(
+                    i,
+                    new FakeCluster(new NodeId("n" + i)),
+                    PackingReplica.simulated(
+                            directory.resolve("node" + i),
+                            ReplicaRig.GROUP,
+                            RemovalRules.STANDARD,
+                            seed * replicas + i)));
         }
         learn(
                 MetadataRecords.cluster(cluster),
@@ -197,6 +210,16 @@ final class TieredWorld implements AutoCloseable {
     void lead(int server) {
         leader = server;
         leader().catchUp();
+    }
+
+    /** Cuts the power of a server, which starts again with nothing in memory. */
+    void crash(int number) {
+        Server lost = servers.get(number);
+        lost.disk.crash();
+        Server started = new Server(number, lost.view, lost.disk);
+        started.applied = lost.applied;
+        started.keys.refresh();
+        servers.set(number, started);
     }
 
     GroupResult commit(GroupCommand command) {
@@ -314,7 +337,7 @@ final class TieredWorld implements AutoCloseable {
 
     @Override
     public void close() {
-        servers.forEach(server -> server.rig.close());
+        servers.forEach(server -> server.disk.close());
     }
 
     /** Returns an object that answers some methods itself and passes the others on. */
@@ -334,7 +357,7 @@ final class TieredWorld implements AutoCloseable {
     /** One node with its replica. */
     final class Server {
         final FakeCluster view;
-        final ReplicaRig rig;
+        final PackingReplica disk;
         final GroupReplica replica;
         final DataKeys keys;
         final CollectorRegistry registry = new CollectorRegistry();
@@ -347,10 +370,11 @@ final class TieredWorld implements AutoCloseable {
         private final int number;
         private int applied;
 
-        Server(int number, Path directory) {
+        Server(int number, FakeCluster view, PackingReplica disk) {
             this.number = number;
-            view = new FakeCluster(new NodeId("n" + number));
-            rig = new ReplicaRig(directory);
+            this.view = view;
+            this.disk = disk;
+            ReplicaRig rig = disk.rig;
             Object proposals = overriding(
                     CommandLog.class,
                     new FakeLog(group, view.self(), bytes -> new GroupResult.Done()),
@@ -365,7 +389,8 @@ final class TieredWorld implements AutoCloseable {
                         return rig.replica.maintenance();
                     }));
             view.replica(replica);
-            keys = new DataKeys(view::image, masterKeys, env.time(), env.random("nonces" + number));
+            keys = new DataKeys(
+                    view::image, masterKeys, env.time(), env.random("nonces" + number + "-" + disk.rig.index()));
             tier = new Tier(
                     new TierPlace(Optional.of(store), () -> settings, () -> standing),
                     new Tier.Node(
@@ -410,7 +435,7 @@ final class TieredWorld implements AutoCloseable {
         GroupResult catchUp() {
             GroupResult last = null;
             while (applied < log.size()) {
-                last = rig.apply(applies.apply(log.get(applied++)));
+                last = disk.apply(1, applies.apply(log.get(applied++)));
             }
             return last;
         }

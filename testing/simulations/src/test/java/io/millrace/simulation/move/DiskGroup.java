@@ -1,74 +1,70 @@
 package io.millrace.simulation.move;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
-import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.CommandLog;
 import io.millrace.common.log.Committed;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.LogStatus;
-import io.millrace.node.replica.NodeStorage;
+import io.millrace.common.removal.RemovalRules;
+import io.millrace.node.replica.PackingReplica;
 import io.millrace.node.replica.RocksGroupReplica;
-import io.millrace.node.replica.repair.DamageListener;
+import io.millrace.node.replica.offline.OfflineReplica;
 import io.millrace.node.replica.state.GroupResult;
-import io.millrace.node.store.files.StorageFailedException;
 import io.millrace.proto.storage.v1.GroupCommand;
+import io.millrace.raft.checkpoint.DirectoryCheckpoint;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A replica group of one real replica on disk, whose log applies each command at once. */
-final class DiskGroup implements CommandLog<GroupResult>, DamageListener {
-    private final GroupId id;
-    private final Path directory;
-    private final NodeStorage storage;
-    private RocksGroupReplica replica;
-    private long term;
-    private long index;
+/** A replica group of one real replica on a simulated disk, whose log applies each command at once. */
+final class DiskGroup implements CommandLog<GroupResult> {
 
-    DiskGroup(GroupId id, Path directory, NodeStorage storage) {
+    final PackingReplica store;
+    private final GroupId id;
+    private long term;
+
+    DiskGroup(GroupId id, Path directory, long seed) {
         this.id = id;
-        this.directory = directory;
-        this.storage = storage;
+        store = PackingReplica.simulated(directory, id, RemovalRules.STANDARD, seed);
         term = 1000L * id.value();
-        open();
+        lead();
     }
 
     RocksGroupReplica replica() {
-        return replica;
+        return store.rig.replica;
     }
 
     GroupResult apply(GroupCommand.Builder command) {
-        return propose(ByteBuffer.wrap(command.build().toByteArray())).join().result();
+        return store.apply(term, command.build());
     }
 
     long index() {
-        return index;
+        return store.rig.index();
     }
 
-    void restart() {
-        replica.flush();
-        replica.close();
-        open();
+    void crash() {
+        store.crash();
+        lead();
     }
 
     /** Copies the replica's files, as a backup does. */
-    void copyTo(Path target) {
-        try (Checkpoint checkpoint = replica.checkpoint()) {
-            RocksGroupReplica copy = storage.replica(id, target, this);
-            copy.open();
-            copy.install(checkpoint);
-            copy.close();
+    void copyTo(OfflineReplica target) {
+        try (DirectoryCheckpoint checkpoint = (DirectoryCheckpoint) replica().checkpoint()) {
+            target.adopt(checkpoint.dir());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
-    private void open() {
-        replica = storage.replica(id, directory, this);
-        index = replica.open().index();
-        replica.attach(this);
+    private void lead() {
+        replica().attach(this);
         term++;
     }
 
@@ -79,8 +75,12 @@ final class DiskGroup implements CommandLog<GroupResult>, DamageListener {
 
     @Override
     public CompletableFuture<Committed<GroupResult>> propose(ByteBuffer command) {
-        LogPosition position = new LogPosition(term, ++index);
-        return CompletableFuture.completedFuture(new Committed<>(position, replica.apply(position, command)));
+        try {
+            GroupResult result = store.apply(term, GroupCommand.parseFrom(command));
+            return CompletableFuture.completedFuture(new Committed<>(new LogPosition(term, index()), result));
+        } catch (InvalidProtocolBufferException e) {
+            throw new AssertionError(e);
+        }
     }
 
     @Override
@@ -114,15 +114,5 @@ final class DiskGroup implements CommandLog<GroupResult>, DamageListener {
     @Override
     public CompletableFuture<Void> stepDown() {
         throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void blockDamaged(GroupId group, long shardUid, long baseOffset) {
-        throw new AssertionError(group + " lacks the block at " + baseOffset);
-    }
-
-    @Override
-    public void storeDamaged(GroupId group, StorageFailedException failure) {
-        throw new AssertionError(failure);
     }
 }

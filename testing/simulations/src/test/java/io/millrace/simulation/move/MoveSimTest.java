@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.common.file.FileTree;
+import io.millrace.node.rig.StorageEvent;
 import io.millrace.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
@@ -20,6 +22,8 @@ class MoveSimTest {
     @TempDir
     Path directory;
 
+    private final Set<StorageEvent> events = EnumSet.noneOf(StorageEvent.class);
+
     @Test
     void recordsSurviveMovesAndRestores() throws IOException {
         assertThat(run(MoveBug.NONE, 5))
@@ -29,6 +33,7 @@ class MoveSimTest {
                         "a tiered shard moves",
                         "a move ends on full disks",
                         "a transaction is open in the source");
+        assertThat(events).containsAll(StorageEvent.BASIC).contains(StorageEvent.PACK_RETIRED);
     }
 
     @Test
@@ -53,6 +58,7 @@ class MoveSimTest {
             try (MoveWorld world = new MoveWorld(seed, bug, files)) {
                 world.run();
                 seen.addAll(world.seen);
+                events.addAll(world.events());
             } catch (AssertionError e) {
                 throw new AssertionError("Seed " + seed + ": " + e.getMessage(), e);
             }

@@ -3,11 +3,9 @@ package io.millrace.simulation.move;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.env.RandomSource;
-import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
@@ -19,7 +17,6 @@ import io.millrace.common.metadata.NodeInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamMode;
 import io.millrace.common.metadata.StreamOptions;
-import io.millrace.common.removal.RemovalRules;
 import io.millrace.controller.MetadataResult;
 import io.millrace.controller.MetadataStateMachine;
 import io.millrace.controller.SnapshotStore;
@@ -46,11 +43,7 @@ import io.millrace.node.replica.offline.DecidedTransactions;
 import io.millrace.node.replica.offline.OfflineReplica;
 import io.millrace.node.replica.offline.ShardCorrections;
 import io.millrace.node.replica.state.ShardView;
-import io.millrace.node.store.files.Disk;
-import io.millrace.node.store.index.RocksShared;
-import io.millrace.node.store.index.StoreConfig;
-import io.millrace.node.store.reclaim.Reclaiming;
-import io.millrace.node.store.reclaim.plan.PackRules;
+import io.millrace.node.rig.StorageEvent;
 import io.millrace.proto.internal.v1.MoveStepRequest;
 import io.millrace.proto.internal.v1.MoveStepResponse;
 import io.millrace.proto.storage.v1.BackupAnnouncement;
@@ -59,11 +52,11 @@ import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.MoveShards.Step;
 import io.millrace.testkit.SimulatedEnvironment;
-import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,7 +68,7 @@ import java.util.function.Supplier;
 
 /**
  * One shard moves between three groups all the time. The metadata, the runner, the leaders' steps, the replicas and the reads are
- * real. Messages are delayed, repeated and lost, groups fall silent and restart, deposed controllers keep working for a while, and
+ * real. Messages are delayed, repeated and lost, groups fall silent and lose power, deposed controllers keep working for a while, and
  * halfway through, the cluster is restored from a backup.
  */
 final class MoveWorld implements AutoCloseable, SnapshotStore {
@@ -85,11 +78,13 @@ final class MoveWorld implements AutoCloseable, SnapshotStore {
     /** What has happened, so that a test can tell that the world is not idle. */
     final Set<String> seen = new TreeSet<>();
 
+    private final Set<StorageEvent> earlierEvents = EnumSet.noneOf(StorageEvent.class);
     private final MoveBug bug;
     private final Path directory;
     private final SimulatedEnvironment env;
-    private final SystemEnvironment system = new SystemEnvironment();
+
     private final RandomSource random;
+    private final RandomSource disks;
     private final NodeStorage storage;
     private final List<DiskGroup> groups = new ArrayList<>();
     private final List<Throwable> violations = new ArrayList<>();
@@ -114,24 +109,15 @@ final class MoveWorld implements AutoCloseable, SnapshotStore {
         this.directory = directory;
         env = new SimulatedEnvironment(seed);
         random = env.random("world");
-        // Space is reclaimed on a real thread, and soon, because that must never delete a copied block.
-        storage = new NodeStorage(
-                new RocksShared(
-                        new StoreConfig(1 << 20, 16 << 20, 4 << 20, 0, 64, 1, 0, Duration.ofMillis(200)),
-                        Disk.SYSTEM,
-                        system),
-                Reclaiming.inBackground(
-                        new PackRules(256L << 20, Duration.ofHours(1), () -> true, stream -> Duration.ofDays(1)),
-                        SpaceBudget.UNLIMITED),
-                RemovalRules.STANDARD,
-                new CollectorRegistry());
+        disks = env.random("disks");
+        storage = NodeStorage.forTool(env);
         metadata = new MetadataStateMachine(this, MetadataStateMachine.Rules.REAL, (records, image) -> {});
         NodeId node = new NodeId("n1");
         commit(MetadataCommands.createCluster("cluster", "00".repeat(32), FeatureLevels.KNOWN));
         commit(MetadataCommands.registerNode(new NodeInfo(node, "a", "", "", 1, "")));
         for (int number = 1; number <= GROUPS; number++) {
             commit(MetadataCommands.createGroups(List.of(new GroupInfo(new GroupId(number), List.of(node), 0))));
-            groups.add(new DiskGroup(new GroupId(number), directory.resolve("group-" + number), storage));
+            groups.add(new DiskGroup(new GroupId(number), directory.resolve("group-" + number), disks.nextLong()));
         }
         commit(MetadataCommands.createStream(
                 "s", 1, Duration.ofDays(1), 1024, Map.of(), StreamMode.PROVISIONED, StreamOptions.NONE));
@@ -183,6 +169,10 @@ final class MoveWorld implements AutoCloseable, SnapshotStore {
     private void run(int ticks) {
         for (int tick = 0; tick < ticks; tick++) {
             act();
+            // The reclaiming must never delete a copied block.
+            if (disks.nextInt(12) == 0) {
+                group(1 + disks.nextInt(GROUPS)).store.work();
+            }
             runner.tick();
             env.runFor(TICK);
             check();
@@ -210,7 +200,7 @@ final class MoveWorld implements AutoCloseable, SnapshotStore {
         } else if (choice == 150) {
             silentUntil[any.group().value()] = env.time().wallMillis() + random.nextInt(15_000);
         } else if (choice == 151) {
-            any.restart();
+            any.crash();
         } else if (choice > 480) {
             metadata.image()
                     .balance()
@@ -313,7 +303,7 @@ final class MoveWorld implements AutoCloseable, SnapshotStore {
         DecidedTransactions decided = users.decided();
         for (DiskGroup group : groups) {
             run(random.nextInt(60));
-            group.copyTo(restoredDirectory(group));
+            group.copyTo(new OfflineReplica(group.group(), restoredDirectory(group), storage));
         }
         metadata.flush();
         RestoredMetadata backup = RestoredMetadata.read(cut, snapshot.orElseThrow());
@@ -321,14 +311,15 @@ final class MoveWorld implements AutoCloseable, SnapshotStore {
         RestoredMetadata.Restored restored =
                 backup.as("restoring-1", Map.of(), env.time().wallMillis(), Map.of());
         groups.replaceAll(lost -> {
-            lost.replica().close();
+            lost.store.close();
+            earlierEvents.addAll(lost.store.events);
             OfflineReplica files = new OfflineReplica(lost.group(), restoredDirectory(lost), storage);
             if (bug != MoveBug.RESTORES_FROZEN_SHARDS) {
                 files.settleHolds(restored.image());
             }
             files.correct(ShardCorrections.between(restored.image(), lost.group(), files.shards()));
             files.settleTransactions(decided);
-            return new DiskGroup(lost.group(), restoredDirectory(lost), storage);
+            return new DiskGroup(lost.group(), restoredDirectory(lost), disks.nextLong());
         });
         restores++;
         write(restored.file());
@@ -408,6 +399,13 @@ final class MoveWorld implements AutoCloseable, SnapshotStore {
         return metadata.apply(new LogPosition(1, ++index), MetadataEntryCodec.encode(stamp, command));
     }
 
+    /** Returns what has happened to the stores. */
+    Set<StorageEvent> events() {
+        Set<StorageEvent> events = EnumSet.copyOf(earlierEvents);
+        groups.forEach(group -> events.addAll(group.store.events));
+        return events;
+    }
+
     private StreamInfo stream() {
         return metadata.image().stream("s").orElseThrow();
     }
@@ -436,8 +434,7 @@ final class MoveWorld implements AutoCloseable, SnapshotStore {
 
     @Override
     public void close() {
-        groups.forEach(group -> group.replica().close());
+        groups.forEach(group -> group.store.close());
         storage.close();
-        system.close();
     }
 }

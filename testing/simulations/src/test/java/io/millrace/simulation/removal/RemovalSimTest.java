@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.removal.Hold;
 import io.millrace.common.removal.RemovalRules;
+import io.millrace.node.rig.StorageEvent;
 import io.millrace.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +24,8 @@ class RemovalSimTest {
     @TempDir
     Path directory;
 
+    private final Set<StorageEvent> events = EnumSet.noneOf(StorageEvent.class);
+
     @Test
     void everyBackupIsRestorableWhileAllJobsRun() throws IOException {
         assertThat(run(RemovalRules.STANDARD, Seeds.count("removal.seeds", 1, 2)))
@@ -34,6 +38,7 @@ class RemovalSimTest {
                         "millrace_cleaner_removed_records_total",
                         "millrace_erased_records_total",
                         "millrace_tier_uploaded_bytes_total");
+        assertThat(events).containsAll(StorageEvent.BASIC).contains(StorageEvent.PACK_RETIRED);
     }
 
     @Test
@@ -67,6 +72,7 @@ class RemovalSimTest {
             try (RemovalWorld world = new RemovalWorld(seed, rules, files)) {
                 world.run();
                 seen.addAll(world.seen);
+                events.addAll(world.cluster.events());
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("Seed " + seed + ": " + e.getMessage(), e);
             }

@@ -148,6 +148,9 @@ final class RemovalWorld implements AutoCloseable {
         } else if (choice >= 110) {
             disturb(choice - 110, partition, group);
         }
+        if (cluster.disks.nextInt(3) == 0) {
+            cluster.workOnAStore();
+        }
         for (int part = 0; part < 4; part++) {
             drive();
             env.runFor(Duration.ofMillis(250));
@@ -247,7 +250,7 @@ final class RemovalWorld implements AutoCloseable {
         seen.add("a backup is restored");
     }
 
-    private void crash(NodeId node) {
+    void crash(NodeId node) {
         seen.addAll(cluster.server(node).activeMetrics());
         seen.add("a node crashes");
         try {

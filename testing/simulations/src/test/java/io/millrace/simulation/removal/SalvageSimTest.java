@@ -9,6 +9,8 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.removal.RemovalRules;
+import io.millrace.node.replica.NodeStorage;
+import io.millrace.node.rig.StorageEvent;
 import io.millrace.node.tier.Catalog;
 import io.millrace.objectstore.DirectoryObjectStore;
 import io.millrace.objectstore.Place;
@@ -20,9 +22,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,6 +39,7 @@ class SalvageSimTest {
     @TempDir
     Path directory;
 
+    private final Set<StorageEvent> events = EnumSet.noneOf(StorageEvent.class);
     private Sabotage sabotage = remains -> {};
 
     private interface Sabotage {
@@ -48,6 +53,7 @@ class SalvageSimTest {
     @Test
     void survivorsKeepEveryRecordWhetherTheMetadataIsOlderOrNewer() throws IOException {
         run(this::fromSurvivors);
+        assertThat(events).containsAll(StorageEvent.BASIC);
     }
 
     @Test
@@ -60,6 +66,7 @@ class SalvageSimTest {
     @Test
     void theTierBringsBackEveryStoredRecordAndNoRemovedOne() throws IOException {
         run(this::fromTier);
+        assertThat(events).containsAll(StorageEvent.BASIC);
     }
 
     @Test
@@ -83,8 +90,8 @@ class SalvageSimTest {
             world.backups.meanwhile = () -> {};
             Path remains = survivor(world);
             for (GroupId group : SimulatedCluster.GROUPS) {
-                try (var replica =
-                        world.cluster.storage.replica(group, remains.resolve("groups/group-" + group.value()), null)) {
+                try (NodeStorage storage = NodeStorage.forTool(world.cluster.env);
+                        var replica = storage.replica(group, remains.resolve("groups/group-" + group.value()), null)) {
                     replica.advance(new LogPosition(replica.open().term(), 10_000));
                     var unused = replica.flush();
                 }
@@ -143,8 +150,12 @@ class SalvageSimTest {
                 world.backups.meanwhile = () -> {};
                 for (int i = 0; i < ROUNDS; i++) {
                     work(world, random);
+                    if (i % 4 == 2) {
+                        world.crash(SimulatedCluster.NODES.get(i / 4));
+                    }
                     round.run(world, random);
                 }
+                events.addAll(world.cluster.events());
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("Seed " + seed + ": " + e.getMessage(), e);
             }
@@ -167,7 +178,7 @@ class SalvageSimTest {
         Ledger.Moment newest = later.equals(List.of(0)) ? early : world.ledger.now();
         boolean even = later.contains(1) == later.contains(2);
         sabotage.on(remains);
-        // The simulated servers have no log files, which counts as a loss.
+        // The remains have no Raft log, which counts as a loss.
         world.backups.recover(
                 new Salvage.Remains(List.of(remains), Optional.empty(), Optional.empty(), Optional.empty()),
                 true,

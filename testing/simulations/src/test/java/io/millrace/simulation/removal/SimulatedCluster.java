@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.limits.Limits;
@@ -34,13 +33,9 @@ import io.millrace.controller.process.ProcessSteps;
 import io.millrace.node.reader.BlockSlice;
 import io.millrace.node.reader.Page;
 import io.millrace.node.reader.ReadLimit;
-import io.millrace.node.replica.NodeStorage;
+import io.millrace.node.replica.PackingReplica;
 import io.millrace.node.replica.state.GroupResult;
-import io.millrace.node.store.files.Disk;
-import io.millrace.node.store.index.RocksShared;
-import io.millrace.node.store.index.StoreConfig;
-import io.millrace.node.store.reclaim.Reclaiming;
-import io.millrace.node.store.reclaim.plan.PackRules;
+import io.millrace.node.rig.StorageEvent;
 import io.millrace.objectstore.DirectoryObjectStore;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.proto.storage.v1.GroupCommand;
@@ -48,7 +43,6 @@ import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.TopicCommand;
 import io.millrace.server.tier.PlaceProbe;
 import io.millrace.testkit.SimulatedEnvironment;
-import io.prometheus.client.CollectorRegistry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -76,7 +70,8 @@ final class SimulatedCluster implements AutoCloseable {
     final SimulatedEnvironment env;
     final SystemEnvironment system = new SystemEnvironment();
     final RandomSource random;
-    final NodeStorage storage;
+    final RandomSource disks;
+    final RemovalRules rules;
     final Path tier;
     final ObjectStore bucket;
     final List<String> violations = new ArrayList<>();
@@ -103,16 +98,8 @@ final class SimulatedCluster implements AutoCloseable {
         this.tier = tier;
         random = env.random("cluster");
         bucket = new DirectoryObjectStore(Files.createDirectories(tier), "", random::nextLong, problem -> "");
-        storage = new NodeStorage(
-                new RocksShared(
-                        new StoreConfig(1 << 20, 16 << 20, 4 << 20, 0, 64, 1, 0, Duration.ofMillis(500)),
-                        Disk.SYSTEM,
-                        system),
-                Reclaiming.inBackground(
-                        new PackRules(256L << 20, Duration.ofHours(1), () -> true, stream -> Duration.ofDays(1)),
-                        SpaceBudget.UNLIMITED),
-                rules,
-                new CollectorRegistry());
+        disks = env.random("disks");
+        this.rules = rules;
         metadata = new MetadataStateMachine(
                 Files.createDirectories(directory(NODES.get(0)).resolve("metadata")), (records, image) -> {});
         index = Math.max(0, metadata.open().index());
@@ -141,6 +128,23 @@ final class SimulatedCluster implements AutoCloseable {
         Optional.ofNullable(servers.get(node)).ifPresent(SimulatedServer::stop);
         groups.values().forEach(group -> group.start(node));
         servers.put(node, new SimulatedServer(node, this));
+    }
+
+    /** Lets one of the replicas close and purge log files, and pack. */
+    void workOnAStore() {
+        List<PackingReplica> stores = stores();
+        stores.get(disks.nextInt(stores.size())).work();
+    }
+
+    /** Returns what has happened to the stores. */
+    List<StorageEvent> events() {
+        return stores().stream().flatMap(store -> store.events.stream()).toList();
+    }
+
+    private List<PackingReplica> stores() {
+        return groups.values().stream()
+                .flatMap(group -> group.stores().stream())
+                .toList();
     }
 
     void createTopic(String name, int partitions, Map<String, String> configs) throws IOException {
@@ -239,7 +243,7 @@ final class SimulatedCluster implements AutoCloseable {
     public void close() {
         servers.values().forEach(SimulatedServer::stop);
         groups.values().forEach(SimulatedGroup::close);
-        storage.close();
+
         system.close();
     }
 }

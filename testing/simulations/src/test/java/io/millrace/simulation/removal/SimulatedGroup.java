@@ -1,6 +1,6 @@
 package io.millrace.simulation.removal;
 
-import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
@@ -10,48 +10,44 @@ import io.millrace.common.log.Committed;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.LogStatus;
+import io.millrace.node.replica.PackingReplica;
 import io.millrace.node.replica.RocksGroupReplica;
-import io.millrace.node.replica.repair.DamageListener;
 import io.millrace.node.replica.state.GroupResult;
-import io.millrace.node.store.files.StorageFailedException;
 import io.millrace.proto.storage.v1.GroupCommand;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A replica group of real replicas on disk. Its log applies each command to all of them at once, and replays it after a crash. */
-final class SimulatedGroup implements DamageListener {
+/** A replica group of real replicas on simulated disks. Its log applies each command to all of them at once. */
+final class SimulatedGroup {
+
     final GroupId id;
 
     private final SimulatedCluster cluster;
-    private final Map<NodeId, RocksGroupReplica> replicas = new TreeMap<>();
-    private final NavigableMap<Long, byte[]> entries = new TreeMap<>();
+    private final Map<NodeId, PackingReplica> stores = new TreeMap<>();
     private NodeId leader;
     private long term = 1;
-    private long index;
 
     SimulatedGroup(GroupId id, SimulatedCluster cluster) {
         this.id = id;
         this.cluster = cluster;
     }
 
-    /** Opens a node's replica, after closing it without a flush if it is open. */
+    /** Opens a node's replica, after a power failure if it is open. */
     void start(NodeId node) {
-        Optional.ofNullable(replicas.get(node)).ifPresent(RocksGroupReplica::close);
-        RocksGroupReplica replica =
-                cluster.storage.replica(id, cluster.directory(node).resolve("groups/group-" + id.value()), this);
-        long applied = replica.open().index();
-        index = Math.max(index, applied);
-        replica.attach(new Log(node));
-        entries.tailMap(applied, false)
-                .forEach((at, bytes) -> replica.apply(new LogPosition(term, at), ByteBuffer.wrap(bytes)));
-        replicas.put(node, replica);
+        if (stores.containsKey(node)) {
+            stores.get(node).crash();
+        } else {
+            Path directory = cluster.directory(node).resolve("groups/group-" + id.value());
+            stores.put(node, PackingReplica.simulated(directory, id, cluster.rules, cluster.disks.nextLong()));
+        }
+        replica(node).attach(new Log(node));
         elect(node);
     }
 
@@ -69,38 +65,30 @@ final class SimulatedGroup implements DamageListener {
     }
 
     RocksGroupReplica replica(NodeId node) {
-        return replicas.get(node);
+        return stores.get(node).rig.replica;
+    }
+
+    Collection<PackingReplica> stores() {
+        return stores.values();
+    }
+
+    private long index() {
+        return stores.get(leader).rig.index();
     }
 
     Committed<GroupResult> commit(GroupCommand command) {
-        return commit(command.toByteArray());
-    }
-
-    private Committed<GroupResult> commit(byte[] bytes) {
-        LogPosition position = new LogPosition(term, ++index);
-        entries.put(index, bytes);
-        List<GroupResult> results = replicas.values().stream()
-                .map(replica -> replica.apply(position, ByteBuffer.wrap(bytes)))
+        List<GroupResult> results = stores.values().stream()
+                .map(store -> store.apply(term, command))
                 .distinct()
                 .toList();
         if (results.size() > 1) {
             cluster.violations.add("The replicas have decided differently: " + results);
         }
-        return new Committed<>(position, results.get(0));
+        return new Committed<>(new LogPosition(term, index()), results.get(0));
     }
 
     void close() {
-        replicas.values().forEach(RocksGroupReplica::close);
-    }
-
-    @Override
-    public void blockDamaged(GroupId group, long shardUid, long baseOffset) {
-        cluster.violations.add(group + " lacks the block at " + baseOffset);
-    }
-
-    @Override
-    public void storeDamaged(GroupId group, StorageFailedException failure) {
-        cluster.violations.add(failure.toString());
+        stores.values().forEach(PackingReplica::close);
     }
 
     private final class Log implements CommandLog<GroupResult> {
@@ -112,8 +100,12 @@ final class SimulatedGroup implements DamageListener {
 
         @Override
         public CompletableFuture<Committed<GroupResult>> propose(ByteBuffer command) {
-            byte[] bytes = ByteString.copyFrom(command).toByteArray();
-            return readBarrier().thenApply(leads -> cluster.faults.apply(() -> commit(bytes)));
+            try {
+                GroupCommand parsed = GroupCommand.parseFrom(command);
+                return readBarrier().thenApply(leads -> cluster.faults.apply(() -> commit(parsed)));
+            } catch (InvalidProtocolBufferException e) {
+                throw new AssertionError(e);
+            }
         }
 
         @Override
@@ -144,7 +136,7 @@ final class SimulatedGroup implements DamageListener {
 
         @Override
         public LogStatus status() {
-            return new LogStatus(index, index, index, 0, 0, 0);
+            return new LogStatus(index(), index(), index(), 0, 0, 0);
         }
 
         @Override

@@ -127,7 +127,7 @@ final class SimulatedServer implements ClusterView, MetadataFreshness, Environme
                 this, this, peers, () -> new AuditSettings(1 << 20, Duration.ofSeconds(30)), soon, soon, registry);
         cleaner = new Cleaner(this, this, this, rewriter, () -> CLEANER, auditor::isComparing, jobs, registry);
         moves = new MoveSteps(new FrozenPeers(this, peers), group -> true, time(), now);
-        // There are no log files to purge.
+        // The replicas purge their logs at random, and ReclaimPowerCutTest covers what an erasure does to their files.
         ReplicaPurger purger = (replica, erased, state) -> new ReplicaPurger.Step(state, "");
         erasures = new ErasureApi(
                 context, new ErasureSteps(context, this, rewriter, purger, tier, () -> CLEANER, registry), soon);

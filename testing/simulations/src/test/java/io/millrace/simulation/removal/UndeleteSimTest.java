@@ -7,13 +7,16 @@ import io.millrace.common.removal.RemovalRules;
 import io.millrace.controller.command.BalanceCommands;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.UndeleteCommands;
+import io.millrace.node.rig.StorageEvent;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -28,9 +31,12 @@ class UndeleteSimTest {
     @TempDir
     Path directory;
 
+    private final Set<StorageEvent> events = EnumSet.noneOf(StorageEvent.class);
+
     @Test
     void everyRecordComesBack() throws IOException {
         run(UndeleteCommands::keeping);
+        assertThat(events).containsAll(StorageEvent.BASIC);
     }
 
     @Test
@@ -47,6 +53,7 @@ class UndeleteSimTest {
                 for (int round = 0; round < 5; round++) {
                     round(world, random, keeping);
                 }
+                events.addAll(world.cluster.events());
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("Seed " + seed + ": " + e.getMessage(), e);
             }
@@ -78,6 +85,11 @@ class UndeleteSimTest {
         for (int second = 1 + random.nextInt(60); second > 0; second--) {
             world.drive();
             cluster.env.runFor(Duration.ofSeconds(1));
+        }
+        // Neither the packer nor a crash may take the records of a deleted topic.
+        cluster.workOnAStore();
+        if (cluster.disks.nextInt(2) == 0) {
+            world.crash(SimulatedCluster.NODES.get(0));
         }
         TOPICS.forEach(topic -> cluster.commit(UndeleteCommands.undelete(topic, 0, "")));
         assertThat(cluster.image().streams()).as("topics that are back").containsOnlyKeys(TOPICS);
