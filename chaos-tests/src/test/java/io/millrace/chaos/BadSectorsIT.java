@@ -79,20 +79,19 @@ class BadSectorsIT {
                     .filter(file -> file.toString().matches(".*01/current/log_inprogress_\\d+"))
                     .findFirst()
                     .orElseThrow());
+            failToStart(cluster, sick, "has sectors that the disk cannot read");
+            assertThat(cluster.server(sick).dataDir().resolve("raft/quarantine"))
+                    .doesNotExist();
             cluster.start(sick);
-            assertThat(log(cluster, sick)).contains("has sectors that the disk cannot read");
+            assertThat(cluster.server(sick).dataDir().resolve("raft/quarantine"))
+                    .isNotEmptyDirectory();
             checkOwnReplica(cluster, sick);
 
             cluster.server(sick).stop();
             for (Path table : files(cluster, sick, "db", ".sst")) {
                 sectors.add(table);
             }
-            cluster.launch(sick);
-            cluster.await("the server stops", () -> !cluster.server(sick).isAlive());
-            assertThat(BackgroundFailures.claim(message -> true))
-                    .as(log(cluster, sick))
-                    .isNotNull();
-            assertThat(log(cluster, sick)).contains("a file cannot be read");
+            failToStart(cluster, sick, "a file cannot be read");
             cluster.start(sick);
             assertThat(log(cluster, sick)).contains("which has bad sectors");
             checkOwnReplica(cluster, sick);
@@ -116,6 +115,13 @@ class BadSectorsIT {
         }
         cluster.awaitHealthy();
         return cluster;
+    }
+
+    private static void failToStart(OperatedCluster cluster, int server, String reason) throws IOException {
+        cluster.launch(server);
+        cluster.await("the server stops", () -> !cluster.server(server).isAlive());
+        var unused = BackgroundFailures.claim(message -> true);
+        assertThat(log(cluster, server)).contains(reason);
     }
 
     private void backUp(OperatedCluster cluster) {

@@ -32,10 +32,7 @@ public final class StoreCheckpoints {
         CheckpointFiles files = store.checkpoints();
         Path directory = files.create();
         return new DirectoryCheckpoint(
-                directory,
-                positionOf(directory),
-                () -> discard(directory),
-                (file, offset) -> files.read(directory, file, offset));
+                directory, positionOf(directory), () -> discard(directory), files.opener(directory));
     }
 
     /** Puts a checkpoint's files where {@link GroupStore#replace} finds them, and returns its verified position. */

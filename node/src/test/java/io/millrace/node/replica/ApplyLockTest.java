@@ -7,6 +7,7 @@ import io.millrace.node.comparison.Detail;
 import io.millrace.node.replica.repair.StoredRanges;
 import io.millrace.node.replica.state.StoredBlock;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +37,7 @@ class ApplyLockTest {
                 "producers"
             })
     void anOperationWaitsForTheLock(String name) {
-        try (ReplicaRig rig = new ReplicaRig(directory, 0)) {
+        try (ReplicaRig rig = new ReplicaRig(directory, 0, 4 << 20, Duration.ofDays(1))) {
             rig.apply(Commands.open(1));
             rig.append(0, Commands.block(1, BLOCK));
             try (Checkpoint checkpoint = rig.replica.checkpoint()) {

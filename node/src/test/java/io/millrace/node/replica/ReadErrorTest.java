@@ -8,7 +8,10 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.log.Checkpoint;
+import io.millrace.node.replica.repair.CorruptBlocks;
+import io.millrace.node.replica.repair.ReplicaIntegrity;
 import io.millrace.node.store.files.BadDisk;
+import io.millrace.node.store.files.DamagedStoreException;
 import io.millrace.node.store.index.StoreConfig;
 import io.millrace.testkit.Await;
 import java.io.IOException;
@@ -19,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +58,7 @@ class ReadErrorTest {
                     .contains(file.getFileName().toString());
             Await.until("the other blocks have left the file", () -> isStalled(rig));
             assertThat(file).as("it may be the last copy").exists();
+            assertThat(metric(rig, "packs")).isEqualTo(folder.equals("packs") ? 2 : 1);
 
             for (long offset : corrupt) {
                 assertThat(rig.replica.maintenance().repair(1, 0, offset, block(offset)))
@@ -84,18 +89,37 @@ class ReadErrorTest {
     }
 
     @Test
-    void aScanThatHasMetAnErrorIsNotRemembered() throws IOException {
-        filled("entries").close();
-        FileTree.delete(directory.resolve("db/positions"));
-        Path file = fileIn("entries");
-        try (ReplicaRig rig = new ReplicaRig(
-                directory, new StoreConfig(1 << 20, 16 << 20, 4 << 20, 0, 64, 1, 0, Duration.ofDays(1)), disk)) {
-            disk.spoil(file, 0);
-            assertThat(corruptOffsets(rig)).contains(0L).doesNotContain(BLOCKS - 1L);
+    void aBlockThatIsReadableAgainCannotBeSkippedAsLost() throws IOException {
+        try (ReplicaRig rig = filled("packs")) {
+            disk.spoil(fileIn("packs"), 50_000);
+            ReplicaIntegrity integrity = rig.replica.maintenance().integrity().orElseThrow();
+            CorruptBlocks.Id block = new CorruptBlocks.Id(1, corruptOffsets(rig).get(0));
+            integrity.corrupt().lost(block, integrity.extentIfCorrupt(block).orElseThrow(), 60);
+            assertThat(integrity.stillLost()).hasSize(1);
 
             disk.heal();
 
-            assertThat(corruptOffsets(rig)).isEmpty();
+            assertThat(integrity.stillLost()).isEmpty();
+        }
+    }
+
+    @Test
+    void aScanThatHasMetAnErrorIsRepeatedOnlyInTheNextRound() throws IOException {
+        filled("entries").close();
+        FileTree.delete(directory.resolve("db/positions"));
+        disk.spoil(fileIn("entries"), 0);
+        try (BareStore bare = new BareStore(directory, disk)) {
+            Function<Long, byte[]> read = offset -> bare.store.read(
+                    1, cursor -> cursor.seek(offset).orElseThrow().bytes());
+            assertThatThrownBy(() -> read.apply(0L)).isInstanceOf(DamagedStoreException.class);
+            long errors = bare.store.faults().readErrors();
+            assertThat(read.apply(BLOCKS - 1L)).isEqualTo(block(BLOCKS - 1));
+            assertThat(bare.store.faults().readErrors()).isEqualTo(errors);
+
+            disk.heal();
+            bare.round();
+
+            assertThat(read.apply(0L)).isEqualTo(block(0));
         }
     }
 
@@ -120,6 +144,23 @@ class ReadErrorTest {
                             MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CORRUPT));
             assertThat(rig.replica.maintenance().integrity().orElseThrow().isOnFailingDisk())
                     .isTrue();
+        }
+    }
+
+    @Test
+    void aCheckpointOnAFailingDiskIsNotSentAsZeros() throws IOException {
+        try (ReplicaRig rig = filled("packs");
+                Checkpoint checkpoint = rig.replica.checkpoint();
+                InputStream in = checkpoint.read("packs/" + fileIn("packs").getFileName(), 0)) {
+            Path pack = fileIn("packs");
+
+            assertThatThrownBy(() -> {
+                        for (long position = 0; position < Files.size(pack); position += 4096) {
+                            disk.spoil(pack, position);
+                            in.readNBytes(4096);
+                        }
+                    })
+                    .hasMessageContaining("too many bad sectors");
         }
     }
 

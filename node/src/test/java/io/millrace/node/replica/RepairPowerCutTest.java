@@ -96,7 +96,8 @@ class RepairPowerCutTest {
         for (byte[] each : List.of(block, neighbor)) {
             new DamagedFiles(replica.rig.directory).flipIn(each, 200);
         }
-        byte[] copy = PackWorkload.blocks(scenario.model.rig.replica, FIRST).get(0).bytes();
+        byte[] copy =
+                PackWorkload.blocks(scenario.model.rig.replica, FIRST).get(0).bytes();
         assertThat(replica.rig.replica.maintenance().repair(FIRST, 0, 0, copy)).isTrue();
         replica.rig.replica.maintenance().ranges().sync();
         var unused = integrity().verifySome();

@@ -16,6 +16,7 @@ import io.millrace.node.store.reclaim.PurgedStore;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.SimulatedEnvironment;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -94,6 +97,53 @@ class RetirementTest {
         assertThat(ForgedPacks.uncountRuns(directory.resolve("db"), 1))
                 .as("reports of a negative sum")
                 .isPositive();
+    }
+
+    /** The other shard has only whole blocks, and none of them is in the file. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void theCheckDoesNotReadAllBlocksOfOtherShards() throws IOException {
+        Path file = writeWithWholeBlocks(500);
+        try (BareStore bare = new BareStore(directory, disk)) {
+            bare.floor = 2 * BLOCKS;
+            bare.packsAllowed = false;
+            long before = StoreCostTest.counted("rchar");
+            bare.round();
+
+            assertThat(file).doesNotExist();
+            assertThat(StoreCostTest.counted("rchar") - before).isLessThan(500 * 20_000 / 2);
+        }
+    }
+
+    @Test
+    void unreadableRowsOfAnotherShardDoNotKeepAFile() throws IOException {
+        Path file = writeWithWholeBlocks(1);
+        try (BareStore bare = new BareStore(directory, disk)) {
+            for (File blob : directory
+                    .resolve("db")
+                    .toFile()
+                    .listFiles(it -> it.getName().endsWith(".blob"))) {
+                Files.write(blob.toPath(), new byte[0]);
+            }
+            assertThatThrownBy(() -> bare.store.inspect(2, cursor -> cursor.seek(0)))
+                    .isInstanceOf(RuntimeException.class);
+            bare.floor = 2 * BLOCKS;
+            bare.packsAllowed = false;
+            bare.round();
+
+            assertThat(file).doesNotExist();
+        }
+    }
+
+    private Path writeWithWholeBlocks(int count) {
+        Path file = write(Commands.trim(1, 2 * BLOCKS));
+        try (ReplicaRig rig = new ReplicaRig(directory, 0, 32 << 20, Duration.ofDays(1)).storingWhole()) {
+            for (int i = 0; i < count; i++) {
+                rig.append(0, Commands.block(2, Commands.random(i, 1, 20_000)));
+            }
+            rig.persist();
+        }
+        return file;
     }
 
     @Test

@@ -53,12 +53,16 @@ class SyncCostTest {
             scenario.closeAndPurgeTheLog();
             scenario.apply(Commands.trim(CutScenario.FIRST, 10));
 
-            for (int steps = 0; replica.files("").stream().noneMatch(file -> file.toString().endsWith(".blob")); steps++) {
+            for (int steps = 0;
+                    replica.files("").stream().noneMatch(file -> file.toString().endsWith(".blob"));
+                    steps++) {
                 assertThat(steps).as("the packer's steps").isLessThan(100);
                 replica.step();
             }
 
-            assertThat(replica.files("entries")).as("the file, which the next step retires").hasSize(1);
+            assertThat(replica.files("entries"))
+                    .as("the file, which the next step retires")
+                    .hasSize(1);
         }
     }
 }

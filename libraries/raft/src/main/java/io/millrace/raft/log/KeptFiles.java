@@ -55,11 +55,16 @@ public final class KeptFiles {
         give(files, applied);
         for (LogFiles.Segment segment : files.segments()) {
             Path path = segment.in(groupDir);
-            long last = segment.closed() ? segment.last() : EntryFile.scan(path).last();
+            long last = segment.closed() ? segment.last() : lastIn(EntryFile.scan(path), applied);
             if (last > given && segment.first() <= applied && last >= segment.first()) {
                 state.logFileClosed(new LogFile(path, segment.first(), Math.min(last, applied)));
             }
         }
+    }
+
+    /** A read error may hide the end of the open file, which has at least all that is applied. */
+    private static long lastIn(EntryFile open, long applied) {
+        return open.wasReadable() ? open.last() : applied;
     }
 
     /**

@@ -28,6 +28,7 @@ public final class LogCheck {
     private final Optional<SyncMark.Synced> synced;
 
     private Optional<String> corruption = Optional.empty();
+    private boolean unreadable;
     private LogPosition last = LogPosition.NONE;
     private @Nullable Tail tail;
 
@@ -65,6 +66,21 @@ public final class LogCheck {
         return corruption;
     }
 
+    /**
+     * Fails the first start that meets a read error, and leaves a mark, so that only the next one takes it for corruption. An outage
+     * of shared storage could otherwise cost all members their logs at once.
+     */
+    public void requireSecondLook() throws IOException {
+        Path mark = groupDir.resolve("unreadable");
+        if (!unreadable) {
+            Files.deleteIfExists(mark);
+        } else if (!Files.exists(mark)) {
+            LogDisk.replace(mark, new byte[0]);
+            throw new IOException("the log at " + groupDir + " cannot be read: " + corruption.orElseThrow()
+                    + ". Check the disk and start the server again; if the error lasts, it then counts as corruption");
+        }
+    }
+
     /** Returns the index of the last entry, or -1 if the log has none. */
     public long lastIndex() {
         return last.index();
@@ -96,6 +112,7 @@ public final class LogCheck {
         Path path = segment.in(groupDir);
         SegmentBytes file = SegmentBytes.read(path);
         if (!file.isComplete()) {
+            unreadable = true;
             // The zeros would pass for an interrupted write, and acknowledged entries would be truncated.
             return Optional.of(path.getFileName() + " has sectors that the disk cannot read");
         }

@@ -97,12 +97,14 @@ public final class GroupStarter {
         boolean hasRun = memberFiles.contains(group.group());
         LogFiles files = LogFiles.list(group.progress().directory());
         LogCheck check = LogCheck.of(group.progress().directory(), files);
+        check.requireSecondLook();
         LogPosition state = open(group, files, check);
         group.machine().recoverInstallation();
         LogFiles remaining = LogFiles.finishPurge(group.progress().directory(), state);
         if (!remaining.equals(files)) {
             files = remaining;
             check = LogCheck.of(group.progress().directory(), files);
+            check.requireSecondLook();
         }
         // All members of a restored group begin with the state of the backup: nobody has forgotten anything.
         boolean remembers = hasLog(group, files, check) || restored.contains(group.group(), state.index());

@@ -7,6 +7,7 @@ import io.millrace.node.catalog.StreamCatalog;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.repair.CorruptBlocks;
+import io.millrace.node.replica.repair.ReplicaIntegrity;
 import io.millrace.proto.internal.v1.LostRange;
 import io.millrace.proto.internal.v1.SkipLostRecordsRequest;
 import io.millrace.proto.internal.v1.SkipLostRecordsResponse;
@@ -34,8 +35,10 @@ final class LostRecords {
         StreamInfo stream = catalog.stream(request.getStreamName());
         SkipRecords.Builder command = SkipRecords.newBuilder();
         SkipLostRecordsResponse.Builder response = SkipLostRecordsResponse.newBuilder();
-        for (CorruptBlocks.Extent lost :
-                replica.maintenance().integrity().map(it -> it.corrupt().lost()).orElse(List.of())) {
+        for (CorruptBlocks.Extent lost : replica.maintenance()
+                .integrity()
+                .map(ReplicaIntegrity::stillLost)
+                .orElse(List.of())) {
             catalog.shard(stream, lost.shardUid()).ifPresent(shard -> {
                 command.addRanges(SkippedRange.newBuilder()
                         .setShardUid(lost.shardUid())

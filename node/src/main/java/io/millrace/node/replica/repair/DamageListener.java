@@ -25,7 +25,7 @@ public interface DamageListener {
             return repair.get();
         } catch (StorageFailedException e) {
             // Other failures are the log's to judge: a start would not empty a full disk.
-            if (e.kind() == StorageFailedException.Kind.DAMAGED) {
+            if (e.kind() == StorageFailedException.Kind.DAMAGED || e.kind() == StorageFailedException.Kind.UNREADABLE) {
                 storeDamaged(group, e);
             }
             throw e;

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
@@ -221,6 +222,14 @@ public final class ReplicaIntegrity {
                 .filter(found -> reader.verify(found.source, found.offset, found.offset + 1, 1) == found.offset)
                 .flatMap(found -> Optional.of(extent(found.source, found.offset))
                         .filter(extent -> found.source.shard().isAt(extent.generation())));
+    }
+
+    /** Reads the lost blocks once more, because a read error may have passed, and returns those that are still corrupt here. */
+    public List<CorruptBlocks.Extent> stillLost() {
+        return corrupt.lost().stream()
+                .filter(extent -> extentIfCorrupt(new CorruptBlocks.Id(extent.shardUid(), extent.from()))
+                        .isPresent())
+                .toList();
     }
 
     /** Returns whether a corrupt extent may consist of several blocks, because their headers are lost. */

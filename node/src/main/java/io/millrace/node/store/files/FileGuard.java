@@ -24,7 +24,7 @@ public final class FileGuard {
 
         Path path(F file);
 
-        /** Returns the files that have a live block. The answer comes from the rows of the blocks, not from any summary of them. */
+        /** Returns the files that have a live block. The answer comes from the rows of the blocks, not from the sums by which jobs choose files. */
         Set<F> inUse(List<F> files) throws RocksDBException;
 
         /** Makes all earlier changes of the index durable. */

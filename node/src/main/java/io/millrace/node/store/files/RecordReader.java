@@ -8,7 +8,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,10 +15,6 @@ import org.jspecify.annotations.Nullable;
  * as zeros, so the caller finds those blocks corrupt.
  */
 public final class RecordReader implements AutoCloseable {
-
-    /** How Linux says that it cannot read the description of a file. Java does not pass on the error's number. */
-    private static final List<String> DISK_ERRORS =
-            List.of("Input/output error", "Structure needs cleaning", "Bad message");
 
     private final StoreDisk disk;
     private @Nullable Path openFile;
@@ -43,11 +38,9 @@ public final class RecordReader implements AutoCloseable {
         } catch (ClosedChannelException interrupted) {
             throw new UnreadableStoreException("the read of " + file + " was interrupted", interrupted);
         } catch (IOException e) {
-            if (DISK_ERRORS.stream().anyMatch(String.valueOf(e.getMessage())::endsWith)) {
-                disk.faults().badSector(file, e);
+            if (disk.faults().openFailed(file, e)) {
                 return false;
             }
-            disk.faults().readFailed(file.toString(), e);
             throw new UnreadableStoreException("cannot read " + file + ": " + e, e);
         }
     }

@@ -52,11 +52,15 @@ public final class StorageFailedException extends RuntimeException {
         return message.find() ? Optional.of(message.group(1)) : Optional.empty();
     }
 
-    /** Keys that lead to a block are corrupt, which no copy of the block cures. */
+    /** Keys that lead to a block are corrupt or unreadable, which no copy of the block cures. */
     public static StorageFailedException keysDamaged(Path directory, DamagedStoreException cause) {
+        Kind kind = cause.getCause() instanceof RocksDBException rocks
+                        && unreadableFile(rocks).isPresent()
+                ? Kind.UNREADABLE
+                : Kind.DAMAGED;
         return new StorageFailedException(
-                Kind.DAMAGED,
-                Kind.DAMAGED.message(directory, "looking for a block that was replaced") + ": " + cause.getMessage(),
+                kind,
+                kind.message(directory, "looking for a block that was replaced") + ": " + cause.getMessage(),
                 cause);
     }
 

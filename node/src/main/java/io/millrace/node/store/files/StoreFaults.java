@@ -29,6 +29,10 @@ public final class StoreFaults {
     private static final Logger LOG = LoggerFactory.getLogger(StoreFaults.class);
     private static final int MAX_BAD_FILES = 1024;
 
+    /** How Linux says that it cannot read the description of a file. Java does not pass on the error's number. */
+    private static final List<String> DISK_ERRORS =
+            List.of("Input/output error", "Structure needs cleaning", "Bad message");
+
     private final Path store;
     private final TimeSource time;
     private final RepeatedWarnings<String> warnings;
@@ -59,7 +63,16 @@ public final class StoreFaults {
         readFailed(file.toString(), cause);
     }
 
-    /** Notes any failed read. */
+    /** Notes a file that could not be opened if the disk is the cause, unlike the limit of open files, and returns whether it is. */
+    public boolean openFailed(Path file, IOException cause) {
+        boolean diskError = DISK_ERRORS.stream().anyMatch(String.valueOf(cause.getMessage())::endsWith);
+        if (diskError) {
+            badSector(file, cause);
+        }
+        return diskError;
+    }
+
+    /** Notes a read that the disk has failed. */
     public synchronized void readFailed(String file, Exception cause) {
         // A checkpoint has the same file in another directory.
         Fault error = new Fault(nameOf(file), time.monotonicNanos());

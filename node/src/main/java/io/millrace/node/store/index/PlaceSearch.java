@@ -13,14 +13,30 @@ import java.util.Optional;
  * have gigabytes of them in a row. A whole block never turns into a place again, so the search remembers such rows and passes each
  * only once. Thread-safe; belongs to one open database.
  */
-public final class PlaceSearch {
+final class PlaceSearch {
 
     /** By shard, the offsets at which no placed block begins. Guarded by this. */
     private final Map<Long, RangeSet<Long>> whole = new HashMap<>();
 
+    private final long maxPassed;
+
+    private PlaceSearch(long maxPassed) {
+        this.maxPassed = maxPassed;
+    }
+
+    static PlaceSearch exact() {
+        return new PlaceSearch(Long.MAX_VALUE);
+    }
+
+    /** Returns a search that takes a number of whole blocks in a row for the end of a shard's places, and never looks below them again. */
+    static PlaceSearch givingUpAfter(int wholeBlocks) {
+        return new PlaceSearch(wholeBlocks);
+    }
+
     /** Returns the last placed block that begins at an offset or before it. Blocks that end at the floor or below may be left out. */
     Optional<RawBlock> before(ShardRows cursor, long shardUid, long offset, long floor) {
         long passed = -1;
+        long count = 0;
         for (long at = skip(shardUid, offset); at >= floor; ) {
             Optional<RawBlock> block = cursor.seekBefore(at);
             if (block.isEmpty() || block.get().place() != null) {
@@ -28,14 +44,14 @@ public final class PlaceSearch {
             }
             long base = block.get().baseOffset();
             passed = Math.max(passed, base);
-            remember(shardUid, base, passed);
+            remember(shardUid, ++count < maxPassed ? base : 0, passed);
             at = skip(shardUid, base);
         }
         return Optional.empty();
     }
 
     /** Forgets what lies below an offset, or the whole shard for {@code Long.MAX_VALUE}. */
-    public synchronized void forget(long shardUid, long belowOffset) {
+    synchronized void forget(long shardUid, long belowOffset) {
         RangeSet<Long> ranges = belowOffset == Long.MAX_VALUE ? whole.remove(shardUid) : whole.get(shardUid);
         if (ranges != null) {
             ranges.remove(Range.lessThan(belowOffset));

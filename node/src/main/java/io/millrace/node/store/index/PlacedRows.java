@@ -2,6 +2,9 @@ package io.millrace.node.store.index;
 
 import com.google.common.collect.Range;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.millrace.common.error.MillraceException;
+import io.millrace.node.store.files.DamagedStoreException;
+import io.millrace.node.store.files.UnreadableStoreException;
 import io.millrace.node.store.log.EntryFiles;
 import io.millrace.node.store.log.RawBlock;
 import io.millrace.proto.storage.v1.ShardRow;
@@ -15,12 +18,16 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the blocks that lie in a range of log entries. The index is sorted by offset, not by entry, but within a shard the log indexes of
  * the {@link Place places} rise with their offsets. So a binary search finds the last block of a file, and a walk backward finds the others.
  */
 public final class PlacedRows {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PlacedRows.class);
 
     private PlacedRows() {}
 
@@ -54,7 +61,7 @@ public final class PlacedRows {
         // The history of a shard that has moved here is stored whole, and the search must not walk through it.
         long floor = row == null ? 0 : parse(row).getReplacedBelow();
         try (ShardRows cursor = ShardRows.lenient(db, shardUid)) {
-            return lastUpTo(db, cursor, shardUid, last, floor)
+            return lastUpTo(db.places(), cursor, shardUid, last, floor)
                     .map(PlacedRows::endOf)
                     .orElse(0L);
         }
@@ -62,7 +69,8 @@ public final class PlacedRows {
 
     /**
      * Returns those ranges of log indexes in which any shard has a live block. It reads only the rows of shards and blocks, so that it
-     * does not share a mistake with {@link FileContents} or with the state in memory.
+     * does not share a mistake with {@link FileContents} or with the state in memory. It leaves two cases to that summary, because
+     * one shard must not hold up all files: blocks below a long row of whole ones, and shards whose rows cannot be read.
      */
     static Set<Range<Long>> withLiveBlocks(RocksDatabase db, Collection<Range<Long>> entries) throws RocksDBException {
         List<Range<Long>> newestFirst = entries.stream()
@@ -86,7 +94,7 @@ public final class PlacedRows {
             long found = Long.MAX_VALUE;
             for (Range<Long> range : newestFirst) {
                 if (found > range.upperEndpoint()) {
-                    found = lastUpTo(db, cursor, shardUid, range.upperEndpoint(), floor)
+                    found = lastUpTo(db.nearPlaces(), cursor, shardUid, range.upperEndpoint(), floor)
                             .filter(block -> isLive(cursor, block, floor))
                             .map(PlacedRows::indexOf)
                             .orElse(-1L);
@@ -95,15 +103,16 @@ public final class PlacedRows {
                     used.add(range);
                 }
             }
+        } catch (DamagedStoreException | UnreadableStoreException | MillraceException e) {
+            LOG.warn("The rows of shard {} cannot be checked before a file is deleted: {}", shardUid, e.getMessage());
         }
     }
 
     private static Optional<RawBlock> lastUpTo(
-            RocksDatabase db, ShardRows cursor, long shardUid, long index, long floor) {
+            PlaceSearch places, ShardRows cursor, long shardUid, long index, long floor) {
         Optional<RawBlock> found = Optional.empty();
         long low = floor;
-        long high = db.places()
-                        .before(cursor, shardUid, Long.MAX_VALUE, floor)
+        long high = places.before(cursor, shardUid, Long.MAX_VALUE, floor)
                         .map(RawBlock::baseOffset)
                         .orElse(-1L)
                 + 1;
@@ -115,7 +124,7 @@ public final class PlacedRows {
         long top = high;
         long middle = high - 1;
         while (low < high) {
-            Optional<RawBlock> block = db.places().before(cursor, shardUid, middle, floor);
+            Optional<RawBlock> block = places.before(cursor, shardUid, middle, floor);
             if (block.isEmpty()) {
                 low = middle + 1;
             } else if (indexOf(block.get()) <= index) {

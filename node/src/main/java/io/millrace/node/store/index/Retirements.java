@@ -113,7 +113,10 @@ public final class Retirements {
         public Set<Long> inUse(List<Long> ids) throws RocksDBException {
             Set<Long> used = new HashSet<>();
             for (long id : ids) {
-                if (!db.packs().runs(id).isEmpty()) {
+                // The runs are found through the pack's list of shards, so a pack that lacks it could have any.
+                if (!db.packs().runs(id).isEmpty()
+                        || (db.packs().find(id).isPresent()
+                                && db.packs().parts(id).isEmpty())) {
                     used.add(id);
                 }
             }

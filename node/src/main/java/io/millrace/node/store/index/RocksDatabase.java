@@ -26,13 +26,16 @@ public final class RocksDatabase implements AutoCloseable {
     /** Between two looks whether a flush has ended. */
     private static final long PAUSE_NANOS = 2_000_000;
 
+    private static final int MAX_PASSED_BLOCKS = 16;
+
     private final StoreOptions options;
     private final RocksDB rocks;
     private final List<ColumnFamilyHandle> handles;
     private final StoreDisk disk;
     private final FileGuard guard;
     private final EntryFiles entries;
-    private final PlaceSearch places = new PlaceSearch();
+    private final PlaceSearch places = PlaceSearch.exact();
+    private final PlaceSearch nearPlaces = PlaceSearch.givingUpAfter(MAX_PASSED_BLOCKS);
     private final PackFiles packFiles;
     private final WholeBlocks wholeBlocks = new WholeBlocks();
     private final WriteOptions write = new WriteOptions().setDisableWAL(true);
@@ -125,8 +128,19 @@ public final class RocksDatabase implements AutoCloseable {
         return wholeBlocks;
     }
 
-    public PlaceSearch places() {
+    PlaceSearch places() {
         return places;
+    }
+
+    /** Returns the search for checks of all shards, which would otherwise read every whole block once after each start. */
+    PlaceSearch nearPlaces() {
+        return nearPlaces;
+    }
+
+    /** See {@link PlaceSearch#forget}. */
+    public void forgetPlaces(long shardUid, long belowOffset) {
+        places.forget(shardUid, belowOffset);
+        nearPlaces.forget(shardUid, belowOffset);
     }
 
     public WriteOptions write() {

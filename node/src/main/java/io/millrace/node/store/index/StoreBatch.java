@@ -127,7 +127,7 @@ public final class StoreBatch implements AutoCloseable {
         cut(shardUid, 0, Long.MAX_VALUE);
         afterWrite.add(() -> {
             var unused = database.wholeBlocks().take(shardUid);
-            database.places().forget(shardUid, Long.MAX_VALUE);
+            database.forgetPlaces(shardUid, Long.MAX_VALUE);
         });
         edit(() -> {
             batch.delete(database.state(), Keys.shard(shardUid));

@@ -231,6 +231,14 @@ public final class EntryFiles {
         return EntryFile.intactCommands(file.path(), file.first(), file.last(), disk.sectors());
     }
 
+    /** Forgets where a file's entries lie if a read error has hidden some, because the error may have passed. */
+    public void scanAgain(Kept file) {
+        EntryFile known = indexes.getIfPresent(file.path());
+        if (known != null && !known.wasReadable()) {
+            indexes.invalidate(file.path());
+        }
+    }
+
     /** Returns a reader for the files. */
     public RecordReader reader() {
         return new RecordReader(disk);
@@ -245,9 +253,7 @@ public final class EntryFiles {
         for (Kept file : files.headMap(index, true).descendingMap().values()) {
             if (file.last() >= index) {
                 EntryFile entries = indexes.get(file.path(), path -> entriesOf(file));
-                if (entries != null && !entries.wasReadable()) {
-                    indexes.invalidate(file.path());
-                }
+
                 if (entries != null && entries.has(index)) {
                     return Optional.of(entries);
                 }
@@ -277,7 +283,7 @@ public final class EntryFiles {
         } catch (NoSuchFileException lost) {
             return null;
         } catch (IOException e) {
-            disk.faults().readFailed(file.path().toString(), e);
+            var unused = disk.faults().openFailed(file.path(), e);
             throw new UncheckedIOException("cannot read " + file.path(), e);
         }
     }

@@ -79,7 +79,12 @@ final class DeadLogFiles implements Survey {
         }
         lowestPressure = Math.min(lowestPressure, pressure);
         for (String name : context.db().disk().faults().badFiles()) {
-            EntryFiles.Kept.named(Path.of(name), 0).ifPresent(file -> pending.add(file.first()));
+            EntryFiles.Kept.named(Path.of(name), 0)
+                    .flatMap(named -> context.db().entries().from(named.first()))
+                    .ifPresent(file -> {
+                        context.db().entries().scanAgain(file);
+                        pending.add(file.first());
+                    });
         }
         pending.addAll(postponed);
         postponed.clear();
@@ -117,7 +122,11 @@ final class DeadLogFiles implements Survey {
         Map<EntryFiles.Kept, FileContents> dead = new TreeMap<>(Comparator.comparingLong(EntryFiles.Kept::first));
         Map<EntryFiles.Kept, FileContents> moved = new TreeMap<>(Comparator.comparingLong(EntryFiles.Kept::first));
         Pressure pressure = context.pressure();
-        long limit = Math.min(MAX_MOVED_BYTES, context.space().available(SpaceBudget.Priority.SPARE) / 2);
+        long limit = Math.min(
+                MAX_MOVED_BYTES,
+                Math.max(
+                        context.space().available(SpaceBudget.Priority.SPARE) / 2,
+                        context.space().available(SpaceBudget.Priority.ESSENTIAL) / 8));
         long movedBytes = 0;
         scannedBytes = 0;
         for (int files = 0;

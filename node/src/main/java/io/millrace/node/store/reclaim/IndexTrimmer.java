@@ -62,7 +62,7 @@ final class IndexTrimmer {
 
     /** Deletes the blocks that end at an offset or before it. {@code Long.MAX_VALUE} stands for a dropped shard, which has none left. */
     void trim(long shardUid, long firstOffset) throws RocksDBException {
-        db.places().forget(shardUid, firstOffset);
+        db.forgetPlaces(shardUid, firstOffset);
         if (firstOffset == Long.MAX_VALUE) {
             deletedBelow.remove(shardUid);
             changed(shardUid);

@@ -117,7 +117,7 @@ final class LogInput implements JobInput {
                             next = block.baseOffset() + 1;
                         }
                     }
-                } catch (UnreadableStoreException reportedWhenTheFileRemains) {
+                } catch (DamagedStoreException | UnreadableStoreException reportedWhenTheFileRemains) {
                     // The blocks of the other files are still packed.
                 }
             }
@@ -167,12 +167,20 @@ final class LogInput implements JobInput {
                 .allMatch(part -> liveBlocks(context, file, part).isEmpty());
     }
 
+    private boolean isSurelyEmpty(EntryFiles.Kept file, FileContents contents) {
+        try {
+            return isEmpty(context, file, contents);
+        } catch (DamagedStoreException | UnreadableStoreException reportedWhenTheFileRemains) {
+            return false;
+        }
+    }
+
     @Override
     public List<Path> retire() throws IOException, RocksDBException {
         List<EntryFiles.Kept> empty = new ArrayList<>();
         List<Path> remaining = new ArrayList<>();
         files.forEach((file, contents) -> {
-            if (isEmpty(context, file, contents)) {
+            if (isSurelyEmpty(file, contents)) {
                 empty.add(file);
             } else {
                 remaining.add(file.path());

@@ -22,12 +22,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
 import org.rocksdb.RocksDBException;
 
 /** Creates the checkpoints of one store, reads their files, and stages those of others. Thread-safe. */
 public final class CheckpointFiles {
+
+    /** Each costs the receiver up to a MiB of repairs. With more, it is better off with another sender. */
+    private static final int MAX_BAD_READS = 16;
 
     private final DatabaseGuard database;
     private final LogKeeper log;
@@ -80,11 +85,16 @@ public final class CheckpointFiles {
     }
 
     /**
-     * Opens a file of a checkpoint. A bad sector among blocks is read as zeros: the receiver verifies the blocks that it needs, and those
-     * may have been repaired elsewhere. In any other file, it fails the read with CORRUPT.
+     * Returns what opens the files of one checkpoint. A few bad sectors among blocks are read as zeros: the receiver verifies the blocks
+     * that it needs, and those may have been repaired elsewhere. Any other read error fails with CORRUPT.
      */
-    public InputStream read(Path checkpoint, Path file, long offset) throws IOException {
-        boolean tolerant = hasBlocks(checkpoint.relativize(file).toString());
+    public DirectoryCheckpoint.Opener opener(Path checkpoint) {
+        Set<String> badReads = ConcurrentHashMap.newKeySet();
+        return (file, offset) ->
+                open(file, offset, hasBlocks(checkpoint.relativize(file).toString()), badReads);
+    }
+
+    private InputStream open(Path file, long offset, boolean tolerant, Set<String> badReads) throws IOException {
         FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
         return new InputStream() {
             private long position = offset;
@@ -98,8 +108,17 @@ public final class CheckpointFiles {
             @Override
             public int read(byte[] bytes, int from, int length) throws IOException {
                 ByteBuffer target = ByteBuffer.wrap(bytes, from, length);
-                if (!database.disk().sectors().fill(file, channel, target, position) && !tolerant) {
-                    throw unreadable(file);
+                if (!database.disk().sectors().fill(file, channel, target, position)) {
+                    if (!tolerant) {
+                        throw unreadable(file);
+                    }
+                    if (badReads.size() >= MAX_BAD_READS) {
+                        throw new MillraceException(
+                                ErrorCode.CORRUPT,
+                                "The disk of " + database.directories().base()
+                                        + " has too many bad sectors for a copy.");
+                    }
+                    badReads.add(file + " " + position);
                 }
                 int count = target.position() - from;
                 position += count;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testkit.SimulatedEnvironment;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +26,18 @@ class StoreFaultsTest {
         assertThat(faults.problems()).isEmpty();
         faults.readFailed("db/packs/b.pack", ERROR);
         assertThat(faults.isFailing()).isFalse();
+    }
+
+    @Test
+    void theLimitOfOpenFilesIsNotTheDisksFault() {
+        Path file = Path.of("a.pack");
+
+        assertThat(faults.openFailed(file, new FileSystemException("a.pack", null, "Too many open files")))
+                .isFalse();
+        assertThat(faults.problems()).isEmpty();
+        assertThat(faults.openFailed(file, new FileSystemException("a.pack", null, "Input/output error")))
+                .isTrue();
+        assertThat(faults.badFiles()).containsExactly("a.pack");
     }
 
     @Test
