@@ -58,6 +58,9 @@ class InstallPowerCutTest {
                         "rename store/db")
                 .checkEach(crash -> {
                     scenario.start(crash);
+                    assertThat(crash.state().sizes().getOrDefault("incoming/COPY_ID", Long.BYTES))
+                            .as("the bytes that make the IDs of the downloaded packs unique")
+                            .isEqualTo(Long.BYTES);
                     if (replica.rig.index() == before) {
                         var unused = replica.rig.digests();
                         new Transfer(sender, replica).run();

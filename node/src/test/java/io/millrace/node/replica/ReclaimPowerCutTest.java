@@ -57,6 +57,18 @@ class ReclaimPowerCutTest {
         cutWhileReclaiming(WRITES_A_PACK, DELETES_A_LOG_FILE);
     }
 
+    /** A checkpoint has packs, but no directory for markers. */
+    @Test
+    void aCopiedStoreWritesItsFirstPack() {
+        scenario.applyWhileAway(scenario.appending(FIRST, SMALL));
+        scenario.model.settle();
+        assertThat(new Transfer(scenario.model, replica).run()).isTrue();
+        scenario.append(FIRST, 1, SMALL);
+        scenario.closeAndPurgeTheLog();
+
+        cutWhileReclaiming(WRITES_A_PACK, DELETES_A_LOG_FILE);
+    }
+
     @Test
     void aFileIsPackedWhileTheLogStillHasIt() {
         scenario.append(FIRST, 3, SMALL);

@@ -63,6 +63,7 @@ class OverlappingFlushesTest {
                         new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
             for (int round = 0; round < ROUNDS; round++) {
 
+                db.rocks().put(db.state(), db.write(), new byte[] {1}, new byte[1]);
                 // RocksDB stops writes when four buffers wait. The first one is large, so that the others queue
                 // behind it.
                 for (int bytes : new int[] {8 << 20, 1, 1, 1}) {
@@ -71,6 +72,8 @@ class OverlappingFlushesTest {
                 }
                 db.beginFlush();
                 db.endFlush();
+                assertThat(db.rocks().getLongProperty(db.state(), "rocksdb.num-entries-active-mem-table"))
+                        .isZero();
                 assertThat(db.rocks().getAggregatedLongProperty("rocksdb.num-immutable-mem-table"))
                         .isZero();
             }
