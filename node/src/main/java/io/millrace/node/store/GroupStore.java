@@ -169,6 +169,7 @@ public final class GroupStore implements AutoCloseable {
         // RocksDB does not sync the name of a directory that it creates.
         database.call("syncing its directory", db -> {
             disk().sync(directory());
+            db.entries().syncNames();
             return db;
         });
         database.call("deleting what a crash has left", db -> {

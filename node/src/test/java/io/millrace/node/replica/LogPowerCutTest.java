@@ -3,6 +3,7 @@ package io.millrace.node.replica;
 import static io.millrace.node.replica.CutScenario.FIRST;
 import static io.millrace.node.replica.CutScenario.SMALL;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.node.rig.CrashState;
 import io.millrace.node.rig.SimulatedDisk;
@@ -75,6 +76,25 @@ class LogPowerCutTest {
         scenario.cutDuring(scenario::roll).checkEach(scenario::recover);
 
         assertThat(replica.events).contains(StorageEvent.APPLIED_PART_OF_A_FILE_OFFERED);
+    }
+
+    /** The next process finds the link, but cannot tell that its name is not durable. */
+    @Test
+    void aProcessIsKilledBetweenALinkAndItsSync() {
+        scenario.append(FIRST, 3, SMALL);
+        replica.observer = moment -> {
+            if (moment.toString().equals("before sync store/db/entries")) {
+                throw new IllegalStateException("killed");
+            }
+        };
+        assertThatThrownBy(scenario::roll).hasMessage("killed");
+        replica.observer = moment -> {};
+        replica.restart();
+        scenario.closeAndPurgeTheLog();
+
+        replica.restartFrom(replica.disk.cut().leave(Survival.NOTHING));
+
+        scenario.verify();
     }
 
     @Test

@@ -111,7 +111,7 @@ public final class PackingReplica implements AutoCloseable {
         this.removals = removals;
         random = new Random(seed);
         rules = new PackRules(packBytes, DELAY, () -> allowed, lifetimes);
-        start();
+        powerOn();
     }
 
     /** Opens the store in a directory, which may have been restored, with tiny packs. */
@@ -135,14 +135,18 @@ public final class PackingReplica implements AutoCloseable {
         return stream * 1_000_000 + shard;
     }
 
-    /** Starts a process on the files as they are, and brings it to the end of its log. */
-    private void start() {
-        tasks.clear();
-        environment = new SimulatedEnvironment(random.nextLong());
+    private void powerOn() {
         disk = RigLog.run(() -> new SimulatedDisk(base, moment -> {
             StorageEvent.at(moment).ifPresent(events::add);
             observer.accept(moment);
         }));
+        start();
+    }
+
+    /** Starts a process on the files as they are, and brings it to the end of its log. */
+    private void start() {
+        tasks.clear();
+        environment = new SimulatedEnvironment(random.nextLong());
         StoreConfig config = new StoreConfig(8 << 20, 128 << 20, 32 << 20, 0, 256, 1, 0, DELAY.dividedBy(2));
         log = new SegmentLog(base.resolve("log"), ownFiles());
         rig = new ReplicaRig(
@@ -260,6 +264,12 @@ public final class PackingReplica implements AutoCloseable {
     void restartFrom(CrashState left) {
         close();
         RigLog.io(() -> left.writeTo(base));
+        powerOn();
+    }
+
+    /** Starts another process without a power failure, so what the last one has not synced is visible, but still not durable. */
+    void restart() {
+        close();
         start();
     }
 

@@ -172,6 +172,16 @@ public final class EntryFiles {
         return highest.get();
     }
 
+    /**
+     * Makes the names that {@link #in} has found durable. A process that was killed may have linked or deleted a file without a sync,
+     * and nobody repeats what is already done.
+     */
+    public void syncNames() throws IOException {
+        if (Files.isDirectory(directory)) {
+            disk.sync(directory);
+        }
+    }
+
     /** Makes a file of the log one of the store's; durable when it returns. */
     public void keep(LogFile file) throws IOException {
         Kept known = files.get(file.first());
