@@ -199,6 +199,36 @@ class StoreChecksTest {
     }
 
     @Test
+    void aStartDeletesALogFileThatALongerOneHasSuperseded() throws IOException {
+        try (ReplicaRig rig = new ReplicaRig(directory, 0)) {
+            rig.apply(Commands.open(1));
+            rig.append(0, Commands.block(1, Commands.records("a")));
+            rig.append(0, Commands.block(1, Commands.records("b")));
+            rig.persist();
+        }
+        Path longer = directory.resolve("db/entries").resolve(EntryFiles.name(0, 2));
+        Path shorter = longer.resolveSibling(EntryFiles.name(0, 1));
+        DurableFiles.replace(shorter, EntryFile.contentsUpTo(longer, 1));
+
+        try (ReplicaRig rig = new ReplicaRig(directory, 0)) {
+            assertThat(shorter).doesNotExist();
+            assertThat(rig.payloads(1, 0)).containsExactly("a", "b");
+        }
+    }
+
+    @Test
+    void aCopyFromAnotherGenerationRepairsNothingEvenIfItFits() {
+        try (PackingReplica replica = filled("a", 2, SMALL)) {
+            replica.rig.apply(Commands.gap(SHARD, 0, 0, 1, 0));
+
+            assertThat(replica.rig.replica.maintenance().repair(SHARD, 0, 1, block(1, SMALL)))
+                    .isFalse();
+            assertThat(replica.rig.replica.maintenance().repair(SHARD, 1, 1, block(1, SMALL)))
+                    .isTrue();
+        }
+    }
+
+    @Test
     void aCheckpointCannotNameAFileOutsideOfTheStore() {
         Checkpoint forged = new Checkpoint() {
             @Override

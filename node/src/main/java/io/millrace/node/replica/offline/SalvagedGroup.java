@@ -349,7 +349,6 @@ public final class SalvagedGroup implements AutoCloseable {
 
     /** Returns a checkpoint, which the caller closes. */
     public Checkpoint checkpoint() {
-        store.flush();
         return new StoreCheckpoints(group, store).create();
     }
 

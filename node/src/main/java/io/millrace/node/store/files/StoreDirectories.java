@@ -101,14 +101,13 @@ public final class StoreDirectories {
         disk.sync(base);
     }
 
-    /** Puts the committed directory in the place of the live one. Only while the store is not open. */
+    /** Puts the committed directory in the place of the live one. Only while the store is not open; opening it syncs the names. */
     public void swap() throws IOException {
         disk.discardTree(old());
         if (Files.exists(live())) {
             disk.rename(live(), old());
         }
         disk.rename(next(), live());
-        disk.sync(base);
     }
 
     /** Says for good that the live directory is corrupt. */

@@ -102,7 +102,7 @@ final class LogAdoption {
         PackFiles packs = context.db().packFiles();
         long id = context.beginPack();
         context.db().disk().link(file.path(), packs.path(id));
-        context.db().disk().sync(packs.path(id));
+
         runs.replaceAll(run -> run.movedTo(id, run.position()));
         try {
             Pack pack = context.rules()
