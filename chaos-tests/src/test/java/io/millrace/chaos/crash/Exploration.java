@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  */
 final class Exploration {
     /** Each batch gets a new JVM, so that what thousands of closed servers leave behind cannot add up. */
-    private static final int STATES_OF_BATCH = 600;
+    private static final int STATES_OF_BATCH = 300;
 
     private static final Duration BATCH_LIMIT = Duration.ofMinutes(40);
     private static final long WORK_BYTES = 2L << 30;
