@@ -1,6 +1,6 @@
 package io.millrace.chaos.crash;
 
-import io.millrace.chaos.crash.Operation.Type;
+import io.millrace.chaos.crash.Operation.Call;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ final class Contents {
 
     /** @param operations the writes, truncations and syncs of the file */
     static byte[] after(Crash crash, byte[] before, List<Operation> operations, Random random) {
-        int synced = operations.stream().map(Operation::type).toList().lastIndexOf(Type.SYNC) + 1;
+        int synced = operations.stream().map(Operation::type).toList().lastIndexOf(Call.SYNC) + 1;
         Contents contents = new Contents(before);
         pieces(operations.subList(0, synced)).forEach(contents::apply);
 
@@ -37,13 +37,13 @@ final class Contents {
         List<Piece> begun = unsynced.subList(0, crash.prefix(unsynced.size(), random));
         Map<Integer, Integer> piecesOfPage = new HashMap<>();
         begun.stream()
-                .filter(piece -> piece.operation().type() == Type.WRITE)
+                .filter(piece -> piece.operation().type() == Call.WRITE)
                 .forEach(piece -> piecesOfPage.merge(piece.from() / PAGE, 1, Integer::sum));
         if (crash == Crash.PAGES) {
             piecesOfPage.replaceAll((page, count) -> crash.prefix(count, random));
         }
         for (Piece piece : begun) {
-            if (piece.operation().type() == Type.TRUNCATE
+            if (piece.operation().type() == Call.TRUNCATE
                     || piecesOfPage.merge(piece.from() / PAGE, -1, Integer::sum) >= 0) {
                 contents.apply(piece);
             } else {
@@ -56,7 +56,7 @@ final class Contents {
     private static List<Piece> pieces(List<Operation> operations) {
         List<Piece> pieces = new ArrayList<>();
         for (Operation operation : operations) {
-            if (operation.type() == Type.TRUNCATE) {
+            if (operation.type() == Call.TRUNCATE) {
                 pieces.add(new Piece(operation, operation.offset(), operation.offset()));
             }
             int end = operation.offset() + operation.data().length;
@@ -69,7 +69,7 @@ final class Contents {
 
     private void apply(Piece piece) {
         Operation operation = piece.operation();
-        resize(operation.type() == Type.TRUNCATE ? piece.to() : Math.max(size, piece.to()));
+        resize(operation.type() == Call.TRUNCATE ? piece.to() : Math.max(size, piece.to()));
         System.arraycopy(
                 operation.data(), piece.from() - operation.offset(), bytes, piece.from(), piece.to() - piece.from());
     }

@@ -1,7 +1,7 @@
 package io.millrace.chaos.crash;
 
+import io.millrace.chaos.crash.Operation.Call;
 import io.millrace.chaos.crash.Operation.Name;
-import io.millrace.chaos.crash.Operation.Type;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,7 +40,7 @@ enum Crash {
         Map<Integer, Map<String, Integer>> directories = trace.base().copyOfDirectories();
         Map<Integer, List<Operation>> byFile = new HashMap<>();
         for (Operation operation : trace.operations()) {
-            if (operation.type() == Type.MKDIR) {
+            if (operation.type() == Call.MKDIR) {
                 directories.put(operation.file(), new HashMap<>());
             } else if (operation.names().isEmpty()) {
                 byFile.computeIfAbsent(operation.file(), file -> new ArrayList<>())
@@ -92,7 +92,7 @@ enum Crash {
         Map<Integer, Integer> waiting = new HashMap<>();
         for (int i = operations.size() - 1; i >= 0; i--) {
             Operation operation = operations.get(i);
-            if (operation.type() == Type.SYNC && directories.contains(operation.file())) {
+            if (operation.type() == Call.SYNC && directories.contains(operation.file())) {
                 durableQueues.add(queue(operation.file()));
             }
             Set<Integer> queues = queues(operation);

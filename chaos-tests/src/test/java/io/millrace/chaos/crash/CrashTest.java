@@ -3,8 +3,8 @@ package io.millrace.chaos.crash;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.chaos.crash.Operation.Call;
 import io.millrace.chaos.crash.Operation.Name;
-import io.millrace.chaos.crash.Operation.Type;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ class CrashTest {
 
     @Test
     void onlyASyncOfTheDirectoryKeepsAName() {
-        names(Type.CREATE, new Name(Image.ROOT, "a", FILE));
+        names(Call.CREATE, new Name(Image.ROOT, "a", FILE));
         sync(FILE);
         assertThat(states(Crash.KILL, CrashTest::listing)).containsOnly("a");
         assertThat(states(Crash.JOURNAL, CrashTest::listing)).containsOnly("", "a");
@@ -41,8 +41,8 @@ class CrashTest {
     @Test
     void directoriesAreIndependentWithoutAJournal() {
         directory();
-        names(Type.CREATE, new Name(DIRECTORY, "a", FILE));
-        names(Type.CREATE, new Name(Image.ROOT, "b", OTHER_FILE));
+        names(Call.CREATE, new Name(DIRECTORY, "a", FILE));
+        names(Call.CREATE, new Name(Image.ROOT, "b", OTHER_FILE));
 
         assertThat(states(Crash.JOURNAL, CrashTest::listing)).containsOnly("d", "d d/a", "b d d/a");
         assertThat(states(Crash.DIRECTORIES, CrashTest::listing)).containsOnly("d", "d d/a", "b d", "b d d/a");
@@ -51,16 +51,16 @@ class CrashTest {
     @Test
     void aRenameIsAtomicAndFollowsTheEarlierChangesOfBothDirectories() {
         directory();
-        names(Type.CREATE, new Name(DIRECTORY, "a", FILE));
-        names(Type.RENAME, new Name(DIRECTORY, "a", Name.REMOVED), new Name(Image.ROOT, "b", FILE));
-        names(Type.CREATE, new Name(DIRECTORY, "c", OTHER_FILE));
+        names(Call.CREATE, new Name(DIRECTORY, "a", FILE));
+        names(Call.RENAME, new Name(DIRECTORY, "a", Name.REMOVED), new Name(Image.ROOT, "b", FILE));
+        names(Call.CREATE, new Name(DIRECTORY, "c", OTHER_FILE));
 
         assertThat(states(Crash.DIRECTORIES, CrashTest::listing)).containsOnly("d", "d d/a", "b d", "b d d/c");
     }
 
     @Test
     void unsyncedPagesSurviveAsAPrefixOrInAnyOrder() {
-        names(Type.CREATE, new Name(Image.ROOT, "a", FILE));
+        names(Call.CREATE, new Name(Image.ROOT, "a", FILE));
         sync(Image.ROOT);
         writePage(0, "x");
         sync(FILE);
@@ -73,7 +73,7 @@ class CrashTest {
 
     @Test
     void whatAKilledProcessDidNotSyncCanStillBeLost() {
-        names(Type.CREATE, new Name(Image.ROOT, "a", FILE));
+        names(Call.CREATE, new Name(Image.ROOT, "a", FILE));
         Trace next = Crash.KILL.survivor(new Trace(Image.EMPTY, operations, 0), new Random(1));
 
         assertThat(listing(Crash.KILL.leave(next, new Random(1)))).isEqualTo("a");
@@ -82,8 +82,8 @@ class CrashTest {
 
     @Test
     void hardLinksAreWrittenAsSuch(@TempDir Path directory) throws IOException {
-        names(Type.CREATE, new Name(Image.ROOT, "a", FILE));
-        names(Type.LINK, new Name(Image.ROOT, "b", FILE));
+        names(Call.CREATE, new Name(Image.ROOT, "a", FILE));
+        names(Call.LINK, new Name(Image.ROOT, "b", FILE));
         Image image = Crash.KILL.leave(new Trace(Image.EMPTY, operations, 0), new Random(1));
         image.write(directory);
         assertThat(image.differences(Image.read(directory))).isEmpty();
@@ -114,20 +114,20 @@ class CrashTest {
     }
 
     private void directory() {
-        names(Type.MKDIR, new Name(Image.ROOT, "d", DIRECTORY));
+        names(Call.MKDIR, new Name(Image.ROOT, "d", DIRECTORY));
         sync(Image.ROOT);
     }
 
-    private void names(Type type, Name... names) {
+    private void names(Call type, Name... names) {
         operations.add(new Operation(type, names[names.length - 1].file(), "", "", 0, new byte[0], List.of(names), 0));
     }
 
     private void writePage(int page, String letter) {
         byte[] data = letter.repeat(Contents.PAGE).getBytes(US_ASCII);
-        operations.add(new Operation(Type.WRITE, FILE, "", "", page * Contents.PAGE, data, List.of(), 0));
+        operations.add(new Operation(Call.WRITE, FILE, "", "", page * Contents.PAGE, data, List.of(), 0));
     }
 
     private void sync(int file) {
-        operations.add(new Operation(Type.SYNC, file, "", "", 0, new byte[0], List.of(), 0));
+        operations.add(new Operation(Call.SYNC, file, "", "", 0, new byte[0], List.of(), 0));
     }
 }

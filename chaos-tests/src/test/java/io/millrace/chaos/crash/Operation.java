@@ -14,14 +14,14 @@ import java.util.regex.Pattern;
  * @param end the length of the trace in bytes after this call
  */
 @SuppressWarnings("ArrayRecordComponent") // The data is shared without copying, and operations are never compared.
-record Operation(Type type, int file, String path, String source, int offset, byte[] data, List<Name> names, long end) {
+record Operation(Call type, int file, String path, String source, int offset, byte[] data, List<Name> names, long end) {
 
     private static final Pattern METADATA_LOG = Pattern.compile("[-0-9a-f]{28}0{8}(?=/|$)");
     private static final Pattern DATA_LOG = Pattern.compile("[-0-9a-f]{36}(?=/|$)");
     private static final Pattern NUMBER = Pattern.compile("[0-9a-f]{16,}|[0-9]+");
 
     /** In the order of {@code trace.c}. */
-    enum Type {
+    enum Call {
         CREATE,
         MKDIR,
         LINK,

@@ -1,6 +1,6 @@
 package io.millrace.chaos.crash;
 
-import io.millrace.chaos.crash.Operation.Type;
+import io.millrace.chaos.crash.Operation.Call;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.function.Predicate;
@@ -10,20 +10,22 @@ import java.util.function.Predicate;
  * because that is what a crash interrupts.
  */
 enum Step {
-    ROLL(is(Type.RENAME, ".*/current/log_[0-9]+-[0-9]+")),
-    PURGE(is(Type.UNLINK, ".*/current/log_[0-9]+-[0-9]+")),
-    TRUNCATION(is(Type.TRUNCATE, ".*/current/log_[0-9]+-[0-9]+")),
-    VOTE(is(Type.WRITE, ".*/current/raft-meta.tmp").and(Step::namesCandidate)),
-    INSTALLATION(is(Type.RENAME, ".*/raft-meta.conf").and(call -> call.source().endsWith("/installation"))),
-    FLUSH(is(Type.CREATE, ".*/db/[0-9]+\\.sst")),
-    BLOB(is(Type.CREATE, ".*/db/[0-9]+\\.blob")),
-    PACK(is(Type.CREATE, ".*/db/packs/.*\\.pack")),
-    ADOPTION(call -> call.source().endsWith(".log") && call.path().matches(".*/db/packs/.*\\.pack")),
-    LOG_FILE_DELETION(is(Type.UNLINK, ".*/db/entries/.*\\.log")),
-    PACK_DELETION(is(Type.UNLINK, ".*/db/packs/.*\\.pack")),
-    REUSED_BACKUP_FILE(is(Type.LINK, "backups/.*")),
-    FINISHED_BACKUP(is(Type.RENAME, "backups/[^/]*")),
-    FINISHED_RESTORE(is(Type.UNLINK, "data/restore-unfinished"));
+    ROLL(is(Call.RENAME, ".*/current/log_[0-9]+-[0-9]+")),
+    PURGE(is(Call.UNLINK, ".*/current/log_[0-9]+-[0-9]+")),
+    TRUNCATION(is(Call.TRUNCATE, ".*/current/log_[0-9]+-[0-9]+")),
+    VOTE(is(Call.WRITE, ".*/current/raft-meta.tmp").and(Step::namesCandidate)),
+    INSTALLATION(is(Call.RENAME, ".*/raft-meta.conf")
+            .and(operation -> operation.source().endsWith("/installation"))),
+    FLUSH(is(Call.CREATE, ".*/db/[0-9]+\\.sst")),
+    BLOB(is(Call.CREATE, ".*/db/[0-9]+\\.blob")),
+    PACK(is(Call.CREATE, ".*/db/packs/.*\\.pack")),
+    ADOPTION(
+            operation -> operation.source().endsWith(".log") && operation.path().matches(".*/db/packs/.*\\.pack")),
+    LOG_FILE_DELETION(is(Call.UNLINK, ".*/db/entries/.*\\.log")),
+    PACK_DELETION(is(Call.UNLINK, ".*/db/packs/.*\\.pack")),
+    REUSED_BACKUP_FILE(is(Call.LINK, "backups/.*")),
+    FINISHED_BACKUP(is(Call.RENAME, "backups/[^/]*")),
+    FINISHED_RESTORE(is(Call.UNLINK, "data/restore-unfinished"));
 
     // The predicates have no state.
     @SuppressWarnings("ImmutableEnumChecker")
@@ -37,8 +39,8 @@ enum Step {
         return trace.own().stream().filter(matches).count();
     }
 
-    private static Predicate<Operation> is(Type type, String path) {
-        return call -> call.type() == type && call.path().matches(path);
+    private static Predicate<Operation> is(Call type, String path) {
+        return operation -> operation.type() == type && operation.path().matches(path);
     }
 
     private static boolean namesCandidate(Operation write) {

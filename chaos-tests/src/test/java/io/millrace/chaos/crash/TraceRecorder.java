@@ -3,8 +3,8 @@ package io.millrace.chaos.crash;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.chaos.crash.Operation.Call;
 import io.millrace.chaos.crash.Operation.Name;
-import io.millrace.chaos.crash.Operation.Type;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -106,7 +106,7 @@ final class TraceRecorder {
     }
 
     private Operation parse(ByteBuffer bytes) {
-        Type type = Type.values()[(int) bytes.getLong()];
+        Call type = Call.values()[(int) bytes.getLong()];
         long inode = bytes.getLong();
         int offset = Math.toIntExact(bytes.getLong());
         byte[] name = new byte[(int) bytes.getLong()];
@@ -120,26 +120,26 @@ final class TraceRecorder {
         return changeOfNames(type, inode, relative(name), data.length == 0 ? "" : relative(data));
     }
 
-    private Operation changeOfNames(Type type, long inode, String path, String source) {
+    private Operation changeOfNames(Call type, long inode, String path, String source) {
         int number;
-        if (type == Type.CREATE || type == Type.MKDIR) {
+        if (type == Call.CREATE || type == Call.MKDIR) {
             number = nextNumber++;
             numberOfInode.put(inode, number);
         } else {
-            number = find(type == Type.UNLINK ? path : source);
+            number = find(type == Call.UNLINK ? path : source);
         }
-        if (type == Type.MKDIR) {
+        if (type == Call.MKDIR) {
             directories.put(number, new HashMap<>());
         }
         List<Name> names = new ArrayList<>();
-        if (type == Type.RENAME) {
+        if (type == Call.RENAME) {
             names.add(name(source, Name.REMOVED));
         }
-        names.add(name(path, type == Type.UNLINK ? Name.REMOVED : number));
+        names.add(name(path, type == Call.UNLINK ? Name.REMOVED : number));
         Crash.rename(directories, names);
-        if (type == Type.RENAME && directories.containsKey(number)) {
+        if (type == Call.RENAME && directories.containsKey(number)) {
             Image.paths(directories).forEach((moved, child) -> lastPath.put(child, moved));
-        } else if (type != Type.LINK && type != Type.UNLINK) {
+        } else if (type != Call.LINK && type != Call.UNLINK) {
             lastPath.put(number, path);
         }
         return new Operation(type, number, path, source, 0, new byte[0], names, parsed);

@@ -18,7 +18,7 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-// In the order of Operation.Type.
+// In the order of Operation.Call.
 enum type { CREATE, MKDIR, LINK, RENAME, UNLINK, WRITE, TRUNCATE, SYNC };
 enum { MAX_DESCRIPTORS = 1 << 16, COPY_BYTES = 1 << 16 };
 
