@@ -28,6 +28,9 @@ enum Crash {
     /** As {@link #DIRECTORIES}, but the unsynced pages of a file reach the disk in any order. */
     PAGES,
 
+    /** The power fails, and the first half of everything unsynced is left. After a long append, this tears the log's tail. */
+    HALF,
+
     /** The power fails, and nothing is left that was not synced. */
     SYNCED;
 
@@ -78,6 +81,9 @@ enum Crash {
 
     /** Returns the length of the prefix that survives. The extremes find most bugs, so each has a third of the chances. */
     int prefix(int length, Random random) {
+        if (this == HALF) {
+            return length / 2;
+        }
         return switch (this == KILL ? 0 : this == SYNCED ? 1 : random.nextInt(3)) {
             case 0 -> length;
             case 1 -> 0;

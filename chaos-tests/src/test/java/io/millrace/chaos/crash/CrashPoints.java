@@ -6,9 +6,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Chooses where traces are cut. Nearly all operations are appends to the log, so a uniform choice would miss the steps that
@@ -46,6 +48,17 @@ final class CrashPoints {
             points.add(candidates.get(random.nextInt(candidates.size())));
         }
         return points;
+    }
+
+    /** Returns the index of an append to a log that spans several pages, if there is one. */
+    static Optional<Integer> longAppend(Trace trace, Random random) {
+        List<Integer> appends = IntStream.range(
+                        trace.inherited(), trace.operations().size())
+                .filter(i -> trace.operations().get(i).path().contains("/log_inprogress_"))
+                .filter(i -> trace.operations().get(i).data().length > 2 * Contents.PAGE)
+                .boxed()
+                .toList();
+        return appends.isEmpty() ? Optional.empty() : Optional.of(appends.get(random.nextInt(appends.size())));
     }
 
     @Override

@@ -68,6 +68,7 @@ class CrashTest {
         writePage(2, "z");
 
         assertThat(states(Crash.DIRECTORIES, CrashTest::pages)).containsOnly("x", "xy", "xyz");
+        assertThat(states(Crash.HALF, CrashTest::pages)).containsOnly("xy");
         assertThat(states(Crash.PAGES, CrashTest::pages)).containsOnly("x", "x0", "xy", "x00", "x0z", "xy0", "xyz");
     }
 

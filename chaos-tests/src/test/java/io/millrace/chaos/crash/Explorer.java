@@ -46,6 +46,9 @@ final class Explorer {
     private final AtomicInteger failed = new AtomicInteger();
     private Duration checking = Duration.ZERO;
 
+    /** A crash after the operation with an index. */
+    private record Cut(int point, Crash crash) {}
+
     /**
      * @param work an empty directory
      * @param failures where states that fail are saved
@@ -94,18 +97,12 @@ final class Explorer {
 
     private void checkStates(Recording recording, int count, Random random, long seed)
             throws InterruptedException, ExecutionException {
-        List<Integer> chosen = new ArrayList<>();
-        // A missing sync shows best at the moment when a command has just reported success.
-        recording.milestones().stream().limit(count / 2).forEach(chosen::add);
-        int milestones = chosen.size();
-        chosen.addAll(points.choose(recording.trace(), count - milestones, random));
         List<Callable<Void>> checks = new ArrayList<>();
-        for (int point : chosen) {
-            Crash crash = checks.size() < milestones ? Crash.SYNCED : Crash.any(random);
+        for (Cut cut : cuts(recording, count, random)) {
             Random choices = new Random(random.nextLong());
             checks.add(() -> {
                 if (failed.get() < MAX_FAILURES) {
-                    check(state(recording, point, crash, choices), seed);
+                    check(state(recording, cut.point(), cut.crash(), choices), seed);
                 }
                 return null;
             });
@@ -120,6 +117,20 @@ final class Explorer {
             threads.shutdown();
         }
         checking = checking.plus(cpuTime().minus(before));
+    }
+
+    private List<Cut> cuts(Recording recording, int count, Random random) {
+        // A missing sync shows best at the moment when a command has just reported success.
+        List<Cut> cuts = new ArrayList<>();
+        recording.milestones().forEach(point -> cuts.add(new Cut(point, Crash.SYNCED)));
+        // Appends are synced at once, so few other states have a torn tail.
+        for (Crash crash : List.of(Crash.HALF, Crash.PAGES)) {
+            CrashPoints.longAppend(recording.trace(), random).ifPresent(point -> cuts.add(new Cut(point, crash)));
+        }
+        cuts.subList(Math.min(cuts.size(), count / 2), cuts.size()).clear();
+        points.choose(recording.trace(), count - cuts.size(), random)
+                .forEach(point -> cuts.add(new Cut(point, Crash.any(random))));
+        return cuts;
     }
 
     private CrashState state(Recording recording, int point, Crash crash, Random random) throws IOException {
