@@ -106,10 +106,11 @@ final class WholeHistory {
         return verdict.findings();
     }
 
-    /** A light load may never fill the log that is kept. Only a long absence is certain to end in an installation. */
+    /** A light load may never fill a log file, but its compacted and moved blocks are packed. Only a long absence is certain to end in an installation. */
     private Set<StorageEvent> mustCover() {
-        Set<StorageEvent> events = EnumSet.of(StorageEvent.ROLL, StorageEvent.PACK);
+        Set<StorageEvent> events = EnumSet.of(StorageEvent.PACK);
         if (plan.volume() == Volume.FULL) {
+            events.add(StorageEvent.ROLL);
             events.add(StorageEvent.PURGE);
         }
         if (journal.events().containsKey(Round.Fault.LONG_ABSENCE.name())) {
