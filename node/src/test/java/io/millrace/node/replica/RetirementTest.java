@@ -146,6 +146,27 @@ class RetirementTest {
         return file;
     }
 
+    /** RocksDB deletes its files without a sync, and the simulated disk does not see that. */
+    @Test
+    void anErasureEndsOnlyWhenTheDeletionOfOldFilesIsDurable() throws IOException {
+        write();
+        try (BareStore bare = new BareStore(directory, disk)) {
+            Path checkpoint = bare.store.checkpoints().create();
+            CompletableFuture<PurgedStore> purge = bare.reclaimer.purge(1, entry -> true, activity -> {});
+            Await.until("the purge ends", () -> {
+                bare.round();
+                return purge.isDone();
+            });
+            bare.store.checkpoints().delete(checkpoint);
+            var unused = disk.takeSynced();
+
+            Await.until("the old files are gone", () -> purge.join().remaining().isEmpty());
+
+            assertThat(disk.takeSynced())
+                    .contains(directory, directory.resolve("db"), directory.resolve("checkpoints"));
+        }
+    }
+
     @Test
     void aPlaceInAnEarlierEntryIsReported() {
         write();
@@ -268,7 +289,7 @@ class RetirementTest {
             switch (access) {
                 case "read" -> database.read(work);
                 case "call" -> database.call("testing", work::apply);
-                default -> database.background(work::apply);
+                default -> database.background(db -> assertThat(work.apply(db)).isTrue());
             }
 
             closing.get(0).join();

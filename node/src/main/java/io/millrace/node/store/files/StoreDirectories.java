@@ -194,6 +194,15 @@ public final class StoreDirectories {
         return copies;
     }
 
+    /** Makes it durable that files of RocksDB and the {@link #copies} are gone, whoever has deleted them. */
+    public void syncDeletions() throws IOException {
+        for (Path directory : List.of(live(), checkpoints(), base)) {
+            if (Files.isDirectory(directory)) {
+                disk.sync(directory);
+            }
+        }
+    }
+
     public void deleteOld() throws IOException {
         disk.discardTree(old());
     }

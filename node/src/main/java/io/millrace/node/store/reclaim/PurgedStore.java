@@ -1,5 +1,8 @@
 package io.millrace.node.store.reclaim;
 
+import io.millrace.node.store.files.StorageFailedException;
+import io.millrace.node.store.files.StoreDirectories;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,15 +14,25 @@ public final class PurgedStore {
 
     private final List<Path> old;
     private final BooleanSupplier current;
+    private final StoreDirectories directories;
 
-    PurgedStore(List<Path> old, BooleanSupplier current) {
+    PurgedStore(List<Path> old, BooleanSupplier current, StoreDirectories directories) {
+        this.directories = directories;
         this.old = List.copyOf(old);
         this.current = current;
     }
 
-    /** Returns a file or directory with old contents that still exists, if there is one. */
+    /** Returns a file or directory with old contents that still exists. If there is none, no crash can bring one back. */
     public Optional<Path> remaining() {
-        return old.stream().filter(Files::exists).findFirst();
+        Optional<Path> remaining = old.stream().filter(Files::exists).findFirst();
+        if (remaining.isEmpty()) {
+            try {
+                directories.syncDeletions();
+            } catch (IOException e) {
+                throw StorageFailedException.of(directories.base(), "finishing an erasure", e);
+            }
+        }
+        return remaining;
     }
 
     /** Returns false if the store has since been closed, or replaced with another replica's files. */

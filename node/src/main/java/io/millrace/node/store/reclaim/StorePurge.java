@@ -127,7 +127,7 @@ final class StorePurge {
         }
         if (left.isEmpty()) {
             old.addAll(database.directories().copies());
-            result.complete(new PurgedStore(old, () -> database.isOpen(db)));
+            result.complete(new PurgedStore(old, () -> database.isOpen(db), database.directories()));
         } else {
             activity.accept("is checking its packs (" + left.size() + " left)");
             submit(db, same -> rewritePacks(db, left));

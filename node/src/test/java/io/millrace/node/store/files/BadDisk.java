@@ -4,9 +4,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** The real disk, except that reads of chosen sectors fail. A sector belongs to a file's name, in whichever directory. */
@@ -16,6 +20,7 @@ public final class BadDisk implements Disk {
 
     private final Map<Path, Long> badSectors = new ConcurrentHashMap<>();
     private final AtomicReference<Runnable> interruption = new AtomicReference<>();
+    private final BlockingQueue<Path> synced = new LinkedBlockingQueue<>();
 
     /** Runs before the next read or link, and only then. */
     public void beforeNextCall(Runnable action) {
@@ -28,6 +33,13 @@ public final class BadDisk implements Disk {
 
     public void spoil(Path file, long position) {
         badSectors.put(file.getFileName(), position / SECTOR_BYTES * SECTOR_BYTES);
+    }
+
+    /** Returns the files and directories that were synced since the last call. */
+    public List<Path> takeSynced() {
+        List<Path> taken = new ArrayList<>();
+        synced.drainTo(taken);
+        return taken;
     }
 
     public void heal() {
@@ -47,6 +59,7 @@ public final class BadDisk implements Disk {
     @Override
     public void sync(Path path, FileChannel channel) throws IOException {
         SYSTEM.sync(path, channel);
+        synced.add(path);
     }
 
     @Override
