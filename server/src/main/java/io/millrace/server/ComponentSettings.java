@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.TierPolicy;
 import io.millrace.common.metadata.TopicInfo;
