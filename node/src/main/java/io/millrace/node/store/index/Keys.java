@@ -107,7 +107,7 @@ public final class Keys {
         return ByteBuffer.allocate(9).put(ENDED).putLong(logIndex).array();
     }
 
-    public static long baseOffset(byte[] blockKey) {
+    static long baseOffset(byte[] blockKey) {
         return ByteBuffer.wrap(blockKey).getLong(8);
     }
 

@@ -4,7 +4,6 @@ import com.google.common.collect.Range;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.millrace.common.record.BlockHeader;
-import io.millrace.node.store.index.Keys;
 import java.nio.ByteBuffer;
 
 /**
@@ -94,8 +93,12 @@ public record Run(long shardUid, long from, long to, long pack, long position, C
         return new Run(shardUid, from, to, otherPack, otherPosition, contents);
     }
 
+    /** Returns the key of the row, which sorts like that of a block. */
     public byte[] key() {
-        return Keys.block(shardUid, from);
+        return ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(shardUid)
+                .putLong(from)
+                .array();
     }
 
     public byte[] encode() {
@@ -118,7 +121,7 @@ public record Run(long shardUid, long from, long to, long pack, long position, C
         ByteBuffer row = ByteBuffer.wrap(value);
         return new Run(
                 ByteBuffer.wrap(key).getLong(),
-                Keys.baseOffset(key),
+                ByteBuffer.wrap(key).getLong(Long.BYTES),
                 row.getLong(),
                 row.getLong(),
                 row.getLong(),
