@@ -286,6 +286,25 @@ class StoreChecksTest {
     }
 
     @Test
+    void aFileThatACheckpointSharesIsNotSaidToNeedSpace() {
+        try (PackingReplica replica = filled("a", 30, SMALL)) {
+            replica.settle();
+            replica.rig.apply(Commands.gap(SHARD, 0, 0, 15, 0));
+            replica.rig.diskBytes = replica.rig.usedBytes() * 100 / 85;
+
+            try (Checkpoint checkpoint = replica.rig.replica.checkpoint()) {
+                replica.finishRound();
+
+                assertThat(checkpoint.files()).isNotEmpty();
+                assertThat(replica.rig.storage.stalls())
+                        .singleElement()
+                        .asString()
+                        .contains("a checkpoint gives up");
+            }
+        }
+    }
+
+    @Test
     void nothingIsPackedIntoTheLastFreeBytes() {
         try (PackingReplica replica = filled("a", 30, SMALL)) {
             replica.rig.persist();

@@ -80,8 +80,14 @@ public final class StoreFaults {
             firstReadError = error;
             recurring = false;
         }
-        recurring |= !error.subject.equals(firstReadError.subject)
-                || error.nanos - firstReadError.nanos > REPAIR_TIME.toNanos();
+        if (!recurring
+                && (!error.subject.equals(firstReadError.subject)
+                        || error.nanos - firstReadError.nanos > REPAIR_TIME.toNanos())) {
+            recurring = true;
+            LOG.error(
+                    "Store {}: its read errors recur, so a healthy replica leads until they have ended; check the disk",
+                    store);
+        }
         lastReadError = error;
         readErrors++;
         if (warnings.admit(error.subject)) {
@@ -132,8 +138,9 @@ public final class StoreFaults {
     public synchronized List<String> problems() {
         return Stream.concat(
                         recent(lastReadError).stream()
-                                .map(file -> "Its disk could not read " + file + " in " + store
-                                        + ". Other replicas serve and repair those records. Check the disk."),
+                                .map(
+                                        file -> "Its disk could not read " + file + " in " + store
+                                                + " within the last ten minutes. Such records are repaired from other replicas. Check the disk."),
                         recent(lastViolation).stream()
                                 .map(invariant -> "The store in " + store + " has found a defect: " + invariant
                                         + ". Keep the server's log, and run 'millrace cluster audit'."))

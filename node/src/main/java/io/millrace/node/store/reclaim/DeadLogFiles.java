@@ -165,14 +165,13 @@ final class DeadLogFiles implements Survey {
                 contents = FileContents.of(context.db(), file);
             }
             if (isWorthEmptying(file, contents, pressure)) {
-                context.checkSpace(
-                        Math.min(file.bytes(), usage(file, contents).liveBytes()),
-                        RewriteSpace.priorityOf(file.path()));
-                return Optional.of(contents);
+                Optional<String> noRoom = context.obstacleToMoving(
+                        Math.min(file.bytes(), usage(file, contents).liveBytes()), file.path());
+                obstacle = noRoom.or(() -> obstacle);
+                return noRoom.isEmpty() ? Optional.of(contents) : Optional.empty();
             }
             postponed.remove(file.first());
-        } catch (SpaceBudget.NoSpaceException e) {
-            obstacle = Optional.ofNullable(e.getMessage());
+
         } catch (DamagedStoreException | UnreadableStoreException | MillraceException e) {
             obstacle = Optional.of("cannot empty " + file.path() + " (" + e.getMessage() + ")");
         }

@@ -1,6 +1,5 @@
 package io.millrace.node.store.reclaim;
 
-import io.millrace.common.file.SpaceBudget;
 import io.millrace.node.store.pack.Pack;
 import io.millrace.node.store.pack.PackFiles;
 import io.millrace.node.store.pack.PackTotals;
@@ -75,14 +74,12 @@ final class PackSurvey implements Survey {
                 context.time().wallMillis()));
         obstacle = Optional.empty();
         for (Pack pack : candidates.subList(0, Math.min(candidates.size(), MAX_SKIPPED_PACKS))) {
-            try {
-                context.checkSpace(
-                        pack.liveBytes(),
-                        RewriteSpace.priorityOf(context.db().packFiles().path(pack.id())));
+            Optional<String> noRoom = context.obstacleToMoving(
+                    pack.liveBytes(), context.db().packFiles().path(pack.id()));
+            if (noRoom.isEmpty()) {
                 return List.of(pack);
-            } catch (SpaceBudget.NoSpaceException e) {
-                obstacle = obstacle.or(() -> Optional.ofNullable(e.getMessage()));
             }
+            obstacle = obstacle.or(() -> noRoom);
         }
         return List.of();
     }

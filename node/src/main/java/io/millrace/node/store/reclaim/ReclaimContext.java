@@ -9,6 +9,8 @@ import io.millrace.node.store.log.EntryFiles;
 import io.millrace.node.store.reclaim.plan.PackRules;
 import io.millrace.node.store.reclaim.plan.Pressure;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.LongSupplier;
 import org.rocksdb.RocksDBException;
@@ -49,6 +51,19 @@ record ReclaimContext(
     void checkSpace(long bytes, SpaceBudget.Priority priority) throws SpaceBudget.NoSpaceException {
         try (SpaceBudget.Reservation probe = space.reservation()) {
             probe.add(bytes, priority);
+        }
+    }
+
+    /** Says why the live blocks of a file cannot be moved now, if they cannot, as the predicate of a sentence. */
+    Optional<String> obstacleToMoving(long liveBytes, Path file) {
+        SpaceBudget.Priority priority = RewriteSpace.priorityOf(file);
+        try {
+            checkSpace(liveBytes, priority);
+            return Optional.empty();
+        } catch (SpaceBudget.NoSpaceException e) {
+            return priority == SpaceBudget.Priority.SPARE
+                    ? Optional.of("waits until the log or a checkpoint gives up " + file.getFileName())
+                    : Optional.ofNullable(e.getMessage());
         }
     }
 
