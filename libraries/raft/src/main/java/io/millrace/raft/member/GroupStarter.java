@@ -143,12 +143,17 @@ public final class GroupStarter {
     }
 
     private void recordMembers(HostedGroup<?> group) throws IOException {
+        makeLogDurable(group);
+        memberFiles.write(group.group(), group.members());
+    }
+
+    /** Ratis does not sync the directories of a new log. */
+    private void makeLogDurable(HostedGroup<?> group) throws IOException {
         Path log = group.progress().directory();
         if (Files.isDirectory(log)) {
             found.makeNamesDurable(log);
             DurableFiles.sync(log.resolve(".."));
         }
-        memberFiles.write(group.group(), group.members());
     }
 
     /** An entry is applied only after it is in the log, so the log must reach from the state's position onwards. */
@@ -214,6 +219,11 @@ public final class GroupStarter {
 
         if (state.index() >= 0 && files.firstIndex().orElse(state.index() + 1) == state.index() + 1) {
             group.machine().cutAfter(state);
+        }
+        // These marks explain a missing log, so the log must survive a power loss before they go.
+        if (restored.contains(group.group(), state.index()) || forgotten.contains(group.group())) {
+            makeLogDurable(group);
+            DurableFiles.sync(storageDir);
         }
         restored.remove(group.group());
         forgotten.remove(group.group());
