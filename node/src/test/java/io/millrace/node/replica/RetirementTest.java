@@ -167,6 +167,26 @@ class RetirementTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10, 5_000})
+    void anErasureDoesNotWaitForABlobFileThatACrashInterrupted(int length) throws IOException {
+        writeWithWholeBlocks(1);
+        File[] finished =
+                directory.resolve("db").toFile().listFiles(it -> it.getName().endsWith(".blob"));
+        Path interrupted = Files.write(
+                directory.resolve("db/000900.blob"), Arrays.copyOf(Files.readAllBytes(finished[0].toPath()), length));
+        try (BareStore bare = new BareStore(directory, disk)) {
+            assertThat(interrupted).doesNotExist();
+            assertThat(finished).allMatch(File::exists);
+            bare.floor = 0;
+            CompletableFuture<PurgedStore> purge = bare.reclaimer.purge(2, entry -> false, activity -> {});
+            Await.until("the purge ends", () -> {
+                bare.round();
+                return purge.isDone() && purge.join().remaining().isEmpty();
+            });
+        }
+    }
+
     @Test
     void aPlaceInAnEarlierEntryIsReported() {
         write();

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.LiveFileMetaData;
@@ -62,7 +63,24 @@ public final class RocksDatabase implements AutoCloseable {
     }
 
     public static RocksDatabase open(Path directory, RocksShared shared, StoreDisk disk) {
-        return open(directory, shared, disk, RocksDB::open, "opening it");
+        RocksDatabase opened = null;
+        try {
+            UnfinishedBlobs blobs = UnfinishedBlobs.before(directory);
+            opened = open(directory, shared, disk, RocksDB::open, "opening it");
+            blobs.delete(opened.rocks, disk);
+            return opened;
+        } catch (RocksDBException e) {
+            throw closing(opened, StorageFailedException.of(directory, "opening it", e));
+        } catch (IOException e) {
+            throw closing(opened, StorageFailedException.of(directory, "opening it", e));
+        }
+    }
+
+    private static StorageFailedException closing(@Nullable RocksDatabase opened, StorageFailedException failure) {
+        if (opened != null) {
+            opened.close();
+        }
+        return failure;
     }
 
     public static RocksDatabase openReadOnly(Path directory, RocksShared shared, StoreDisk disk) {
