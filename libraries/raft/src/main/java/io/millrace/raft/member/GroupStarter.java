@@ -153,6 +153,7 @@ public final class GroupStarter {
         if (Files.isDirectory(log)) {
             found.makeNamesDurable(log);
             DurableFiles.sync(log.resolve(".."));
+            DurableFiles.sync(storageDir);
         }
     }
 
@@ -223,7 +224,6 @@ public final class GroupStarter {
         // These marks explain a missing log, so the log must survive a power loss before they go.
         if (restored.contains(group.group(), state.index()) || forgotten.contains(group.group())) {
             makeLogDurable(group);
-            DurableFiles.sync(storageDir);
         }
         restored.remove(group.group());
         forgotten.remove(group.group());

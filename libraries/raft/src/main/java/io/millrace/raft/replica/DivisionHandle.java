@@ -96,7 +96,17 @@ public final class DivisionHandle implements LogReader {
     public void purge(RaftLog log, long upTo) {
         Long start = log.getStartIndex();
         unfinishedPurges.add(start);
-        var unused = log.purge(upTo).thenRun(() -> unfinishedPurges.remove(start));
+        var unused = log.purge(upTo).whenComplete((index, failure) -> {
+            if (failure == null) {
+                unfinishedPurges.remove(start);
+            } else {
+                LOG.error(
+                        "{}: the log files through index {} could not be deleted. Erasures wait until the replica starts again",
+                        id,
+                        upTo,
+                        failure);
+            }
+        });
     }
 
     /** Measured now and then by the host. */
