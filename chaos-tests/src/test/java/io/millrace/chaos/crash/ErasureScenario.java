@@ -4,13 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.chaos.crash.Promises.Written;
+import io.millrace.testkit.Await;
 import io.millrace.testkit.FileSearch;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The erasure of a key whose records lie in packs and in the log. All other records must survive a crash. A finished erasure
@@ -21,6 +25,7 @@ final class ErasureScenario implements Scenario {
     private static final String KEY = "forgotten";
     private static final String SECRET = "the value of an erased record";
     private static final String FINISHED = "finished";
+    private static final Duration ERASURE_LIMIT = Duration.ofMinutes(3);
 
     @Override
     public Set<Step> covers() {
@@ -82,11 +87,17 @@ final class ErasureScenario implements Scenario {
         return true;
     }
 
+    /** An erasure itself waits without limit. This one ends when its client is closed. */
     private static long erase(RunningServer server) {
-        return server.client()
-                .erasure()
-                .erase(Load.KEPT, List.of(KEY.getBytes(UTF_8)), Set.of(), progress -> {})
-                .erasedRecords();
+        AtomicReference<Object> latest = new AtomicReference<>("no progress");
+        CompletableFuture<Long> erasure = CompletableFuture.supplyAsync(
+                () -> server.client()
+                        .erasure()
+                        .erase(Load.KEPT, List.of(KEY.getBytes(UTF_8)), Set.of(), latest::set)
+                        .erasedRecords(),
+                task -> new Thread(task).start());
+        Await.until("the erasure ends", ERASURE_LIMIT, erasure::isDone, () -> String.valueOf(latest.get()));
+        return erasure.join();
     }
 
     /** The manual says that an erasure does not reach the saved end of a torn log. */

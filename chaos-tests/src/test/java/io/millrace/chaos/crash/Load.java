@@ -32,6 +32,7 @@ final class Load {
 
     private static final int WRITERS = 3;
     private static final int KEYS = 30;
+    private static final int MAX_ATTEMPTS = 3;
 
     private final RunningServer server;
     private final MillraceClient client;
@@ -114,9 +115,22 @@ final class Load {
     }
 
     void put(String topic, String key, byte[] data) {
-        Written written = Written.of(client.put(topic, key, data).sequenceNumber(), key, data);
+        Written written = Written.of(acknowledged(topic, key, data), key, data);
         if (!topic.equals(BRIEF)) {
             ledger.note(promises -> promises.of(topic).add(written));
+        }
+    }
+
+    /** Even a single server gives up its leadership after a long pause of its JVM. Only the write that succeeds is a promise. */
+    private String acknowledged(String topic, String key, byte[] data) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return client.put(topic, key, data).sequenceNumber();
+            } catch (MillraceException e) {
+                if (e.code() != ErrorCode.OUTCOME_UNKNOWN || attempt == MAX_ATTEMPTS) {
+                    throw e;
+                }
+            }
         }
     }
 }
