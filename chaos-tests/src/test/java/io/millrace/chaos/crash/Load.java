@@ -4,6 +4,7 @@ import io.millrace.chaos.crash.Promises.Written;
 import io.millrace.client.MillraceClient;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.record.SequenceNumber;
 import io.millrace.testkit.Await;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,7 +123,7 @@ final class Load {
     }
 
     /** Even a single server gives up its leadership after a long pause of its JVM. Only the write that succeeds is a promise. */
-    private String acknowledged(String topic, String key, byte[] data) {
+    private SequenceNumber acknowledged(String topic, String key, byte[] data) {
         for (int attempt = 1; ; attempt++) {
             try {
                 return client.put(topic, key, data).sequenceNumber();
