@@ -100,8 +100,16 @@ public interface ObjectStore {
         return Optional.empty();
     }
 
-    /** Returns whether an existing object was written while the bucket had versioning. This needs only the permission to read. */
-    default boolean isVersioned(String key) {
+    /** What one page of a search for noncurrent versions has found, and where the search continues. */
+    record VersionSearch(boolean found, Optional<String> next) {}
+
+    /** Like {@link #deleteOldVersions}, but only looks for them. */
+    default VersionSearch findOldVersions(String prefix, String position) {
+        return new VersionSearch(false, Optional.empty());
+    }
+
+    /** Returns false only if the bucket never had versioning. One whose versioning is suspended keeps its versions. */
+    default boolean mayKeepVersions() {
         return false;
     }
 

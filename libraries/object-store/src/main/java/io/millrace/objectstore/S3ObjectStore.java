@@ -13,8 +13,10 @@ import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.ObjectVersion;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** An {@link ObjectStore} in an S3 bucket. */
@@ -22,6 +24,7 @@ final class S3ObjectStore implements ObjectStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(S3ObjectStore.class);
     private static final int FORBIDDEN = 403;
+    private static final int NOT_IMPLEMENTED = 501;
     private static final int NOT_FOUND = 404;
     private static final int RANGE_NOT_SATISFIABLE = 416;
     private static final int MAX_PAGE_KEYS = 1000;
@@ -186,31 +189,54 @@ final class S3ObjectStore implements ObjectStore {
     /** A position is a version and a key. It advances only after a page without old versions, so it never names a deleted one. */
     @Override
     public Optional<String> deleteOldVersions(String prefix, String position) {
+        ListObjectVersionsResponse page = versions(prefix, position);
+        List<ObjectVersion> old = noncurrent(page);
+        old.forEach(version -> delete(version.key(), version.versionId()));
+        return next(page).map(next -> old.isEmpty() ? next : position);
+    }
+
+    @Override
+    public VersionSearch findOldVersions(String prefix, String position) {
+        ListObjectVersionsResponse page = versions(prefix, position);
+        return new VersionSearch(!noncurrent(page).isEmpty(), next(page));
+    }
+
+    private ListObjectVersionsResponse versions(String prefix, String position) {
         int space = position.indexOf(' ');
-        var page = failures.translate(() -> client.listObjectVersions(list -> list.bucket(bucket)
+        return failures.translate(() -> client.listObjectVersions(list -> list.bucket(bucket)
                 .prefix(prefix)
                 .maxKeys(MAX_PAGE_KEYS)
                 .versionIdMarker(space <= 0 ? null : position.substring(0, space))
                 .keyMarker(space < 0 ? null : position.substring(space + 1))));
-        var old = page.versions().stream()
+    }
+
+    private static List<ObjectVersion> noncurrent(ListObjectVersionsResponse page) {
+        return page.versions().stream()
                 .filter(version -> Boolean.FALSE.equals(version.isLatest()) && version.versionId() != null)
                 .toList();
-        old.forEach(version -> delete(version.key(), version.versionId()));
+    }
+
+    private Optional<String> next(ListObjectVersionsResponse page) {
         if (!Boolean.TRUE.equals(page.isTruncated())) {
             return Optional.empty();
         }
-        return old.isEmpty()
-                ? Optional.ofNullable(page.nextKeyMarker())
-                        .map(key -> Objects.requireNonNullElse(page.nextVersionIdMarker(), "") + " " + key)
-                : Optional.of(position);
+        if (page.nextKeyMarker() == null) {
+            throw new ObjectStoreException("bucket '" + bucket + "' does not say where its list of versions continues");
+        }
+        return Optional.of(Objects.requireNonNullElse(page.nextVersionIdMarker(), "") + " " + page.nextKeyMarker());
     }
 
     @Override
-    public boolean isVersioned(String key) {
-        String version = failures.translate(
-                        () -> client.headObject(head -> head.bucket(bucket).key(key)))
-                .versionId();
-        return version != null && !version.isEmpty() && !version.equals("null");
+    public boolean mayKeepVersions() {
+        return failures.translate(() -> {
+            try {
+                String status =
+                        client.getBucketVersioning(get -> get.bucket(bucket)).statusAsString();
+                return status != null && !status.isEmpty();
+            } catch (S3Exception e) {
+                return e.statusCode() != NOT_IMPLEMENTED;
+            }
+        });
     }
 
     @Override

@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
@@ -70,6 +72,32 @@ class S3DeletionsTest {
 
         assertThat(position).isEmpty();
         assertThat(versions).containsExactly("a latest", "b latest", "c latest");
+    }
+
+    @Test
+    void oldVersionsAreFoundWithoutDeletingThem() {
+        ObjectStore.VersionSearch first = bucket("archive").findOldVersions("", "");
+
+        assertThat(first.found()).isFalse();
+        assertThat(bucket("archive")
+                        .findOldVersions("", first.next().orElseThrow())
+                        .found())
+                .isTrue();
+        assertThat(versions).hasSize(6);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "200, <VersioningConfiguration/>, false",
+        "200, <VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>, true",
+        "200, <VersioningConfiguration><Status>Suspended</Status></VersioningConfiguration>, true",
+        "403, <Error><Code>AccessDenied</Code></Error>, true",
+        "501, <Error><Code>NotImplemented</Code></Error>, false"
+    })
+    void onlyABucketThatNeverHadVersioningIsKnownToKeepNoVersions(int status, String body, boolean mayKeep) {
+        server.createContext("/other", exchange -> send(exchange, status, body));
+
+        assertThat(bucket("other").mayKeepVersions()).isEqualTo(mayKeep);
     }
 
     private ObjectStore bucket(String name) {

@@ -129,8 +129,13 @@ public final class GuardedStore implements ObjectStore {
     }
 
     @Override
-    public boolean isVersioned(String key) {
-        return store.isVersioned(key);
+    public VersionSearch findOldVersions(String prefix, String position) {
+        return store.findOldVersions(prefix, position);
+    }
+
+    @Override
+    public boolean mayKeepVersions() {
+        return store.mayKeepVersions();
     }
 
     @Override

@@ -186,26 +186,29 @@ public final class UnusedObjects {
      * Deletes some noncurrent versions in a folder, and returns where that continues. A version cannot be rewritten, and no backup
      * counts on one.
      *
-     * @param remains is told if the bucket keeps versions that cannot be deleted
+     * @param remains is told unless it is certain that no version is left
      */
     public Optional<String> deleteOldVersions(
             GroupReplica replica, String folder, String position, Consumer<String> remains) {
         Optional<String> obstacle = obstacle(replica, folder.substring(0, folder.indexOf('/')));
         return bucket.call(Bucket.Operation.READ, store -> {
-            String reason;
             try {
                 if (obstacle.isEmpty()) {
                     return store.deleteOldVersions(folder, position);
                 }
-                reason = obstacle.get();
+                ObjectStore.VersionSearch search = store.findOldVersions(folder, position);
+                if (!search.found()) {
+                    return search.next();
+                }
+                remains.accept("The bucket keeps noncurrent versions below " + folder + ". " + obstacle.get());
             } catch (ObjectStoreException e) {
-                reason = e.problem() == Problem.DENIED
-                        ? "Deleting them needs s3:ListBucketVersions and s3:DeleteObjectVersion, and no Object Lock."
-                        : "They cannot be deleted: " + e.getMessage() + ".";
-            }
-            if (store.isVersioned(TierOwners.lastSeenKey(view.image().cluster().clusterId()))) {
-                remains.accept(
-                        "The bucket has versioning, and may keep noncurrent versions below " + folder + ". " + reason);
+                if (store.mayKeepVersions()) {
+                    remains.accept("The bucket may keep noncurrent versions below " + folder + ". "
+                            + (e.problem() == Problem.DENIED
+                                    ? "Finding and deleting them needs s3:ListBucketVersions and s3:DeleteObjectVersion, and no Object Lock."
+                                            + " If the bucket never had versioning, s3:GetBucketVersioning is enough."
+                                    : "They cannot be deleted: " + e.getMessage() + "."));
+                }
             }
             return Optional.empty();
         });

@@ -106,7 +106,7 @@ final class FaultyStore implements ObjectStore {
     }
 
     @Override
-    public boolean isVersioned(String key) {
+    public boolean mayKeepVersions() {
         return locksVersions;
     }
 
