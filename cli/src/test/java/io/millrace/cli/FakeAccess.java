@@ -21,6 +21,7 @@ public final class FakeAccess implements AccessClient {
 
     final Map<String, IdentityDescription> identities = new TreeMap<>();
     public final Map<String, String> policies = new TreeMap<>();
+    private final Map<String, String> trustPolicies = new TreeMap<>();
     private final Set<AclBinding> acls = new LinkedHashSet<>();
     public final List<UserQuota> quotaChanges = new ArrayList<>();
 
@@ -37,6 +38,17 @@ public final class FakeAccess implements AccessClient {
     @Override
     public void putIdentity(IdentityDescription identity) {
         identities.put(identity.name(), identity);
+    }
+
+    @Override
+    public void putRole(IdentityDescription role, String trustPolicy) {
+        putIdentity(role);
+        trustPolicies.compute(role.name(), (name, before) -> trustPolicy.isEmpty() ? null : trustPolicy);
+    }
+
+    @Override
+    public Map<String, String> trustPolicies() {
+        return Map.copyOf(trustPolicies);
     }
 
     @Override

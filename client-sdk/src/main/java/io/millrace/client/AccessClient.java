@@ -28,6 +28,21 @@ public interface AccessClient {
     void putIdentity(IdentityDescription identity);
 
     /**
+     * Creates a role, or replaces its policies, groups and trust policy. {@link #putIdentity} keeps the trust policy.
+     *
+     * @param role the complete new definition of the role, whose name begins with {@code role/}
+     * @param trustPolicy who may assume the role, in the JSON format of AWS IAM; empty for no trust policy
+     */
+    default void putRole(IdentityDescription role, String trustPolicy) {
+        throw new UnsupportedOperationException("this client cannot set trust policies");
+    }
+
+    /** {@return the trust policies of the roles that have one, by the names of the roles} */
+    default Map<String, String> trustPolicies() {
+        throw new UnsupportedOperationException("this client cannot list trust policies");
+    }
+
+    /**
      * Deletes an identity, which then has no permissions.
      *
      * @param name the name of the identity, as in {@link IdentityDescription#name()}

@@ -12,6 +12,7 @@ import io.millrace.proto.api.v1.AccessServiceGrpc;
 import io.millrace.proto.api.v1.AlterPasswordsRequest;
 import io.millrace.proto.api.v1.Identity;
 import io.millrace.proto.api.v1.PutIdentityRequest;
+import io.millrace.proto.api.v1.PutRoleRequest;
 import io.millrace.proto.api.v1.ScramCredential;
 import io.millrace.proto.storage.v1.PasswordState;
 import java.io.IOException;
@@ -82,6 +83,23 @@ class PasswordApiTest {
                         .setIdentity(Identity.newBuilder().setName("role/reader"))
                         .build()))
                 .hasMessageContaining("finalize-upgrade");
+    }
+
+    @Test
+    void aTrustPolicyWaitsUntilTheUpgradeIsFinalized() {
+        cluster.madeAtLevel(FeatureLevels.TRUST_POLICIES - 1).ready();
+        Identity role = Identity.newBuilder()
+                .setName("role/reader")
+                .setTrustPolicy("{\"Statement\": {\"Effect\": \"Allow\", \"Principal\": \"*\", \"Action\": \"sts:*\"}}")
+                .build();
+
+        assertThatThrownBy(() -> access().putRole(
+                                PutRoleRequest.newBuilder().setRole(role).build()))
+                .hasMessageContaining("finalize-upgrade");
+        assertThatThrownBy(() -> access().putIdentity(PutIdentityRequest.newBuilder()
+                        .setIdentity(role)
+                        .build()))
+                .hasMessageContaining("use PutRole");
     }
 
     private PasswordState stored() {

@@ -49,6 +49,7 @@ import io.millrace.node.load.LoadMeters;
 import io.millrace.node.load.LoadSnapshot;
 import io.millrace.node.metrics.TrafficMetrics;
 import io.millrace.node.partition.PartitionApi;
+import io.millrace.node.partition.ReadDenials;
 import io.millrace.node.partition.SharePlane;
 import io.millrace.node.peer.OriginInterceptor;
 import io.millrace.node.peer.Peers;
@@ -418,5 +419,10 @@ public final class DataPlane implements AutoCloseable {
 
     public ShardReader reader() {
         return reader;
+    }
+
+    /** See {@link SharePlane#useDenials}. */
+    public void useDenials(ReadDenials denials) {
+        shares.useDenials(denials);
     }
 }

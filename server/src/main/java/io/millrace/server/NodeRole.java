@@ -19,6 +19,7 @@ import io.millrace.node.cluster.RaftReplicaHost;
 import io.millrace.node.cluster.ShareCoordinator;
 import io.millrace.node.job.retention.DrainedShards;
 import io.millrace.node.load.HotSpotMetrics;
+import io.millrace.node.partition.ReadDenials;
 import io.millrace.node.replica.NodeStorage;
 import io.millrace.node.store.files.Disk;
 import io.millrace.node.store.index.RocksShared;
@@ -162,6 +163,10 @@ final class NodeRole implements AutoCloseable {
             cluster.diskMeasured(disk.get());
         });
         replicas.registerStored();
+    }
+
+    void useDenials(ReadDenials denials) {
+        dataPlane.useDenials(denials);
     }
 
     /** Serves the stored replicas; the Raft host and the gRPC port are open. */

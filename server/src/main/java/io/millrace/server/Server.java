@@ -214,6 +214,7 @@ public final class Server implements AutoCloseable {
         CallerGuard guard = new CallerGuard(config, context, live, roles.image(cluster));
         closing.push(guard::close);
         roles.controller().ifPresent(role -> role.useSubjectAccess(guard.subjectAccess()));
+        roles.node().ifPresent(role -> role.useDenials(guard.readDenials()));
         List<ServerInterceptor> interceptors = new ArrayList<>(guard.ofNetwork());
         interceptors.add(calls);
         interceptors.add(new SlowServer(raft::isSlow));

@@ -1,6 +1,7 @@
 package io.millrace.cli.access;
 
 import io.millrace.cli.connection.ConnectionOptions;
+import io.millrace.cli.input.DocumentFile;
 import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Json;
@@ -60,8 +61,14 @@ public final class UserCommand {
                             description = "Policies to attach. `millrace policy list` shows the available ones.")
                     List<String> policies,
             @Option(names = "--group", paramLabel = "GROUP", split = ",", description = "Groups to add the user to.")
-                    List<String> groups)
+                    List<String> groups,
+            @Option(
+                            names = "--trust-policy",
+                            paramLabel = "FILE",
+                            description = "For a role: who may assume it, in AWS IAM format, or - for standard input.")
+                    Optional<String> trustFile)
             throws IOException {
+        Optional<String> trust = trustPolicy(trustFile, connection);
         return connection.run(cluster -> {
             String full = full(name);
             if (find(cluster.access(), full).isPresent()) {
@@ -69,7 +76,9 @@ public final class UserCommand {
                         full + " already exists; use `millrace user attach` to add policies to it");
             }
             IdentityDescription made = new IdentityDescription(full, orNone(policies), orNone(groups));
-            cluster.access().putIdentity(made);
+            trust.ifPresentOrElse(
+                    document -> cluster.access().putRole(made, document),
+                    () -> cluster.access().putIdentity(made));
             if (made.policies().isEmpty() && made.groups().isEmpty()) {
                 connection.remark(
                         full + " has no permissions yet. Grant some with `millrace user attach " + name + " POLICY`.");
@@ -118,6 +127,66 @@ public final class UserCommand {
                         identity + " does not have policy " + attachment.policy + "; it has " + policies);
             }
         });
+    }
+
+    @Command(
+            name = "trust",
+            description = "Show, set or remove the trust policy of a role, which says who may assume it.",
+            footer = {
+                "",
+                "Examples:",
+                "  millrace user trust role/reader",
+                "  millrace user trust role/reader trust.json"
+            })
+    int trust(
+            @Mixin ConnectionOptions connection,
+            @Mixin OutputOption output,
+            @Parameters(index = "0", paramLabel = "ROLE", description = "The role, as role/NAME.") String name,
+            @Parameters(
+                            index = "1",
+                            arity = "0..1",
+                            paramLabel = "FILE",
+                            description = "The new trust policy in AWS IAM format, or - for standard input.")
+                    Optional<String> file,
+            @Option(
+                            names = "--remove",
+                            description =
+                                    "Remove the trust policy. Anybody whose policies name an STS action on the role may then assume it.")
+                    boolean remove)
+            throws IOException {
+        if (!name.startsWith(Callers.ROLE)) {
+            throw CommandFailure.usage("'" + name + "' is not a role; write role/NAME.");
+        }
+        if (remove && file.isPresent()) {
+            throw CommandFailure.usage("Either name a file or use --remove.");
+        }
+        Optional<String> change = remove ? Optional.of("") : trustPolicy(file, connection);
+        return connection.run(cluster -> {
+            IdentityDescription role = existing(cluster.access(), name);
+            change.ifPresent(document -> cluster.access().putRole(role, document));
+            String document =
+                    change.orElseGet(() -> cluster.access().trustPolicies().getOrDefault(name, ""));
+            List<String> shown = change.isPresent()
+                    ? List.of("the trust policy of " + name + " is stored")
+                    : document.lines().toList();
+            return output.print(
+                    Map.of("name", name, "trustPolicy", document),
+                    () -> document.isEmpty() ? List.of(name + " has no trust policy") : shown);
+        });
+    }
+
+    /** An empty file must not remove a trust policy. */
+    private static Optional<String> trustPolicy(Optional<String> file, ConnectionOptions connection)
+            throws IOException {
+        if (file.isEmpty()) {
+            return Optional.empty();
+        }
+        String document = DocumentFile.read(file.get(), connection.terminal().in());
+        if (document.isBlank()) {
+            throw CommandFailure.usage(
+                    "The trust policy in " + file.get() + " is empty; write a JSON object with Version and Statement.");
+        }
+        return Optional.of(document);
     }
 
     @Command(
@@ -180,9 +249,7 @@ public final class UserCommand {
         int change(ConnectionOptions connection, OutputOption output, BiConsumer<String, List<String>> change)
                 throws IOException {
             return connection.run(cluster -> {
-                IdentityDescription before = find(cluster.access(), full(name))
-                        .orElseThrow(() -> CommandFailure.refused(
-                                "there is no " + full(name) + "; `millrace user create " + name + "` creates it"));
+                IdentityDescription before = existing(cluster.access(), name);
                 List<String> policies = new ArrayList<>(before.policies());
                 change.accept(before.name(), policies);
                 IdentityDescription after = new IdentityDescription(before.name(), policies, before.groups());
@@ -190,6 +257,12 @@ public final class UserCommand {
                 return show(output, after);
             });
         }
+    }
+
+    private static IdentityDescription existing(AccessClient access, String name) {
+        return find(access, full(name))
+                .orElseThrow(() -> CommandFailure.refused(
+                        "there is no " + full(name) + "; `millrace user create " + name + "` creates it"));
     }
 
     private static Optional<IdentityDescription> find(AccessClient access, String name) {

@@ -45,6 +45,24 @@ class AccessCommandsTest {
     }
 
     @Test
+    void setsShowsAndRemovesTheTrustPolicyOfARole() throws IOException {
+        String file = Files.writeString(directory.resolve("trust.json"), POLICY).toString();
+        String empty = Files.writeString(directory.resolve("empty.json"), "\n").toString();
+
+        assertThat(cli.run("user", "create", "role/reader", "--policy", "Consumer", "--trust-policy", file))
+                .isZero();
+        assertThat(cli.run("user", "trust", "role/reader", empty)).isNotZero();
+        assertThat(cli.run("user", "trust", "reader")).isEqualTo(ExitCode.USAGE);
+        assertThat(cli.run("user", "trust", "role/reader")).isZero();
+        assertThat(cli.out).contains(POLICY);
+
+        assertThat(cli.run("user", "trust", "role/reader", "--remove")).isZero();
+        assertThat(cli.cluster.access.trustPolicies()).isEmpty();
+        assertThat(cli.cluster.access.identities())
+                .containsExactly(new IdentityDescription("role/reader", List.of("Consumer"), List.of()));
+    }
+
+    @Test
     void aQuotaCommandChangesOnlyTheLimitsThatItNames() {
         assertThat(cli.run("quota", "set", "billing", "--write", "2KiB/s")).isZero();
         assertThat(cli.out).containsPattern("billing +2.00 KiB/s +-");

@@ -54,6 +54,7 @@ import io.millrace.proto.api.v1.ListPoliciesResponse;
 import io.millrace.proto.api.v1.Policy;
 import io.millrace.proto.api.v1.PutIdentityRequest;
 import io.millrace.proto.api.v1.PutPolicyRequest;
+import io.millrace.proto.api.v1.PutRoleRequest;
 import io.millrace.proto.api.v1.SimulatePolicyRequest;
 import io.millrace.proto.api.v1.SimulatePolicyResponse;
 import io.millrace.proto.storage.v1.EndedSessionState;
@@ -114,9 +115,44 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
                 new Change<>(this::identity, response -> request.getIdentity()));
     }
 
+    @Override
+    public void putRole(PutRoleRequest request, StreamObserver<Identity> caller) {
+        calls.write(
+                AccessServiceGrpc.getPutRoleMethod(),
+                request,
+                caller,
+                new Change<>(this::role, response -> request.getRole()));
+    }
+
+    /** A client may send back the trust policy that it has read. */
     private MetadataEntry identity(PutIdentityRequest request) {
-        requireLevel();
         Identity identity = request.getIdentity();
+        String stored = backend.image()
+                .access()
+                .identity(identity.getName())
+                .map(IdentityState::getTrustPolicy)
+                .orElse("");
+        if (!identity.getTrustPolicy().isEmpty() && !identity.getTrustPolicy().equals(stored)) {
+            throw invalid("PutIdentity does not change a trust policy; use PutRole.");
+        }
+        return MetadataCommands.putIdentity(state(identity).build());
+    }
+
+    private MetadataEntry role(PutRoleRequest request) {
+        backend.image().cluster().require(FeatureLevels.TRUST_POLICIES, "trust policies");
+        Identity role = request.getRole();
+        if (!role.getName().startsWith(Callers.ROLE)) {
+            throw invalid("'" + role.getName() + "' is not a role, so it cannot have a trust policy; write role/NAME.");
+        }
+        if (!role.getTrustPolicy().isEmpty()) {
+            PolicyDocument.checkNew(PolicyType.TRUST, role.getTrustPolicy());
+        }
+        return MetadataCommands.putIdentity(
+                state(role).setTrustPolicy(role.getTrustPolicy()).build());
+    }
+
+    private IdentityState.Builder state(Identity identity) {
+        requireLevel();
         if (!IDENTITY.matcher(identity.getName()).matches()) {
             throw invalid("'" + identity.getName()
                     + "' is not a valid name; use user/NAME or role/NAME with letters, digits and"
@@ -142,10 +178,9 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
             backend.image().cluster().require(FeatureLevels.ROLES, "roles");
             state.setRoleUid(random.nextLong());
         }
-        return MetadataCommands.putIdentity(state.setName(identity.getName())
+        return state.setName(identity.getName())
                 .addAllPolicies(identity.getPoliciesList())
-                .addAllGroups(identity.getGroupsList())
-                .build());
+                .addAllGroups(identity.getGroupsList());
     }
 
     @Override
@@ -177,6 +212,7 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
                 .setName(identity.getName())
                 .addAllPolicies(identity.getPoliciesList())
                 .addAllGroups(identity.getGroupsList())
+                .setTrustPolicy(identity.getTrustPolicy())
                 .build();
     }
 

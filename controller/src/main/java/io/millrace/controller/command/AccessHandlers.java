@@ -17,19 +17,17 @@ final class AccessHandlers {
 
     private AccessHandlers() {}
 
-    /** An existing identity gets the new policies and groups, and keeps everything else. */
+    /** An existing identity gets the new policies and groups, and a trust policy if one is given. It keeps everything else. */
     static Outcome putIdentity(MetadataImage image, IdentityState identity) {
-        return store(
-                image,
-                image.access()
-                        .identity(identity.getName())
-                        .map(before -> before.toBuilder()
-                                .clearPolicies()
-                                .addAllPolicies(identity.getPoliciesList())
-                                .clearGroups()
-                                .addAllGroups(identity.getGroupsList())
-                                .build())
-                        .orElse(identity));
+        IdentityState.Builder next = image.access().identity(identity.getName()).orElse(identity).toBuilder()
+                .clearPolicies()
+                .addAllPolicies(identity.getPoliciesList())
+                .clearGroups()
+                .addAllGroups(identity.getGroupsList());
+        if (identity.hasTrustPolicy()) {
+            next.setTrustPolicy(identity.getTrustPolicy());
+        }
+        return store(image, next.build());
     }
 
     static Outcome store(MetadataImage image, IdentityState identity) {

@@ -350,8 +350,8 @@ public final class MetadataCommands {
 
     /** Makes an identity, or changes it. */
     public static MetadataEntry putIdentity(IdentityState identity) {
-        return entry().setFeatureLevel(
-                        identity.getName().startsWith(Callers.ROLE) ? FeatureLevels.ROLES : FeatureLevels.CALLERS)
+        int level = identity.getName().startsWith(Callers.ROLE) ? FeatureLevels.ROLES : FeatureLevels.CALLERS;
+        return entry().setFeatureLevel(identity.hasTrustPolicy() ? FeatureLevels.TRUST_POLICIES : level)
                 .setPutIdentity(identity)
                 .build();
     }

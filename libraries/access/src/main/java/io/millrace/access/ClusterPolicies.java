@@ -2,6 +2,7 @@ package io.millrace.access;
 
 import io.millrace.access.acl.AclPolicies;
 import io.millrace.access.policy.AccessRequest;
+import io.millrace.access.policy.ConditionKeys;
 import io.millrace.access.policy.Decision;
 import io.millrace.access.policy.Policy;
 import io.millrace.access.policy.PolicyDocument;
@@ -14,9 +15,11 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.AccessRules;
 import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.storage.v1.IdentityState;
+import io.millrace.proto.storage.v1.RoleSession;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -28,14 +31,27 @@ public final class ClusterPolicies {
     private static final List<String> WITHOUT_RESOURCE =
             List.of("kinesis:UpdateShardCount", "kinesis:UpdateStreamMode");
 
+    private static final PolicyDocument TRUSTS_NOBODY = PolicyDocument.parse(
+            PolicyType.TRUST, "{\"Statement\": {\"Effect\": \"Deny\", \"Principal\": \"*\", \"Action\": \"*\"}}");
+
     private final String account;
     private final AccessRules rules;
     private final PolicyEngine engine;
     private final AclPolicies acls;
+
+    /** The ARNs of the groups that each identity is in, by its ARN. */
+    private final Map<String, List<String>> groups;
+
     private final List<String> warnings;
 
     private ClusterPolicies(
-            String account, AccessRules rules, PolicyEngine engine, AclPolicies acls, List<String> warnings) {
+            String account,
+            AccessRules rules,
+            PolicyEngine engine,
+            AclPolicies acls,
+            Map<String, List<String>> groups,
+            List<String> warnings) {
+        this.groups = Map.copyOf(groups);
         this.acls = acls;
         this.account = account;
         this.rules = rules;
@@ -73,6 +89,16 @@ public final class ClusterPolicies {
         resourcePolicies.forEach(
                 (resource, json) -> compile(PolicyType.RESOURCE, json, "The policy of " + resource, warnings)
                         .ifPresent(document -> ofResources.put(resource, document)));
+        rules.identities().values().stream()
+                .filter(role -> !role.getTrustPolicy().isEmpty())
+                .forEach(role -> ofResources.put(
+                        arn(account, role.getName()),
+                        compile(
+                                        PolicyType.TRUST,
+                                        role.getTrustPolicy(),
+                                        "The trust policy of " + role.getName(),
+                                        warnings)
+                                .orElse(TRUSTS_NOBODY)));
         AclPolicies acls = new AclPolicies(account, rules.acls());
         Map<String, List<String>> groups = new HashMap<>();
         rules.identities()
@@ -86,7 +112,7 @@ public final class ClusterPolicies {
                 ofResources,
                 request -> acls.applyingTo(
                         request, groups.getOrDefault(request.principal().arn(), List.of())));
-        return new ClusterPolicies(account, rules, engine, acls, warnings);
+        return new ClusterPolicies(account, rules, engine, acls, groups, warnings);
     }
 
     private static Optional<PolicyDocument> compile(PolicyType type, String json, String name, List<String> warnings) {
@@ -136,23 +162,57 @@ public final class ClusterPolicies {
 
     /** Returns the request of a caller, whose groups, access key and certificate count too. */
     public AccessRequest request(Caller caller, Permission permission, RequestContext context) {
-        // Without ACLs, all keys of a user share their cached decisions.
-        String key = rules.acls().size() == 0 ? "" : caller.getAccessKeyId();
         List<String> resources = new ArrayList<>(List.of(permission.resource()));
         if (WITHOUT_RESOURCE.contains(permission.action())) {
             resources.add("*");
         }
+        return new AccessRequest(
+                principal(caller, List.of()),
+                permission.action(),
+                resources,
+                context,
+                aclView(caller, permission.aclAction()));
+    }
+
+    /** Returns the request of a session's owner to assume its role. Policies can name the role or the session as the resource. */
+    public AccessRequest request(RoleSession session, RequestContext context) {
+        boolean withToken = !session.getIssuer().isEmpty();
+        String action = withToken ? "sts:AssumeRoleWithWebIdentity" : "sts:AssumeRole";
+        String issuer = Callers.issuerName(session.getIssuer());
+        Map<String, List<String>> own = new HashMap<>(Map.of(ConditionKeys.SESSION_NAME, List.of(session.getName())));
+        if (withToken) {
+            own.put(issuer.toLowerCase(Locale.ROOT) + ":sub", List.of(session.getTokenSubject()));
+            own.put(issuer.toLowerCase(Locale.ROOT) + ":aud", List.of(session.getTokenAudience()));
+        }
+        return new AccessRequest(
+                principal(session.getOwner(), withToken ? List.of(arn(account, "oidc-provider/" + issuer)) : List.of()),
+                action,
+                List.of(
+                        arn(account, session.getRole()),
+                        Principal.sessionArn(account, session.getRole(), session.getName())),
+                key -> own.containsKey(key) ? own.get(key) : context.values(key),
+                aclView(session.getOwner(), action));
+    }
+
+    private Principal principal(Caller caller, List<String> issuers) {
         Principal who = Principal.of(
                 account,
                 caller.getPrincipal(),
                 caller.getGroupsList().stream().map(Callers.GROUP::concat).toList());
-        return new AccessRequest(
-                who,
-                permission.action(),
-                resources,
-                context,
-                new AccessRequest.AclView(
-                        permission.aclAction(), key, caller.getCertificateSubject(), caller.getExactSubject()));
+        List<String> stored = groups.getOrDefault(who.arn(), List.of());
+        return who.knownAs(
+                caller.getAssumedBy().isEmpty()
+                        ? ""
+                        : Principal.sessionArn(account, caller.getPrincipal(), caller.getSessionName()),
+                issuers.isEmpty()
+                        ? stored
+                        : Stream.concat(stored.stream(), issuers.stream()).toList());
+    }
+
+    private AccessRequest.AclView aclView(Caller caller, String action) {
+        // Without ACLs, all keys of a user share their cached decisions.
+        String key = rules.acls().size() == 0 ? "" : caller.getAccessKeyId();
+        return new AccessRequest.AclView(action, key, caller.getCertificateSubject(), caller.getExactSubject());
     }
 
     /** Decides. */

@@ -3,6 +3,7 @@ package io.millrace.access;
 import io.millrace.common.delivery.DeliveryArns;
 import io.millrace.common.metadata.Definitions;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -48,9 +49,14 @@ public record ResourceNames(String region, String account, String clusterId, Loo
             return List.of();
         }
 
-        /** Returns the reserved names of the deleted streams that had a name, if they have tags. */
-        default List<String> deletedWithTags(String name) {
+        /** Returns the stream that has a name, and the deleted ones that had it. */
+        default List<Namesake> namesakes(String name) {
             return List.of();
+        }
+
+        /** Returns whether the cluster has reached a feature level. */
+        default boolean allows(int featureLevel) {
+            return false;
         }
 
         /** Returns what users have defined, such as queues. */
@@ -58,6 +64,9 @@ public record ResourceNames(String region, String account, String clusterId, Loo
             return Definitions.NONE;
         }
     }
+
+    /** One of the streams that have or had a name. */
+    public record Namesake(long uid, boolean isDeleted, Map<String, String> tags) {}
 
     /** Name of a stream. */
     public String stream(String name) {

@@ -7,6 +7,7 @@ import io.millrace.common.function.Functions;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.proto.storage.v1.DefinitionState;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -19,10 +20,36 @@ import java.util.stream.Stream;
  *
  * @param resource ARN of what the call touches
  * @param request the tags that the call changes
+ * @param instead tags that count in place of those that the resource has
  */
-public record TagContext(MetadataImage image, String resource, RequestTags request) implements RequestContext {
+public record TagContext(
+        MetadataImage image, String resource, RequestTags request, Optional<Map<String, String>> instead)
+        implements RequestContext {
     private static final int ARN_PARTS = 6;
     private static final String MAPPING = "event-source-mapping:";
+
+    public TagContext(MetadataImage image, String resource, RequestTags request) {
+        this(image, resource, request, Optional.empty());
+    }
+
+    /** Returns the context of one permission of a call. To undelete a stream is to create one with its tags. */
+    public static TagContext of(MetadataImage image, Permission permission, RequestTags request) {
+        RequestTags changed = permission
+                .deletedTags()
+                .filter(tags -> permission.action().equals("kinesis:CreateStream"))
+                .map(tags -> new RequestTags(tags, List.of()))
+                .orElse(request);
+        return new TagContext(image, permission.resource(), changed, permission.deletedTags());
+    }
+
+    /** Returns the context that later calls on a stream will have, once its tags are changed. */
+    public static TagContext after(MetadataImage image, String streamArn, RequestTags change) {
+        Map<String, String> tags = new HashMap<>();
+        image.stream(streamArn.substring(streamArn.indexOf('/') + 1)).ifPresent(stream -> tags.putAll(stream.tags()));
+        change.removed().forEach(tags::remove);
+        tags.putAll(change.set());
+        return new TagContext(image, streamArn, RequestTags.NONE, Optional.of(tags));
+    }
 
     @Override
     public List<String> values(String key) {
@@ -47,6 +74,9 @@ public record TagContext(MetadataImage image, String resource, RequestTags reque
     }
 
     private Stream<Map<String, String>> resourceTags() {
+        if (instead.isPresent()) {
+            return instead.stream();
+        }
         String[] arn = resource.split(":", ARN_PARTS);
         if (arn.length == ARN_PARTS && arn[ARN_PARTS - 1].startsWith(MAPPING)) {
             return image.definitions().find(Functions.KIND, arn[ARN_PARTS - 1].substring(MAPPING.length())).stream()

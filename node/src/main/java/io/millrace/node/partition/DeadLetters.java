@@ -19,6 +19,7 @@ import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.sharestate.ShareWindow;
+import io.millrace.proto.api.v1.Caller;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +43,7 @@ final class DeadLetters {
     private final LedShares shares;
     private final ShardReader reader;
     private final DeadLetterTopics topics;
+    private final ReadDenials denials;
     private final JobFailures<LedShare> failures;
 
     /** The discarded records that still exist below an offset. */
@@ -53,12 +55,14 @@ final class DeadLetters {
             LedShares shares,
             ShardReader reader,
             DeadLetterTopics topics,
+            ReadDenials denials,
             JobFailures<LedShare> failures) {
         this.context = context;
         this.definitions = definitions;
         this.shares = shares;
         this.reader = reader;
         this.topics = topics;
+        this.denials = denials;
         this.failures = failures;
     }
 
@@ -110,7 +114,15 @@ final class DeadLetters {
     /** Returns the offset below which the letters are written. */
     private long append(
             ShareDefinition group, LedPartition source, List<ShareWindow.Discarded> discarded, StreamInfo topic) {
-        boolean copies = group.configs().copiesRecords();
+        // The records are copied on behalf of whoever asked for that, and of whoever chose the topic.
+        Optional<Caller> denied = group.configs().authors().values().stream()
+                .filter(author -> group.configs().copiesRecords()
+                        && denials.isDenied(author, source.stream().name()))
+                .findFirst();
+        boolean copies = group.configs().copiesRecords() && denied.isEmpty();
+        String withoutCopy = denied.map(author -> " The record is not copied, because " + author.getPrincipal()
+                        + " set the group's dead-letter configs and is denied reading its topic.")
+                .orElse(copies ? " The record no longer exists." : "");
         Originals originals = copies
                 ? read(source, discarded, group.configs().readsUncommitted())
                 : new Originals(Map.of(), Long.MAX_VALUE);
@@ -126,8 +138,7 @@ final class DeadLetters {
                     offset < Math.min(range.offsets().to(), below);
                     offset++) {
                 BatchRecord original = originals.byOffset().get(offset);
-                if (!batch.add(
-                        offset, range, original, copies && original == null ? " The record no longer exists." : "")) {
+                if (!batch.add(offset, range, original, original == null ? withoutCopy : "")) {
                     below = offset;
                 }
             }

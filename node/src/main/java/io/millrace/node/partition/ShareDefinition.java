@@ -23,7 +23,7 @@ record ShareDefinition(String name, GroupConfigs configs, Map<Key, KafkaOffsetSt
     static ShareDefinition of(String name, GetShareGroupResponse response, long requestedNanos) {
         return new ShareDefinition(
                 name,
-                new GroupConfigs(response.getConfigsMap()),
+                new GroupConfigs(response.getConfigsMap(), response.getAuthorsMap()),
                 response.getStartsList().stream()
                         .collect(Collectors.toMap(
                                 start -> new Key(start.getStreamUid(), start.getPartition()), start -> start)),

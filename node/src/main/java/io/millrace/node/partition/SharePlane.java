@@ -35,6 +35,7 @@ public final class SharePlane implements AutoCloseable {
     private final ShareMeasures measures;
     private final ShareSweeper sweeper;
     private final Timers.Timer ticks;
+    private volatile ReadDenials denials = ReadDenials.ALL;
 
     /**
      * Creates the parts.
@@ -64,6 +65,11 @@ public final class SharePlane implements AutoCloseable {
         ticks = context.env().timers().every(TICK, new Coalesced(callbacks, shares::tick)::request);
     }
 
+    /** Sets whose Denies keep records out of dead letters. Call it before the node leads a partition. */
+    public void useDenials(ReadDenials denials) {
+        this.denials = denials;
+    }
+
     /** Starts the background jobs on a thread that they may block. */
     public void start(JobRunner jobs, Executor thread, Channels channels) {
         DeadLetters letters = new DeadLetters(
@@ -72,6 +78,7 @@ public final class SharePlane implements AutoCloseable {
                 node.shares(),
                 node.reader(),
                 new DeadLetterTopics(node.context().view(), channels),
+                (caller, stream) -> denials.isDenied(caller, stream),
                 jobs.failures(JobKind.SHARES));
         jobs.repeat(JobKind.SHARES, thread, DeadLetters.IDLE_PAUSE, letters::step);
         jobs.every(JobKind.SHARES, thread, SWEEP_INTERVAL, sweeper::run);

@@ -85,7 +85,7 @@ final class SafeFields {
             HttpAttribute name
             HttpDestination name gzip size_mib freshness_seconds retry_seconds role_arn all_records
             IcebergTable name user warehouse partition_by compression catalog_arn append_only schema_arn
-            Identity name policies groups
+            Identity name policies groups trust_policy
             ItemQuery index_name
             JoinGroup group_name worker_id host read_mode
             ListConsumersRequest stream_name max_results exclusive_start_consumer_name

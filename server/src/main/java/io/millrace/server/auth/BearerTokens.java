@@ -7,11 +7,13 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.JWTParser;
 import com.nimbusds.jwt.SignedJWT;
 import io.millrace.access.acl.KafkaUsers;
+import io.millrace.access.policy.RequiredClaims;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.QuotedText;
 import io.millrace.server.config.TokenSettings;
 import java.io.IOException;
 import java.text.ParseException;
@@ -20,6 +22,8 @@ import java.time.Instant;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 
@@ -34,6 +38,7 @@ public final class BearerTokens implements AutoCloseable {
 
     private static final List<JWSAlgorithm> ALGORITHMS = List.of(JWSAlgorithm.RS256, JWSAlgorithm.ES256);
 
+    private static final int MAX_QUOTED = 200;
     private static final String EXPIRED = "the token expired at ";
     private static final Pattern LEADING_SLASH = Pattern.compile("^/");
 
@@ -44,6 +49,8 @@ public final class BearerTokens implements AutoCloseable {
     private final String section;
     private final String issuerName;
     private final String groupPrefix;
+    private final Set<String> furtherIssuers;
+    private final RequiredClaims required;
     private final TimeSource time;
     private final ProviderKeys keys;
 
@@ -62,10 +69,15 @@ public final class BearerTokens implements AutoCloseable {
      * Begins to fetch the provider's keys.
      *
      * @param name the name under {@code security.issuers}, or empty for {@code security.oidc}
+     * @param furtherIssuers all names under {@code security.issuers}
      * @param fetcher runs what waits for the provider
      * @throws IOException when the file of trusted certificates cannot be read
      */
-    BearerTokens(String name, TokenSettings config, Environment environment, Executor fetcher) throws IOException {
+    BearerTokens(
+            String name, TokenSettings config, Set<String> furtherIssuers, Environment environment, Executor fetcher)
+            throws IOException {
+        this.furtherIssuers = Set.copyOf(furtherIssuers);
+        required = RequiredClaims.parse(config.requiredClaims());
         section = name.isEmpty() ? "security.oidc" : "security.issuers." + name;
         groupPrefix = name.isEmpty() ? "" : name + ":";
         this.config = config;
@@ -83,6 +95,18 @@ public final class BearerTokens implements AutoCloseable {
         return owner(claims(token, new Audience(config.audienceClaim(), config.audience())));
     }
 
+    /** Returns the claim {@code sub} of a valid token, or an empty text if it has none. */
+    String subject(String token) {
+        return Objects.requireNonNullElse(
+                claims(token, new Audience(config.audienceClaim(), config.audience()))
+                        .getSubject(),
+                "");
+    }
+
+    String audience() {
+        return config.audience();
+    }
+
     /** Returns the time until a valid token expires, and at least a second. */
     Duration remainingLife(String token) {
         Instant end = claims(token, new Audience(config.audienceClaim(), config.audience()))
@@ -93,6 +117,7 @@ public final class BearerTokens implements AutoCloseable {
 
     /** The owner of a token that says this. */
     Owner owner(JWTClaimsSet claims) {
+        requireClaims(claims);
         String name = name(claims);
         if (config.mapToUsers() && !KafkaUsers.isOrdinaryUser(name)) {
             throw refused("the token's name '" + name + "' cannot be mapped to a user; " + KafkaUsers.ORDINARY_NAMES);
@@ -204,6 +229,16 @@ public final class BearerTokens implements AutoCloseable {
         return keys.latest().remembered(token).isPresent();
     }
 
+    private void requireClaims(JWTClaimsSet claims) {
+        // The accepted values stay secret, because anybody may have a token of this issuer.
+        required.unmet(name -> Claims.scalars(claims.getClaims(), name)).ifPresent(name -> {
+            throw refused("the token's claim " + name + " is "
+                    + QuotedText.shortened(
+                            Claims.scalars(claims.getClaims(), name).toString(), MAX_QUOTED) + ", which "
+                    + section + ".required-claims does not accept");
+        });
+    }
+
     private String name(JWTClaimsSet claims) {
         Object value = Claims.at(claims.getClaims(), config.nameClaim());
         if (value instanceof String name && NAME.matcher(name).matches()) {
@@ -223,8 +258,15 @@ public final class BearerTokens implements AutoCloseable {
 
         // Keycloak sends the path of a group, "/shops/berlin".
         return groups.stream()
-                .map(group -> groupPrefix + LEADING_SLASH.matcher(group).replaceFirst(""))
+                .map(group -> qualified(LEADING_SLASH.matcher(group).replaceFirst("")))
                 .toList();
+    }
+
+    /** The main provider's groups have no prefix, unless they would pass for those of a further issuer. */
+    private String qualified(String group) {
+        int colon = group.indexOf(':');
+        boolean poses = groupPrefix.isEmpty() && colon > 0 && furtherIssuers.contains(group.substring(0, colon));
+        return (poses ? ":" : groupPrefix) + group;
     }
 
     /** Microsoft Entra sends one of these markers in place of a long list. */

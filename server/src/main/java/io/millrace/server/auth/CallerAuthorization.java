@@ -1,6 +1,7 @@
 package io.millrace.server.auth;
 
 import com.google.protobuf.Message;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -15,7 +16,9 @@ import io.millrace.access.ResourceNames;
 import io.millrace.access.TagContext;
 import io.millrace.access.policy.AccessRequest;
 import io.millrace.access.policy.Decision;
+import io.millrace.access.service.Effect;
 import io.millrace.access.service.PublicServices;
+import io.millrace.access.service.Quotations;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.TimeSource;
@@ -23,6 +26,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.proto.api.v1.Caller;
+import io.millrace.proto.storage.v1.RoleSession;
 import io.millrace.server.config.GatewayConfig;
 import io.millrace.server.config.ResourcePolicyRule;
 import io.prometheus.client.CollectorRegistry;
@@ -32,6 +36,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +50,7 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
     private static final Logger LOG = LoggerFactory.getLogger(CallerAuthorization.class);
 
     private static final String ANY_NAME = "x";
+    private static final Consumer<String> UNREPORTED = refusal -> {};
 
     /** What stands before the name in an ARN: {@code arn:aws:kinesis:us-east-1:000000000000:stream/}. */
     private static final Pattern KIND = Pattern.compile("^(?:.*:)?(?:[^/]*/)?");
@@ -100,7 +106,9 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
         String method = call.getMethodDescriptor().getFullMethodName();
         Consumer<Q> check = message -> check(caller, method, (Message) message);
         if (call.getMethodDescriptor().getType().serverSendsOneMessage()) {
-            return new Checked<>(next.startCall(call, headers), check);
+            return new Checked<>(
+                    next.startCall(PublicServices.has(method, Effect.QUOTES) ? discreet(call, caller) : call, headers),
+                    check);
         }
         Runnable credentials = CallerAuthentication.PROOF.get();
         return new Checked<>(
@@ -109,6 +117,18 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
                     check.accept(message);
                 }),
                 check);
+    }
+
+    private <Q, A> ServerCall<Q, A> discreet(ServerCall<Q, A> call, Caller caller) {
+        return new SimpleForwardingServerCall<>(call) {
+            // Hiding keeps the type of a response.
+            @SuppressWarnings("unchecked")
+            @Override
+            public void sendMessage(A response) {
+                super.sendMessage((A) new Quotations(names.get(), stream -> isDeniedReading(caller, stream))
+                        .hide((Message) response));
+            }
+        };
     }
 
     @Override
@@ -147,21 +167,16 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
 
     /** Whether a call would be served now; nothing comes of asking. */
     public boolean allows(Caller caller, String method, Message message) {
-        if (Callers.isServer(caller)) {
-            return true;
-        }
-        if (reserved(method, message).isPresent()) {
-            return false;
-        }
-        if (!Callers.isKnown(caller)) {
-            return deniedToAnonymous(caller, method, message).isEmpty();
-        }
-        return PublicServices.neededBy(method, message, names.get()).stream().allMatch(permission -> {
-            AccessRequest request = request(caller, permission, method, message);
-            return permission.isGrantedBy(policies.all().decide(request))
-                    || (ofResources.get() == ResourcePolicyRule.REPORT
-                            && permission.isGrantedBy(policies.ofIdentities().decide(request)));
-        });
+        return Callers.isServer(caller)
+                || refusal(caller, method, message, UNREPORTED).isEmpty();
+    }
+
+    /** Returns whether a Deny keeps a caller from the records of a stream. */
+    public boolean isDeniedReading(Caller caller, String stream) {
+        Permission reading = Permission.unlessDenied(Effect.READS.actions().get(0), names.get().stream(stream));
+        return !Callers.isServer(caller)
+                && refusal(caller, reading, TagContext.of(image.get(), reading, RequestTags.NONE), UNREPORTED)
+                        .isPresent();
     }
 
     /**
@@ -172,21 +187,19 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
     public boolean allowsSome(Caller caller, String method, Function<String, Message> naming) {
         return allows(caller, method, naming.apply(ANY_NAME))
                 || PublicServices.neededBy(method, naming.apply(ANY_NAME), names.get()).stream()
-                        .flatMap(
-                                permission -> policies
-                                        .ofIdentities()
-                                        .examples(request(caller, permission, method, naming.apply(ANY_NAME)))
-                                        .stream())
+                        .flatMap(permission -> policies
+                                .ofIdentities()
+                                .examples(request(caller, permission, tags(permission, method, naming.apply(ANY_NAME))))
+                                .stream())
                         .map(resource -> KIND.matcher(resource).replaceFirst(""))
                         .anyMatch(name -> allows(caller, method, naming.apply(name)));
     }
 
-    /** Returns whether the policies of an authenticated caller and of its groups allow something that is not a gRPC call. */
-    boolean grants(Caller caller, Permission permission) {
-        TagContext tags = new TagContext(image.get(), permission.resource(), RequestTags.NONE);
+    /** Decides whether the owner of a session may assume its role. */
+    Decision mayAssume(RoleSession session) {
+        TagContext tags = new TagContext(image.get(), "*", RequestTags.NONE);
         ClusterPolicies own = policies.ofIdentities();
-        return own.decide(own.request(caller, permission, new CallContext(caller, time, names.get(), tags)))
-                .isAllowed();
+        return own.decide(own.request(session, new CallContext(session.getOwner(), time, names.get(), tags)));
     }
 
     /** Returns why only servers may make a call, or empty if others may. */
@@ -196,54 +209,86 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
                 .or(() -> QueueResources.refusal(now, () -> PublicServices.neededBy(method, message, names.get())));
     }
 
-    /** Returns the refusal if an ACL denies the call. No policy applies to a caller without credentials. */
-    private Optional<String> deniedToAnonymous(Caller caller, String method, Message message) {
-        if (image.get().access().acls().size() == 0) {
-            return Optional.empty();
-        }
-        for (Permission permission : PublicServices.neededBy(method, message, names.get())) {
-            AccessRequest request = request(caller, permission, method, message);
-            Decision decision = policies.ofIdentities().decide(request);
-            if (decision.outcome() == Decision.Outcome.EXPLICITLY_DENIED) {
-                return Optional.of(decision.refusal(request));
-            }
-        }
-        return Optional.empty();
+    private TagContext tags(Permission permission, String method, Message message) {
+        return TagContext.of(image.get(), permission, PublicServices.tagsOf(method, message));
     }
 
-    private AccessRequest request(Caller caller, Permission permission, String method, Message message) {
-        TagContext tags = new TagContext(image.get(), permission.resource(), PublicServices.tagsOf(method, message));
+    private AccessRequest request(Caller caller, Permission permission, TagContext tags) {
         return policies.ofIdentities().request(caller, permission, new CallContext(caller, time, names.get(), tags));
     }
 
     /** @throws MillraceException ACCESS_DENIED in the words of the real service */
     private void check(Caller caller, String method, Message message) {
-        Optional<String> reserved = reserved(method, message);
-        if (reserved.isPresent()) {
-            throw new MillraceException(ErrorCode.ACCESS_DENIED, reserved.get());
+        Optional<String> refusal = refusal(caller, method, message, unenforced -> {
+            wouldBeDenied.inc();
+            LOG.info("Served a call that security.resource-policies: enforce would reject: {}", unenforced);
+        });
+        if (refusal.isPresent()) {
+            throw new MillraceException(ErrorCode.ACCESS_DENIED, refusal.get());
         }
-        if (!Callers.isKnown(caller)) {
-            Optional<String> denied = deniedToAnonymous(caller, method, message);
-            if (denied.isPresent()) {
-                throw new MillraceException(ErrorCode.ACCESS_DENIED, denied.get());
-            }
-            return;
+    }
+
+    /**
+     * Returns why a call is refused, or empty if it is served.
+     *
+     * @param unenforced gets the refusals of resource policies that are only reported
+     */
+    private Optional<String> refusal(Caller caller, String method, Message message, Consumer<String> unenforced) {
+        Optional<String> reserved = reserved(method, message);
+        if (reserved.isPresent()
+                || (!Callers.isKnown(caller) && image.get().access().acls().size() == 0)) {
+            return reserved;
         }
         for (Permission permission : PublicServices.neededBy(method, message, names.get())) {
-            AccessRequest request = request(caller, permission, method, message);
-            Decision withResources = policies.all().decide(request);
-            if (permission.isGrantedBy(withResources)) {
-                continue;
+            Optional<String> refusal = refusal(caller, permission, tags(permission, method, message), unenforced);
+            if (refusal.isPresent()) {
+                return refusal;
             }
-            if (ofResources.get() == ResourcePolicyRule.REPORT
-                    && permission.isGrantedBy(policies.ofIdentities().decide(request))) {
-                wouldBeDenied.inc();
-                LOG.info(
-                        "Served a call that security.resource-policies: enforce would reject: {}",
-                        withResources.refusal(request));
-                continue;
-            }
-            throw new MillraceException(ErrorCode.ACCESS_DENIED, withResources.refusal(request));
         }
+        return PublicServices.has(method, Effect.RETAGS) ? liftedDeny(caller, method, message) : Optional.empty();
+    }
+
+    private Optional<String> refusal(
+            Caller caller, Permission permission, TagContext tags, Consumer<String> unenforced) {
+        AccessRequest request = request(caller, permission, tags);
+        if (!Callers.isKnown(caller)) {
+            // No policy applies to a caller without credentials, but an ACL can deny it.
+            return Optional.of(policies.ofIdentities().decide(request))
+                    .filter(decision -> decision.outcome() == Decision.Outcome.EXPLICITLY_DENIED)
+                    .map(decision -> decision.refusal(request));
+        }
+        // The resource policy under the name of a deleted stream is that of another one.
+        Decision decision =
+                (permission.deletedTags().isPresent() ? policies.ofIdentities() : policies.all()).decide(request);
+        if (permission.isGrantedBy(decision)) {
+            return Optional.empty();
+        }
+        if (ofResources.get() == ResourcePolicyRule.REPORT
+                && permission.isGrantedBy(policies.ofIdentities().decide(request))) {
+            unenforced.accept(decision.refusal(request));
+            return Optional.empty();
+        }
+        return Optional.of(decision.refusal(request));
+    }
+
+    /** Returns the refusal of a change of tags after which the caller could read or destroy what it is denied now. */
+    private Optional<String> liftedDeny(Caller caller, String method, Message message) {
+        MetadataImage now = image.get();
+        for (String stream : PublicServices.retaggedBy(method, message, names.get())) {
+            TagContext before = new TagContext(now, stream, RequestTags.NONE);
+            TagContext after = TagContext.after(now, stream, PublicServices.tagsOf(method, message));
+            Optional<String> lifted = Stream.of(Effect.READS, Effect.DESTROYS)
+                    .flatMap(effect -> effect.actions().stream())
+                    .map(action -> Permission.unlessDenied(action, stream))
+                    .filter(permission ->
+                            refusal(caller, permission, after, UNREPORTED).isEmpty())
+                    .flatMap(permission -> refusal(caller, permission, before, UNREPORTED).stream())
+                    .findFirst();
+            if (lifted.isPresent()) {
+                return Optional.of(lifted.get()
+                        + ", which this change of tags would lift. Ask somebody without that Deny to make it.");
+            }
+        }
+        return Optional.empty();
     }
 }

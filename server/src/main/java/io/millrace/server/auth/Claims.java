@@ -24,8 +24,22 @@ final class Claims {
 
     /** Returns the strings of a claim that is a string or a list. */
     static List<String> texts(Map<?, ?> claims, String path) {
+        return values(claims, path)
+                .filter(String.class::isInstance)
+                .map(String.class::cast)
+                .toList();
+    }
+
+    /** Like {@link #texts}, with numbers and Booleans as JSON writes them. */
+    static List<String> scalars(Map<?, ?> claims, String path) {
+        return values(claims, path)
+                .filter(value -> value instanceof String || value instanceof Number || value instanceof Boolean)
+                .map(String::valueOf)
+                .toList();
+    }
+
+    private static Stream<?> values(Map<?, ?> claims, String path) {
         Object value = at(claims, path);
-        Stream<?> all = value instanceof Collection<?> several ? several.stream() : Stream.ofNullable(value);
-        return all.filter(String.class::isInstance).map(String.class::cast).toList();
+        return value instanceof Collection<?> several ? several.stream() : Stream.ofNullable(value);
     }
 }

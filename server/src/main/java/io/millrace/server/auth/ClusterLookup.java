@@ -16,6 +16,7 @@ import io.millrace.proto.storage.v1.DefinitionState;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Names that requests do not say, from the metadata. */
 final class ClusterLookup implements ResourceNames.Lookup {
@@ -81,11 +82,16 @@ final class ClusterLookup implements ResourceNames.Lookup {
     }
 
     @Override
-    public List<String> deletedWithTags(String name) {
-        return DeletedStreams.named(image.get(), name).stream()
-                .filter(stream -> !stream.tags().isEmpty())
-                .map(StreamInfo::name)
+    public List<ResourceNames.Namesake> namesakes(String name) {
+        MetadataImage now = image.get();
+        return Stream.concat(DeletedStreams.named(now, name).stream(), now.stream(name).stream())
+                .map(stream -> new ResourceNames.Namesake(stream.uid(), stream.isDeleted(), stream.tags()))
                 .toList();
+    }
+
+    @Override
+    public boolean allows(int featureLevel) {
+        return image.get().cluster().allows(featureLevel);
     }
 
     @Override

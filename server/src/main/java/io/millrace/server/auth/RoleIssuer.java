@@ -84,6 +84,8 @@ public final class RoleIssuer implements Roles {
         BearerTokens.Owner owner = issuer.owner(token);
         keys.rejectKeyName(owner.principal());
         wanted.setIssuer(issuer.issuer())
+                .setTokenSubject(issuer.subject(token))
+                .setTokenAudience(issuer.audience())
                 .getOwnerBuilder()
                 .clearAccessKeyId()
                 .setPrincipal(owner.principal())

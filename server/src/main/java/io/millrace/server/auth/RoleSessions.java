@@ -1,6 +1,7 @@
 package io.millrace.server.auth;
 
-import io.millrace.access.Permission;
+import io.millrace.access.policy.Decision;
+import io.millrace.access.policy.PolicyType;
 import io.millrace.access.policy.Principal;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
@@ -126,19 +127,27 @@ public final class RoleSessions {
     }
 
     private IdentityState assumable(RoleSession session) {
-        Permission needed = new Permission(
-                "sts:" + (session.getIssuer().isEmpty() ? Roles.WITH_KEY : Roles.WITH_TOKEN),
-                Principal.of(account, session.getRole()).arn());
         AccessRules access = ClusterView.known(image).access();
-        if (!authorization.grants(session.getOwner(), needed)) {
+        Decision decision = authorization.mayAssume(session);
+        if (!decision.isAllowed()) {
             throw new MillraceException(
                     ErrorCode.ACCESS_DENIED,
-                    session.getOwner().getPrincipal() + " is not authorized to perform " + needed.action() + " on "
-                            + needed.resource() + "; allow it in a policy.");
+                    session.getOwner().getPrincipal() + " is not authorized to perform sts:"
+                            + (session.getIssuer().isEmpty() ? Roles.WITH_KEY : Roles.WITH_TOKEN) + " on "
+                            + Principal.of(account, session.getRole()).arn() + "; " + remedy(decision));
         }
         return access.identity(session.getRole())
                 .orElseThrow(() -> new MillraceException(
                         ErrorCode.ACCESS_DENIED,
                         "There is no " + session.getRole() + "; create it with `millrace user create`."));
+    }
+
+    private static String remedy(Decision refusal) {
+        if (refusal.outcome() == Decision.Outcome.EXPLICITLY_DENIED) {
+            return "a policy denies it.";
+        }
+        return refusal.decidedBy() == PolicyType.TRUST
+                ? "allow it in the role's trust policy."
+                : "allow that action by its name in a policy.";
     }
 }

@@ -38,7 +38,10 @@ public final class TokenIssuers implements AutoCloseable {
         TokenIssuers issuers = new TokenIssuers();
         try {
             for (Map.Entry<String, TokenSettings> one : all.entrySet()) {
-                issuers.byName.put(one.getKey(), new BearerTokens(one.getKey(), one.getValue(), environment, fetcher));
+                issuers.byName.put(
+                        one.getKey(),
+                        new BearerTokens(
+                                one.getKey(), one.getValue(), config.issuers().keySet(), environment, fetcher));
             }
         } catch (IOException e) {
             issuers.close();

@@ -1,6 +1,8 @@
 package io.millrace.server.config;
 
+import io.millrace.access.policy.RequiredClaims;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** A further issuer of tokens, beside the provider of {@link OidcConfig}. */
@@ -30,11 +32,24 @@ public record IssuerConfig(
         @Setting(doc = "As `security.oidc.token-file`.") Optional<Path> tokenFile,
 
         @Setting(doc = "As `security.oidc.map-to-users`.", fallback = "false")
-        boolean mapToUsers)
+        boolean mapToUsers,
+
+        @Setting(doc = "As `security.oidc.required-claims`.")
+        List<String> requiredClaims)
         implements TokenSettings {
     public IssuerConfig {
         Check.that(!issuer.isEmpty(), "issuer", "is not set; specify the URL that the tokens have in 'iss'");
         check(issuer, audience, jwks, nameClaim, groupsClaim, audienceClaim);
+        requiredClaims = checkedClaims(requiredClaims);
+    }
+
+    static List<String> checkedClaims(List<String> entries) {
+        try {
+            var unused = RequiredClaims.parse(entries);
+        } catch (IllegalArgumentException e) {
+            Check.that(false, "required-claims", String.valueOf(e.getMessage()));
+        }
+        return List.copyOf(entries);
     }
 
     static void check(

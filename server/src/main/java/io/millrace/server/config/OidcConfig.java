@@ -54,6 +54,13 @@ public record OidcConfig(
         boolean mapToUsers,
 
         @Setting(
+                doc =
+                        "[Claims](../operate/security.md#issuers-that-serve-everybody) that every token must have, each as"
+                                + " `CLAIM=VALUE`. A value can contain the wildcards `*` and `?`. If a claim is listed several"
+                                + " times, one of its values must match.")
+        List<String> requiredClaims,
+
+        @Setting(
                 doc = "The client ID of the [console](../operate/console.md#sign-in-at-an-identity-provider) at the"
                         + " provider. If it is set, users sign in to the console through the provider. Otherwise,"
                         + " they need an access key.")
@@ -73,6 +80,7 @@ public record OidcConfig(
 
     public OidcConfig {
         scopes = List.copyOf(scopes);
+        requiredClaims = IssuerConfig.checkedClaims(requiredClaims);
         Check.that(
                 !issuer.isEmpty()
                         || (audience.isEmpty()
@@ -80,6 +88,7 @@ public record OidcConfig(
                                 && trustedCertificates.isEmpty()
                                 && tokenFile.isEmpty()
                                 && !mapToUsers
+                                && requiredClaims.isEmpty()
                                 && clientId.isEmpty()),
                 "issuer",
                 "is not set but other settings of security.oidc are; specify the provider's URL");

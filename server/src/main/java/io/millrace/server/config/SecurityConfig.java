@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Who may call, and what seals secrets. */
@@ -49,6 +50,9 @@ public record SecurityConfig(
         OidcConfig oidc,
         Map<String, IssuerConfig> issuers) {
 
+    private static final Set<String> PUBLIC_ISSUERS =
+            Set.of("token.actions.githubusercontent.com", "gitlab.com", "accounts.google.com", "app.terraform.io");
+
     public SecurityConfig {
         sealingKeys = List.copyOf(sealingKeys);
         issuers = Collections.unmodifiableMap(new TreeMap<>(issuers));
@@ -58,6 +62,19 @@ public record SecurityConfig(
                 sealingKeys.stream().allMatch(key -> key.value().length() >= ClusterConfig.SHORTEST_SECRET),
                 "sealing-keys",
                 "has an element of fewer than " + ClusterConfig.SHORTEST_SECRET + " characters; use a longer one");
+    }
+
+    /** Returns a warning for each issuer that gives tokens to anybody, unless it is limited by claims. */
+    List<String> warnings() {
+        Map<String, TokenSettings> sections = new TreeMap<>(Map.of("security.oidc", oidc));
+        issuers.forEach((name, issuer) -> sections.put("security.issuers." + name, issuer));
+        return sections.entrySet().stream()
+                .filter(section -> PUBLIC_ISSUERS.contains(section.getValue().issuerName())
+                        && section.getValue().requiredClaims().isEmpty())
+                .map(section -> "anybody can get a token from "
+                        + section.getValue().issuer() + ", and with it whatever is allowed to all callers; set "
+                        + section.getKey() + ".required-claims")
+                .toList();
     }
 
     /** An identity joins the issuer and a name with a slash, so an issuer could name the callers of one whose URL continues its own. */

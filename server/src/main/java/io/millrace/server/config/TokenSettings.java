@@ -1,6 +1,8 @@
 package io.millrace.server.config;
 
+import io.millrace.common.auth.Callers;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** The settings by which the tokens of one issuer are verified and read. {@link OidcConfig} describes them. */
@@ -23,8 +25,10 @@ public sealed interface TokenSettings permits OidcConfig, IssuerConfig {
 
     boolean mapToUsers();
 
+    List<String> requiredClaims();
+
     /** Returns the issuer without its scheme, as it appears in identities. */
     default String issuerName() {
-        return issuer().replaceFirst("https?://", "").replaceFirst("/$", "");
+        return Callers.issuerName(issuer());
     }
 }

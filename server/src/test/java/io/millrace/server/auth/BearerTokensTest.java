@@ -30,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -255,7 +256,7 @@ class BearerTokensTest {
         Map<String, String> settings =
                 new HashMap<>(Map.of("security.oidc.issuer", provider.issuer(), "security.oidc.audience", "millrace"));
         others.forEach((key, value) -> settings.put("security.oidc." + key, value));
-        return new BearerTokens("", ConfigLoader.of(settings).security().oidc(), env, fetches::add);
+        return new BearerTokens("", ConfigLoader.of(settings).security().oidc(), Set.of(), env, fetches::add);
     }
 
     /** The provider answers. */

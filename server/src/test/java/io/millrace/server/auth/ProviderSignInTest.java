@@ -17,6 +17,7 @@ import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,7 +61,7 @@ class ProviderSignInTest {
             settings.put("security.oidc." + more[i], more[i + 1]);
         }
         OidcConfig config = ConfigLoader.of(settings).security().oidc();
-        tokens = new BearerTokens("", config, env, Runnable::run);
+        tokens = new BearerTokens("", config, Set.of(), env, Runnable::run);
         return new ProviderSignIn(config, tokens, env.time());
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Message;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.DeletedStreams;
+import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
@@ -12,6 +13,7 @@ import io.millrace.common.metadata.StreamOptions;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.queue.Queues;
 import io.millrace.proto.api.v1.Caller;
+import io.millrace.proto.api.v1.ConfigureKafkaGroupRequest;
 import io.millrace.proto.api.v1.CreateFunctionRequest;
 import io.millrace.proto.api.v1.FunctionSpec;
 import io.millrace.proto.api.v1.PeekMessagesRequest;
@@ -19,6 +21,7 @@ import io.millrace.proto.api.v1.PurgeStreamRequest;
 import io.millrace.proto.api.v1.QueueSpec;
 import io.millrace.proto.api.v1.ReceiveMessagesRequest;
 import io.millrace.proto.api.v1.SubscribeRequest;
+import io.millrace.proto.api.v1.TagStreamRequest;
 import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.DefinitionState;
 import io.millrace.proto.storage.v1.IdentityState;
@@ -49,6 +52,7 @@ class StreamDenyTest {
              "Condition": {"StringEquals": {"aws:ResourceTag/class": "secret"}}}""";
     private static final List<String> ALL = List.of("receive", "dead letters", "peek", "function", "subscribe");
 
+    private int level = FeatureLevels.KNOWN;
     private String streamPolicy = "";
     private ResourcePolicyRule rule = ResourcePolicyRule.ENFORCE;
 
@@ -105,6 +109,79 @@ class StreamDenyTest {
                             "millrace.api.v1.OperationsService/PurgeStream",
                             PurgeStreamRequest.newBuilder().setStreamName(name).build()))
                     .containsExactly("open");
+        }
+    }
+
+    @Test
+    void untilAuthorsAreStoredAnyDenyKeepsACallerFromRedirectingDeadLetters() {
+        level = FeatureLevels.CONFIG_AUTHORS - 1;
+        for (Map<String, String> copying : List.of(
+                Map.of(GroupConfigs.DEAD_LETTER_TOPIC, "open"), Map.of(GroupConfigs.DEAD_LETTER_COPIES, " TRUE"))) {
+            assertThat(allows(
+                            BY_TAG,
+                            ALICE,
+                            "KafkaGroupService/ConfigureKafkaGroup",
+                            ConfigureKafkaGroupRequest.newBuilder().putAllSet(copying)))
+                    .isFalse();
+        }
+        assertThat(allows(
+                        BY_TAG,
+                        ALICE,
+                        "KafkaGroupService/ConfigureKafkaGroup",
+                        ConfigureKafkaGroupRequest.newBuilder()
+                                .putSet(GroupConfigs.DEAD_LETTER_TOPIC, "")
+                                .putSet(GroupConfigs.DEAD_LETTER_COPIES, "False")))
+                .isTrue();
+    }
+
+    @Test
+    void aCallerWhoMayNotReadCanStillChangeOtherTags() {
+        TagStreamRequest.Builder tagging =
+                TagStreamRequest.newBuilder().setStreamName("secret").putTags("cost", "7");
+
+        assertThat(allows(BY_TAG, ALICE, "AdminService/TagStream", tagging)).isTrue();
+        assertThat(allows(BY_TAG, ALICE, "AdminService/TagStream", tagging.putTags("class", "secret")))
+                .isTrue();
+        assertThat(allows(BY_TAG, ALICE, "AdminService/TagStream", tagging.putTags("class", "open")))
+                .isFalse();
+    }
+
+    @Test
+    void aDenyOfPollingAllowsSubscriptionsAsInAws() {
+        String deny = BY_NAME.replace("kinesis:*\",", "kinesis:GetRecords\",");
+
+        assertThat(allowed(ALLOW_ALL + "," + deny, "secret")).containsExactly("subscribe");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"arn:aws:sts::000000000000:assumed-role/reader/night", "arn:aws:iam::000000000000:group/shops"})
+    void aStreamsPolicyCanDenyASessionOrAGroup(String principal) {
+        streamPolicy = """
+                {"Statement": [{"Effect": "Allow", "Principal": "*", "Action": "*", "Resource": "*"},
+                               {"Effect": "Deny", "Principal": {"AWS": "%s"}, "Action": "*", "Resource": "*"}]}""".formatted(principal);
+        Caller.Builder other = Caller.newBuilder()
+                .setPrincipal("role/reader")
+                .setAssumedBy("user/alice")
+                .setSessionName("day");
+        Caller named = other.clone().setSessionName("night").addGroups("shops").build();
+        SubscribeRequest.Builder subscription = SubscribeRequest.newBuilder().setStreamName("secret");
+
+        assertThat(allows(ALLOW_ALL, other.build(), "StreamService/Subscribe", subscription))
+                .isTrue();
+        assertThat(allows(ALLOW_ALL, named, "StreamService/Subscribe", subscription))
+                .isFalse();
+    }
+
+    private boolean allows(String statement, Caller caller, String method, Message.Builder request) {
+        MetadataImage image = image(ALLOW_ALL + "," + statement);
+        try (CallerAuthorization authorization = new CallerAuthorization(
+                ConfigLoader.of(Map.of()).gateway(),
+                () -> image,
+                () -> rule,
+                new SimulatedEnvironment(1),
+                new CollectorRegistry())) {
+            return authorization.allows(caller, "millrace.api.v1." + method, request.build());
         }
     }
 
@@ -172,7 +249,7 @@ class StreamDenyTest {
                     .build()));
         }
         records.add(MetadataRecords.options(900, StreamOptions.NONE.withPolicy(streamPolicy)));
-        MetadataImage cluster = GuardedPort.cluster(FeatureLevels.KNOWN);
+        MetadataImage cluster = GuardedPort.cluster(level);
         return MetadataDelta.next(cluster, cluster.version() + 1, records);
     }
 }

@@ -74,6 +74,51 @@ class TokenIssuersTest {
     }
 
     @Test
+    void theMainProviderCannotClaimTheGroupsOfAnIssuer() throws Exception {
+        try (TokenIssuers issuers = issuers(Map.of())) {
+            List<String> groups = List.of("pods:shop", "/pods:shop", "system:masters", "pods");
+
+            assertThat(issuers.owner(token(peopleKey, Map.of("iss", people.issuer(), "groups", groups)))
+                            .groups())
+                    .containsExactly(":pods:shop", ":pods:shop", "system:masters", "pods");
+        }
+    }
+
+    @Test
+    void everyRequiredClaimMustHaveOneOfItsValues() throws Exception {
+        String required = "repository=acme/*,repository=partner/tool,run.protected=true";
+        Map<String, Object> run = Map.of("protected", true);
+        try (TokenIssuers issuers = issuers(Map.of("REQUIRED_CLAIMS", required))) {
+            for (Object accepted : List.of("acme/shop", "partner/tool", List.of("other/x", "acme/y"))) {
+                assertThat(issuers.owner(token(podsKey, Map.of("repository", accepted, "run", run)))
+                                .principal())
+                        .endsWith("/alice");
+            }
+            for (Object rejected :
+                    List.of("acme-evil/shop", "ACME/shop", "evil/acme/shop", "partner/tools", Map.of("a", "acme/x"))) {
+                assertThatThrownBy(() -> issuers.owner(token(podsKey, Map.of("repository", rejected, "run", run))))
+                        .hasMessageContainingAll("claim repository", "security.issuers.pods.required-claims")
+                        .hasMessageNotContaining("acme/*");
+            }
+            assertThatThrownBy(() -> issuers.owner(token(podsKey, Map.of("repository", "acme/shop"))))
+                    .hasMessageContaining("claim run.protected is []");
+        }
+        assertThatThrownBy(() -> config(Map.of("REQUIRED_CLAIMS", "repository")))
+                .hasMessageContainingAll("security.issuers.pods.required-claims", "CLAIM=VALUE");
+    }
+
+    @Test
+    void anIssuerThatServesEverybodyIsNamedUntilItIsLimited() {
+        String github = "https://token.actions.githubusercontent.com";
+
+        assertThat(config(Map.of("ISSUER", github)).warnings())
+                .anyMatch(it -> it.contains("security.issuers.pods.required-claims"));
+        assertThat(config(Map.of("ISSUER", github, "REQUIRED_CLAIMS", "repository_owner_id=7"))
+                        .warnings())
+                .noneMatch(it -> it.contains("required-claims"));
+    }
+
+    @Test
     void aTokenWhoseGroupsWereLeftOutIsRejected() throws Exception {
         try (TokenIssuers issuers = issuers(Map.of())) {
             assertThatThrownBy(() -> issuers.owner(token(podsKey, Map.of("_claim_names", Map.of("groups", "src1")))))

@@ -201,6 +201,7 @@ class ServerConfigTest {
                 audience-claim: client_id
                 token-file: /o.jwt
                 map-to-users: true
+                required-claims: [hd=example.com, email_verified=true]
               issuers.pods:
                 issuer: https://pods.example.com
                 audience: streams
@@ -211,6 +212,7 @@ class ServerConfigTest {
                 audience-claim: azp
                 token-file: /p.jwt
                 map-to-users: false
+                required-claims: ['sub=system:*']
             access-log: {dir: /var/log/millrace, data: true, file-size: 1MiB, files: 3}
             tls.certificate: /c.pem
             tls.private-key: /k.pem
@@ -340,6 +342,7 @@ class ServerConfigTest {
                                 "client_id",
                                 Optional.of(Path.of("/o.jwt")),
                                 true,
+                                List.of("hd=example.com", "email_verified=true"),
                                 "console",
                                 new Secret("of-the-console"),
                                 List.of("openid", "groups")),
@@ -354,7 +357,8 @@ class ServerConfigTest {
                                         "team",
                                         "azp",
                                         Optional.of(Path.of("/p.jwt")),
-                                        false))));
+                                        false,
+                                        List.of("sub=system:*")))));
         assertThat(config.accessLog())
                 .isEqualTo(new AccessLogConfig(Optional.of(Path.of("/var/log/millrace")), true, DataSize.mib(1), 3));
         assertThat(config.listen())

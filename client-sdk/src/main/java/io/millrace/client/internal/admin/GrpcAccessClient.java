@@ -32,6 +32,7 @@ import io.millrace.proto.api.v1.ListPasswordsRequest;
 import io.millrace.proto.api.v1.ListPoliciesRequest;
 import io.millrace.proto.api.v1.PutIdentityRequest;
 import io.millrace.proto.api.v1.PutPolicyRequest;
+import io.millrace.proto.api.v1.PutRoleRequest;
 import io.millrace.proto.api.v1.Quota;
 import io.millrace.proto.api.v1.SimulatePolicyRequest;
 import io.millrace.proto.api.v1.SimulatePolicyResponse;
@@ -41,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 
 /** {@link AccessClient} over AccessService. Holds no state. */
 public final class GrpcAccessClient extends ServiceCalls<AccessServiceStub> implements AccessClient {
@@ -71,12 +73,32 @@ public final class GrpcAccessClient extends ServiceCalls<AccessServiceStub> impl
 
     @Override
     public void putIdentity(IdentityDescription identity) {
-        Identity wanted = Identity.newBuilder()
+        call(PutIdentityRequest.newBuilder().setIdentity(message(identity)).build(), AccessServiceStub::putIdentity);
+    }
+
+    @Override
+    public void putRole(IdentityDescription role, String trustPolicy) {
+        call(
+                PutRoleRequest.newBuilder()
+                        .setRole(message(role).setTrustPolicy(trustPolicy))
+                        .build(),
+                AccessServiceStub::putRole);
+    }
+
+    @Override
+    public Map<String, String> trustPolicies() {
+        return call(ListIdentitiesRequest.getDefaultInstance(), AccessServiceStub::listIdentities)
+                .getIdentitiesList()
+                .stream()
+                .filter(role -> !role.getTrustPolicy().isEmpty())
+                .collect(Collectors.toUnmodifiableMap(Identity::getName, Identity::getTrustPolicy));
+    }
+
+    private static Identity.Builder message(IdentityDescription identity) {
+        return Identity.newBuilder()
                 .setName(identity.name())
                 .addAllPolicies(identity.policies())
-                .addAllGroups(identity.groups())
-                .build();
-        call(PutIdentityRequest.newBuilder().setIdentity(wanted).build(), AccessServiceStub::putIdentity);
+                .addAllGroups(identity.groups());
     }
 
     @Override

@@ -42,6 +42,7 @@ import io.millrace.proto.api.v1.UpdateMatchedTopicsRequest;
 import io.millrace.proto.storage.v1.KafkaGroupCommand;
 import io.millrace.proto.storage.v1.KafkaMemberState;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -203,7 +204,10 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
 
     private CompletableFuture<KafkaGroupResponse> configure(ConfigureKafkaGroupRequest request) {
         requireShareGroups();
-        KafkaGroupCommand command = KafkaGroupRequests.configuration(request);
+        KafkaGroupCommand command = KafkaGroupRequests.configuration(
+                request,
+                Optional.of(Callers.current())
+                        .filter(any -> backend.image().cluster().allows(FeatureLevels.CONFIG_AUTHORS)));
         if (!request.getValidateOnly()) {
             return write(command);
         }

@@ -1,5 +1,6 @@
 package io.millrace.controller.coordination.api;
 
+import io.millrace.access.service.ConfigEffects;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.common.metadata.MetadataImage;
@@ -10,6 +11,7 @@ import io.millrace.controller.coordination.kafka.ServerAssignedGroup;
 import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.kafkastate.KafkaGroupLimits;
 import io.millrace.controller.coordination.kafkastate.StreamPartition;
+import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.ConfigureKafkaGroupRequest;
 import io.millrace.proto.api.v1.ConsumerHeartbeatRequest;
@@ -189,7 +191,8 @@ final class KafkaGroupRequests {
                 .build();
     }
 
-    static KafkaGroupCommand configuration(ConfigureKafkaGroupRequest request) {
+    /** @param author the caller, if the cluster can store it */
+    static KafkaGroupCommand configuration(ConfigureKafkaGroupRequest request, Optional<Caller> author) {
         KafkaConfigChange.Builder change = KafkaConfigChange.newBuilder();
         try {
             request.getSetMap().forEach((name, value) -> change.putSet(name, GroupConfigs.checked(name, value)));
@@ -200,6 +203,11 @@ final class KafkaGroupRequests {
         } catch (MillraceException invalid) {
             throw GroupError.INVALID_CONFIG.because(String.valueOf(invalid.getMessage()));
         }
+        // The caller chooses its user agent, which may be long.
+        author.map(caller ->
+                        caller.toBuilder().clearUserAgent().clearSessionToken().build())
+                .ifPresent(caller ->
+                        ConfigEffects.copying(change.getSetMap()).forEach(name -> change.putAuthors(name, caller)));
         return KafkaGroupCommand.newBuilder()
                 .setGroup(groupName(request.getGroupName()))
                 .setConfigure(change)

@@ -35,7 +35,8 @@ public final class ShareGroupApi extends ShareGroupServiceGrpc.ShareGroupService
     private GetShareGroupResponse describe(String name) {
         KafkaGroups groups = backend.state().kafkaGroups();
         GetShareGroupResponse.Builder response = GetShareGroupResponse.newBuilder()
-                .putAllConfigs(groups.configsOf(name).values());
+                .putAllConfigs(groups.configsOf(name).values())
+                .putAllAuthors(groups.configsOf(name).authors());
         groups.shareGroup(name)
                 .ifPresent(group -> response.addAllStarts(group.offsets().values()));
         return response.build();

@@ -47,6 +47,10 @@ public final class CoordinationHandlers {
     /** The level that a command needs: a controller that does not know of what is in it would decide otherwise. */
     public static int featureLevel(CoordinationEntry command) {
         if (command.getKafkaGroups().getCommandsList().stream()
+                .anyMatch(it -> it.getConfigure().getAuthorsCount() > 0)) {
+            return FeatureLevels.CONFIG_AUTHORS;
+        }
+        if (command.getKafkaGroups().getCommandsList().stream()
                 .anyMatch(it -> it.hasConfigure()
                         || it.getMembership().getHeader().getShare()
                         || it.getCommit().getShare()

@@ -325,7 +325,7 @@ public final class KafkaGroupHandler {
                     + " groups can have configs. Delete the configs of unused groups.");
         }
         try {
-            return groups.configsOf(name).changed(change.getSetMap(), change.getResetList());
+            return groups.configsOf(name).changed(change.getSetMap(), change.getAuthorsMap(), change.getResetList());
         } catch (MillraceException invalid) {
             throw GroupError.INVALID_CONFIG.because(String.valueOf(invalid.getMessage()));
         }

@@ -1,6 +1,7 @@
 package io.millrace.controller.coordination.kafkastate;
 
 import io.millrace.common.metadata.GroupConfigs;
+import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.storage.v1.CoordinationRecord;
 import io.millrace.proto.storage.v1.KafkaGroupConfigs;
 import io.millrace.proto.storage.v1.KafkaGroupRecord;
@@ -74,10 +75,14 @@ public record KafkaGroups(
             case CONFIGS -> {
                 Map<String, String> values = change.getConfigs().getEntriesList().stream()
                         .collect(Collectors.toMap(KafkaGroupConfigs.Entry::getName, KafkaGroupConfigs.Entry::getValue));
+                Map<String, Caller> authors = change.getConfigs().getEntriesList().stream()
+                        .filter(KafkaGroupConfigs.Entry::hasAuthor)
+                        .collect(
+                                Collectors.toMap(KafkaGroupConfigs.Entry::getName, KafkaGroupConfigs.Entry::getAuthor));
                 return new KafkaGroups(
                         byName,
                         bytes,
-                        values.isEmpty() ? configs.minus(name) : configs.plus(name, new GroupConfigs(values)));
+                        values.isEmpty() ? configs.minus(name) : configs.plus(name, new GroupConfigs(values, authors)));
             }
             case RECORD_NOT_SET ->
                 throw new IllegalArgumentException(
@@ -116,9 +121,11 @@ public record KafkaGroups(
     /** Returns the record that replaces the configs of a group. */
     public static KafkaGroupRecord.Builder recordOf(String group, GroupConfigs configs) {
         KafkaGroupConfigs.Builder stored = KafkaGroupConfigs.newBuilder();
-        configs.values()
-                .forEach((name, value) ->
-                        stored.addEntriesBuilder().setName(name).setValue(value));
+        configs.values().forEach((name, value) -> {
+            KafkaGroupConfigs.Entry.Builder entry =
+                    stored.addEntriesBuilder().setName(name).setValue(value);
+            Optional.ofNullable(configs.authors().get(name)).ifPresent(entry::setAuthor);
+        });
         return recordOf(group).setConfigs(stored);
     }
 }

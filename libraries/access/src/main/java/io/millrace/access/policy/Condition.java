@@ -25,6 +25,9 @@ record Condition(String key, Quantifier quantifier, boolean inverted, boolean wh
 
     /** @param denies whether the statement is a Deny */
     boolean holds(AccessRequest request, boolean denies) {
+        if (denies && !inverted && namesSession(request)) {
+            return true;
+        }
         List<String> values = request.valuesOf(key);
         if (values.isEmpty()) {
             return whenMissing;
@@ -47,6 +50,12 @@ record Condition(String key, Quantifier quantifier, boolean inverted, boolean wh
         return denies
                 ? values.stream().anyMatch(value -> passes(value, request))
                 : values.stream().allMatch(value -> passes(value, request));
+    }
+
+    /** The value of aws:PrincipalArn is the role, as in AWS. But nobody would notice a Deny of a session that matches nothing. */
+    private boolean namesSession(AccessRequest request) {
+        String session = request.principal().session();
+        return key.equals("aws:principalarn") && !session.isEmpty() && passes(session, request);
     }
 
     /** Its own key, and those of the variables in its values. */

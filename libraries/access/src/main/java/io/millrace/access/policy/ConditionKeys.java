@@ -2,6 +2,7 @@ package io.millrace.access.policy;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** The condition keys that servers supply. A condition on any other key could never match. */
 public final class ConditionKeys {
@@ -11,6 +12,9 @@ public final class ConditionKeys {
     public static final String REQUEST_TAG = "aws:requesttag/";
     /** Key for the names of the tags that a call sets or removes, in lower case. */
     public static final String TAG_KEYS = "aws:tagkeys";
+
+    /** Key for the name of the session that a caller asks for, in lower case. Only trust policies have it. */
+    public static final String SESSION_NAME = "sts:rolesessionname";
 
     /** As policies spell them. */
     public static final List<String> SUPPORTED = List.of(
@@ -31,9 +35,19 @@ public final class ConditionKeys {
 
     private ConditionKeys() {}
 
+    /** Returns the keys that a type of policy can use, as policies spell them. */
+    static List<String> supported(PolicyType type) {
+        return type == PolicyType.TRUST
+                ? Stream.concat(SUPPORTED.stream(), Stream.of("sts:RoleSessionName", "ISSUER:aud", "ISSUER:sub"))
+                        .toList()
+                : SUPPORTED;
+    }
+
     /** @param key in lower case */
-    static boolean isSupported(String key) {
+    static boolean isSupported(String key, PolicyType type) {
         return isTag(key)
+                || (type == PolicyType.TRUST
+                        && (key.equals(SESSION_NAME) || key.endsWith(":aud") || key.endsWith(":sub")))
                 || SUPPORTED.stream()
                         .anyMatch(known -> known.toLowerCase(Locale.ROOT).equals(key));
     }

@@ -113,7 +113,9 @@ final class DocumentReader {
                 effect,
                 principals(place, elements, effect),
                 actions(Choice.of(place, elements, "Action")),
-                resources(Choice.of(place, elements, "Resource"), version),
+                type == PolicyType.TRUST
+                        ? role(place, elements)
+                        : resources(Choice.of(place, elements, "Resource"), version),
                 new Conditions(
                         condition == null
                                 ? List.of()
@@ -134,7 +136,7 @@ final class DocumentReader {
         };
     }
 
-    private static Actions actions(Choice element) {
+    private Actions actions(Choice element) {
         List<Glob> patterns = new ArrayList<>();
         for (String action : Json.texts(element.place(), element.value())) {
             if (!ACTION.matcher(action).matches()) {
@@ -142,9 +144,23 @@ final class DocumentReader {
                         .refuse(Place.quote(action) + " is not an action; write its service and its name, such as"
                                 + " kinesis:PutRecord or kinesis:Get*, or * for all.");
             }
-            patterns.add(Glob.of(action.toLowerCase(Locale.ROOT)));
+            String pattern = action.toLowerCase(Locale.ROOT);
+            if (type == PolicyType.TRUST && !pattern.equals("*") && !pattern.startsWith("sts:")) {
+                throw element.place()
+                        .refuse(Place.quote(action) + " does not assume a role; write sts:AssumeRole or"
+                                + " sts:AssumeRoleWithWebIdentity, and attach the role's permissions as policies.");
+            }
+            patterns.add(Glob.of(pattern));
         }
         return new Actions(element.inverted(), patterns);
+    }
+
+    /** A trust policy applies to its role, whatever that is called. */
+    private static Resources role(Place place, Map<String, JsonNode> elements) {
+        if (elements.containsKey("Resource") || elements.containsKey("NotResource")) {
+            throw place.refuse("it names a resource, but a trust policy applies to its own role. Remove Resource.");
+        }
+        return new Resources(true, List.of());
     }
 
     private static Resources resources(Choice element, PolicyVersion version) {
@@ -174,7 +190,7 @@ final class DocumentReader {
         if (element.inverted() && effect == Effect.ALLOW) {
             throw element.place().refuse("it can be used only with Deny; to allow access, use Principal.");
         }
-        return Principals.read(element.place(), element.value(), element.inverted());
+        return Principals.read(element.place(), element.value(), element.inverted(), type);
     }
 
     /** One of two elements, such as Action and NotAction, of which a statement has exactly one. */

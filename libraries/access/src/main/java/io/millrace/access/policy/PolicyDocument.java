@@ -35,7 +35,8 @@ public final class PolicyDocument {
         if (!problems.isEmpty()) {
             throw new MillraceException(
                     ErrorCode.INVALID_ARGUMENT,
-                    problems.get(0) + " The supported keys are " + String.join(", ", ConditionKeys.SUPPORTED) + ".");
+                    problems.get(0) + " The supported keys are " + String.join(", ", ConditionKeys.supported(type))
+                            + ".");
         }
     }
 
@@ -53,7 +54,7 @@ public final class PolicyDocument {
         return statements.stream()
                 .flatMap(statement -> statement
                         .keys()
-                        .filter(key -> !ConditionKeys.isSupported(key))
+                        .filter(key -> !ConditionKeys.isSupported(key, type))
                         .distinct()
                         .map(key -> "Statement " + statement.label() + ": servers do not supply the condition key "
                                 + Place.quote(key) + ", so it is missing in every request; remove or replace it."))

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * allow. Within an account, an allow in either the caller's policies or the resource policy is sufficient. For a
  * resource of another account, both must allow the request. If the resource policy allows the account rather than the
  * caller, the caller's own policies must also allow the request.
+ *
+ * <p>A role sheds the Denies of whoever assumes it, so the caller's policies alone do not grant one that has a trust policy. For a role
+ * without one, they must name an STS action.
  */
 public final class PolicyEvaluator {
 
@@ -20,15 +23,19 @@ public final class PolicyEvaluator {
 
     private final AccessRequest request;
     private final String action;
+    private final boolean assumesRole;
+    private final boolean hasTrustPolicy;
 
     private @Nullable Decision allowedByIdentity;
     private @Nullable Decision allowedByResource;
     private boolean accountAllowedByResource;
     private boolean contextRead;
 
-    private PolicyEvaluator(AccessRequest request) {
+    private PolicyEvaluator(AccessRequest request, @Nullable PolicyDocument resourcePolicy) {
         this.request = request;
         action = request.action().toLowerCase(Locale.ROOT);
+        assumesRole = action.startsWith("sts:assumerole");
+        hasTrustPolicy = resourcePolicy != null && resourcePolicy.type() == PolicyType.TRUST;
     }
 
     /**
@@ -52,7 +59,7 @@ public final class PolicyEvaluator {
 
     static Evaluation evaluate(
             AccessRequest request, List<Policy> identityPolicies, @Nullable PolicyDocument resourcePolicy) {
-        PolicyEvaluator evaluator = new PolicyEvaluator(request);
+        PolicyEvaluator evaluator = new PolicyEvaluator(request, resourcePolicy);
         Decision decision = evaluator.decide(identityPolicies, resourcePolicy);
         return new Evaluation(decision, !evaluator.contextRead);
     }
@@ -72,7 +79,7 @@ public final class PolicyEvaluator {
     private @Nullable Decision read(PolicyDocument document, String name) {
         for (Statement statement : document.statements()) {
             boolean denies = statement.effect() == Effect.DENY;
-            if (!denies && isAllowedBy(document.type())) {
+            if (!denies && (isAllowedBy(document.type()) || !canAllow(statement))) {
                 continue;
             }
             Principals principals = statement.principals();
@@ -95,6 +102,10 @@ public final class PolicyEvaluator {
         return null;
     }
 
+    private boolean canAllow(Statement statement) {
+        return !assumesRole || hasTrustPolicy || statement.actions().name(action);
+    }
+
     private boolean isAllowedBy(PolicyType type) {
         return (type == PolicyType.IDENTITY ? allowedByIdentity : allowedByResource) != null;
     }
@@ -109,6 +120,9 @@ public final class PolicyEvaluator {
     }
 
     private Decision allowedOrNot() {
+        if (hasTrustPolicy && allowedByResource == null && !accountAllowedByResource) {
+            return Decision.notAllowedBy(PolicyType.TRUST);
+        }
         if (isOfOtherAccount()) {
             if (allowedByIdentity == null) {
                 return Decision.notAllowedBy(PolicyType.IDENTITY);

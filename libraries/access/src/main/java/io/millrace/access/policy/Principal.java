@@ -2,6 +2,7 @@ package io.millrace.access.policy;
 
 import io.millrace.common.auth.Callers;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,11 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param account twelve digits
  * @param userName as {@code aws:username} has it; empty for principals that are no users
  * @param groups ARNs of the groups whose policies count beside the principal's own; an identity provider names them with each request
+ * @param session the ARN of a role's session, or empty
+ * @param aliases further ARNs by which a Principal element can name it: its stored groups, and the issuer of its token
  */
-public record Principal(String arn, String account, String userName, List<String> groups) {
+public record Principal(
+        String arn, String account, String userName, List<String> groups, String session, List<String> aliases) {
 
     public Principal {
         groups = List.copyOf(groups);
+        aliases = List.copyOf(aliases);
     }
 
     /**
@@ -37,7 +42,27 @@ public record Principal(String arn, String account, String userName, List<String
                 arn(account, name),
                 account,
                 name.startsWith(Callers.USER) ? name.substring(Callers.USER.length()) : "",
-                groups.stream().map(group -> arn(account, group)).toList());
+                groups.stream().map(group -> arn(account, group)).toList(),
+                "",
+                List.of());
+    }
+
+    /** Returns the ARN of a session of a role such as {@code role/reader}. */
+    public static String sessionArn(String account, String role, String name) {
+        return "arn:aws:sts::" + account + ":assumed-" + role + "/" + name;
+    }
+
+    /** Returns the same principal with its other names. */
+    public Principal knownAs(String session, List<String> aliases) {
+        return new Principal(arn, account, userName, groups, session, aliases);
+    }
+
+    /** Returns whether one of these ARNs names it. */
+    boolean isAmong(Set<String> arns) {
+        return arns.contains(arn)
+                || arns.contains(session)
+                || groups.stream().anyMatch(arns::contains)
+                || aliases.stream().anyMatch(arns::contains);
     }
 
     private static String arn(String account, String name) {

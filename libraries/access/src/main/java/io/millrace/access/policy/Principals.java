@@ -28,7 +28,7 @@ record Principals(boolean inverted, boolean everybody, Set<String> accounts, Set
         ITSELF
     }
 
-    /** Of the kinds beside AWS nobody calls here, so that they match nobody. */
+    /** Federated names the issuer of a token in a trust policy. Otherwise, the kinds beside AWS match nobody. */
     private static final List<String> KINDS = List.of("AWS", "Service", "Federated", "CanonicalUser");
 
     private static final String EVERYBODY = "*";
@@ -36,8 +36,10 @@ record Principals(boolean inverted, boolean everybody, Set<String> accounts, Set
     private static final Pattern ROOT = Pattern.compile("arn:[^:]+:iam::(\\d{12}):root");
     private static final Pattern ARN = Pattern.compile("arn:[^:*?]+:[^:*?]+:[^:*?]*:\\d{12}:[^*?]+");
 
+    private static final Pattern ISSUER = Pattern.compile("arn:aws:iam::\\d{12}:oidc-provider/[^*?]*[^*?/]");
+
     /** @throws io.millrace.common.error.MillraceException INVALID_ARGUMENT */
-    static Principals read(Place place, JsonNode element, boolean inverted) {
+    static Principals read(Place place, JsonNode element, boolean inverted, PolicyType type) {
         if (element.isTextual()) {
             if (!element.asText().equals(EVERYBODY)) {
                 throw place.refuse(Place.quote(element.asText()) + " has no principal type; write {\"AWS\": \""
@@ -51,6 +53,8 @@ record Principals(boolean inverted, boolean everybody, Set<String> accounts, Set
             List<String> ofKind = Json.texts(place.element(kind.getKey()), kind.getValue());
             if (kind.getKey().equals(KINDS.get(0))) {
                 names.addAll(ofKind);
+            } else if (type == PolicyType.TRUST && kind.getKey().equals("Federated")) {
+                ofKind.forEach(issuer -> names.add(checkedIssuer(place, issuer)));
             }
         }
         Set<String> accounts = new HashSet<>();
@@ -72,6 +76,15 @@ record Principals(boolean inverted, boolean everybody, Set<String> accounts, Set
         return new Principals(inverted, names.contains(EVERYBODY), Set.copyOf(accounts), Set.copyOf(arns));
     }
 
+    private static String checkedIssuer(Place place, String arn) {
+        if (!ISSUER.matcher(arn).matches() || arn.contains("://")) {
+            throw place.refuse(
+                    Place.quote(arn) + " does not name an issuer; write"
+                            + " arn:aws:iam::123456789012:oidc-provider/login.example.com, with the issuer's URL without its scheme and last slash.");
+        }
+        return arn;
+    }
+
     Match match(Principal principal) {
         Match named = named(principal);
         if (inverted) {
@@ -81,7 +94,7 @@ record Principals(boolean inverted, boolean everybody, Set<String> accounts, Set
     }
 
     private Match named(Principal principal) {
-        if (everybody || arns.contains(principal.arn())) {
+        if (everybody || principal.isAmong(arns)) {
             return Match.ITSELF;
         }
         return accounts.contains(principal.account()) ? Match.ACCOUNT : Match.NONE;

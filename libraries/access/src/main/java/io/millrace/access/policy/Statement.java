@@ -38,6 +38,13 @@ record Statement(
             }
             return inverted;
         }
+
+        /** Returns whether the action is listed with its service. Neither NotAction nor a lone {@code *} does that. */
+        boolean name(String actionInLowerCase) {
+            return !inverted
+                    && patterns.stream()
+                            .anyMatch(pattern -> pattern.matches(actionInLowerCase) && !pattern.matches(""));
+        }
     }
 
     /**

@@ -9,6 +9,7 @@ import io.millrace.proto.api.v1.AccessServiceGrpc;
 import io.millrace.proto.api.v1.AlterPasswordsRequest;
 import io.millrace.proto.api.v1.DeleteIdentityRequest;
 import io.millrace.proto.api.v1.PutIdentityRequest;
+import io.millrace.proto.api.v1.PutRoleRequest;
 import java.util.List;
 
 /** Declares AccessService: identities, policies, ACLs, quotas and sessions. */
@@ -22,6 +23,10 @@ final class AccessActions {
             // Any caller may ask for its own identity.
             new ActionRule<>("GetCaller", List.of(), (request, names) -> List.of(), (request, names) -> "*"),
             user("PutIdentity", "millrace:PutIdentity", AccessActions::putIdentity),
+            user(
+                    "PutRole",
+                    "millrace:PutIdentity",
+                    (PutRoleRequest request) -> request.getRole().getName()),
             user("DeleteIdentity", "millrace:DeleteIdentity", DeleteIdentityRequest::getName),
             rule("ListIdentities", "millrace:ListIdentities", (request, names) -> names.user("*")),
             rule("PutPolicy", "millrace:PutPolicy", (request, names) -> names.cluster()),

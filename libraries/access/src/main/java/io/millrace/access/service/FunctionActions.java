@@ -92,7 +92,7 @@ final class FunctionActions {
         if (spec.getQueueName().isEmpty()) {
             needed.add(new Permission(IndirectPermissions.READ_SOURCE, names.stream(spec.getStreamName())));
         } else {
-            needed.addAll(QueueRules.reading(spec.getQueueName(), CONSUME, names));
+            needed.addAll(QueueRules.on(spec.getQueueName(), CONSUME, names));
         }
         needed.addAll(IndirectPermissions.readSchemas(spec.hasDecoding(), spec.getDecoding(), "", names));
         FailureDestination destination = spec.getOnFailure();

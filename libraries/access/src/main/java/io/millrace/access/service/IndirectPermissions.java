@@ -3,11 +3,13 @@ package io.millrace.access.service;
 import io.millrace.access.DeliveryResources;
 import io.millrace.access.Permission;
 import io.millrace.access.ResourceNames;
+import io.millrace.access.ResourceNames.Namesake;
 import io.millrace.common.auth.Callers;
 import io.millrace.proto.api.v1.CreateAccessKeyRequest;
 import io.millrace.proto.api.v1.Decoding;
 import io.millrace.proto.api.v1.DeliverySpec;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -64,11 +66,16 @@ final class IndirectPermissions {
         return delivery.isEmpty() ? List.of() : List.of(new Permission(action, names.deliveryStream(delivery.get())));
     }
 
-    /** The name of a deleted stream no longer has its tags, but a Deny that depends on them must still hold. */
-    static List<Permission> onDeleted(String action, String stream, ResourceNames names) {
-        return names.lookup().deletedWithTags(stream).stream()
-                .map(reserved -> Permission.unlessDenied(action, names.stream(reserved)))
-                .toList();
+    /**
+     * Returns some permissions once for each deleted stream that a call may touch, so that each is judged by its own tags. A stream
+     * that this server does not know has none.
+     */
+    static List<Permission> onDeleted(List<Permission> needed, Stream<Namesake> streams) {
+        List<Map<String, String>> tags = streams.map(Namesake::tags).distinct().toList();
+        return (tags.isEmpty() ? List.<Map<String, String>>of(Map.of()) : tags)
+                .stream()
+                        .flatMap(own -> needed.stream().map(permission -> permission.onDeleted(own)))
+                        .toList();
     }
 
     /** A key without a user is the administrator's, which a pattern such as {@code user/*} must not give away. */

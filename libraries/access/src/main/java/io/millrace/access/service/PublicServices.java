@@ -48,7 +48,19 @@ public final class PublicServices {
     private static final Set<String> DATA_METHODS =
             ALL.stream().flatMap(service -> service.dataMethods().stream()).collect(Collectors.toUnmodifiableSet());
 
+    private static final Map<String, List<EffectRule<?>>> EFFECTS = complete(MethodEffects.byMethod(), RULES.keySet());
+
     private PublicServices() {}
+
+    /** @throws IllegalStateException unless exactly these methods have declared their effects */
+    static Map<String, List<EffectRule<?>>> complete(Map<String, List<EffectRule<?>>> effects, Set<String> methods) {
+        requireAll(
+                methods,
+                effects.keySet(),
+                "do not say what they do to records and access; declare that in MethodEffects");
+        requireAll(effects.keySet(), methods, "are declared in MethodEffects, but do not exist");
+        return effects;
+    }
 
     /** Returns all declarations. */
     public static List<PublicService> all() {
@@ -74,14 +86,43 @@ public final class PublicServices {
 
     /**
      * Returns the permissions that a call requires; the caller must have all of them. The list is empty for calls that any caller may
-     * make, and for the messages of a session after the one that opened it.
+     * make, and for the messages of a session after the one that opened it. It includes what its {@link Effect effects} require.
      *
      * @param method the full name, such as {@code millrace.api.v1.StreamService/PutRecord}
      * @param request the first message of the call
      * @throws IllegalArgumentException if the method is not part of the public API
      */
     public static List<Permission> neededBy(String method, Message request, ResourceNames names) {
-        return rule(method).permissions(request, names);
+        List<Permission> own = rule(method).permissions(request, names);
+        List<Permission> all = own;
+        for (EffectRule<?> effect : effects(method)) {
+            List<Permission> guards = effect.guards(request, names, own);
+            all = guards.isEmpty() ? all : QueueRules.concat(all, guards);
+        }
+        return all;
+    }
+
+    /** Returns the ARNs of the streams whose tags a call changes. */
+    public static List<String> retaggedBy(String method, Message request, ResourceNames names) {
+        return effects(method).stream()
+                .filter(rule -> rule.effect() == Effect.RETAGS)
+                .flatMap(rule -> rule.reached(request, names, rule(method).permissions(request, names)).stream())
+                .map(Permission::resource)
+                .toList();
+    }
+
+    /** Returns whether some calls of the method with this full name have an effect. */
+    public static boolean has(String method, Effect effect) {
+        for (EffectRule<?> rule : effects(method)) {
+            if (rule.effect() == effect) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static List<EffectRule<?>> effects(String method) {
+        return EFFECTS.getOrDefault(method, List.of());
     }
 
     /**

@@ -42,8 +42,18 @@ final class QueueActions {
 
     private static final List<ActionRule<?>> RULES = List.of(
             standalone("SendMessages", QueueRules.SEND, SendMessagesRequest::getQueueName),
-            reading("ReceiveMessages", ReceiveMessagesRequest::getQueueName, ReceiveMessagesRequest::getDeadLetters),
-            reading("PeekMessages", PeekMessagesRequest::getQueueName, PeekMessagesRequest::getDeadLetters),
+            either(
+                    "ReceiveMessages",
+                    RECEIVE,
+                    RECEIVE_DEAD,
+                    ReceiveMessagesRequest::getQueueName,
+                    ReceiveMessagesRequest::getDeadLetters),
+            either(
+                    "PeekMessages",
+                    RECEIVE,
+                    RECEIVE_DEAD,
+                    PeekMessagesRequest::getQueueName,
+                    PeekMessagesRequest::getDeadLetters),
             either(
                     "DeleteMessages",
                     DELETE,
@@ -71,15 +81,6 @@ final class QueueActions {
             String method, String action, Function<M, String> name) {
         return ActionRules.rule(
                 method, action, (request, names) -> QueueResources.arns(names).standalone(name.apply(request)));
-    }
-
-    private static <M extends Message> ActionRule<M> reading(
-            String method, Function<M, String> name, Predicate<M> isDead) {
-        return QueueRules.computed(
-                method,
-                QueueRules.concat(RECEIVE.and(RECEIVE_DEAD).all(), ActionRules.READ_SOURCE),
-                (request, names) ->
-                        QueueRules.reading(name.apply(request), isDead.test(request) ? RECEIVE_DEAD : RECEIVE, names));
     }
 
     private static <M extends Message> ActionRule<M> either(

@@ -64,23 +64,6 @@ final class QueueRules {
                 : each(actions.overStream(), arns.overStream(queue.get().getId()));
     }
 
-    /**
-     * Returns the permissions for actions that reveal a queue's messages. Those of a queue over a stream are the stream's
-     * records, so the caller must not be denied them. A queue that this server does not know may be over any stream.
-     */
-    static List<Permission> reading(String name, Actions actions, ResourceNames names) {
-        List<String> streams = names.lookup()
-                .definitions()
-                .find(Queues.KIND, name)
-                .map(queue -> queue.getOwnsStream() ? List.<String>of() : List.of(queue.getStreamName()))
-                .orElseGet(names.lookup()::streamsOfUsers);
-        return concat(
-                on(name, actions, names),
-                streams.stream()
-                        .map(stream -> Permission.unlessDenied(IndirectPermissions.READ_SOURCE, names.stream(stream)))
-                        .toList());
-    }
-
     /** Returns the permission to send to a standalone queue. */
     static Permission send(String queue, ResourceNames names) {
         return new Permission(SEND, QueueResources.arns(names).standalone(queue));

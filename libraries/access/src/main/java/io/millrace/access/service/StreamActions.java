@@ -5,7 +5,6 @@ import static io.millrace.access.service.ActionRules.ownable;
 import static io.millrace.access.service.ActionRules.rule;
 import static io.millrace.access.service.ActionRules.stream;
 
-import io.millrace.access.Permission;
 import io.millrace.access.ResourceNames;
 import io.millrace.access.service.PublicService.Handler;
 import io.millrace.proto.api.v1.AppendBlocksRequest;
@@ -40,11 +39,10 @@ final class StreamActions {
             stream("GetShardIterator", "kinesis:GetShardIterator", GetShardIteratorRequest::getStreamName),
             rule("GetRecords", "kinesis:GetRecords", StreamActions::streamOfIterator),
             consumer(
-                            "Subscribe",
-                            "kinesis:SubscribeToShard",
-                            SubscribeRequest::getStreamName,
-                            SubscribeRequest::getConsumerName)
-                    .and(List.of(), StreamActions::streamOfConsumer),
+                    "Subscribe",
+                    "kinesis:SubscribeToShard",
+                    SubscribeRequest::getStreamName,
+                    SubscribeRequest::getConsumerName),
             stream("WatchStreamMap", "kinesis:ListShards", WatchStreamMapRequest::getStreamName));
 
     static final PublicService SERVICE = new PublicService(
@@ -65,13 +63,6 @@ final class StreamActions {
 
     private static String streamOfIterator(GetRecordsRequest request, ResourceNames names) {
         return names.streamOf(request.getShardIterator());
-    }
-
-    /** A consumer has an ARN of its own, which a Deny on its stream does not match. */
-    private static List<Permission> streamOfConsumer(SubscribeRequest request, ResourceNames names) {
-        return request.getConsumerName().isEmpty()
-                ? List.of()
-                : List.of(Permission.unlessDenied("kinesis:SubscribeToShard", names.stream(request.getStreamName())));
     }
 
     private static String puttingTo(PutToDeliveryRequest request, ResourceNames names) {

@@ -3,6 +3,7 @@ package io.millrace.access.service;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.MethodDescriptor;
 import io.millrace.access.BuiltInPolicy;
 import io.millrace.access.Permission;
 import io.millrace.access.acl.AclOperations;
@@ -75,14 +76,41 @@ class PermissionPageTest {
     @Test
     void theTableSaysWhatTheDeclarationsSay() throws IOException {
         String page = Files.readString(PAGE);
-        int start = page.indexOf("| Action |");
-        String expected = page.substring(0, start) + table() + page.substring(page.indexOf("\n\n", start));
+        String expected = replace(replace(page, "| Action |", table()), "| Effect |", effects());
         if (System.getProperty("update") != null) {
             Files.writeString(PAGE, expected);
         }
         assertThat(PAGE)
                 .as("docs/reference/permissions.md; rewrite it with -Dtest=PermissionPageTest -Dupdate")
                 .hasContent(expected);
+    }
+
+    private static String replace(String page, String heading, String table) {
+        int start = page.indexOf(heading);
+        return page.substring(0, start) + table + page.substring(page.indexOf("\n\n", start));
+    }
+
+    private static String effects() {
+        StringBuilder table = new StringBuilder("| Effect | Rule | Native calls |\n|---|---|---|");
+        for (Effect effect : Effect.values()) {
+            String denied = "No Deny of `" + String.join("` or `", effect.actions()) + "` on the stream";
+            String rule = switch (effect) {
+                case READS -> "Shows or copies records | " + denied;
+                case DESTROYS -> "Removes records | " + denied;
+                case RETAGS -> "Changes a stream's tags | It must not end a Deny of those actions.";
+                case QUOTES -> "May quote records in a status | A Deny of `kinesis:GetRecords` hides the reason.";
+                case OWNED_RECORDS ->
+                    "Shows, moves or removes the records of a standalone queue or a delivery stream | Only the call's own actions";
+                case GRANTS_ACCESS -> "Changes access | Only the call's own actions. Whoever has them can lift a Deny.";
+            };
+            table.append("\n| %s | %s |"
+                    .formatted(
+                            rule,
+                            cell(PublicServices.methods().stream()
+                                    .filter(method -> PublicServices.has(method.getFullMethodName(), effect))
+                                    .map(MethodDescriptor::getBareMethodName))));
+        }
+        return table.toString();
     }
 
     private static String table() {

@@ -116,4 +116,9 @@ public final class Callers {
     public static boolean isKnown(Caller caller) {
         return !caller.getPrincipal().equals(ANONYMOUS.getPrincipal());
     }
+
+    /** Returns the URL of an issuer of tokens without its scheme, as it appears in identities. */
+    public static String issuerName(String url) {
+        return url.replaceFirst("https?://", "").replaceFirst("/$", "");
+    }
 }

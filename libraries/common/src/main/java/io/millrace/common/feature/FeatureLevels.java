@@ -230,8 +230,14 @@ public final class FeatureLevels {
     /** The metadata log holds share groups and group configs, and replica groups hold the progress of share groups. */
     public static final int SHARE_GROUPS = 8;
 
+    /** Roles can have trust policies. */
+    public static final int TRUST_POLICIES = 9;
+
+    /** The configs of a share group's dead letters name who set them. */
+    public static final int CONFIG_AUTHORS = 9;
+
     /** Highest level that this version decides. */
-    public static final int KNOWN = 8;
+    public static final int KNOWN = 9;
 
     /** Up to here every version that may run beside this one knows the rules, and nobody waits for an operator. */
     public static final int UNGATED = RETURNED_LEASES;

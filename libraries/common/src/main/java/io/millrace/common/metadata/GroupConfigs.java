@@ -4,6 +4,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
 import io.millrace.common.metadata.TopicConfig.ValueType;
+import io.millrace.proto.api.v1.Caller;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.Collection;
@@ -18,9 +19,11 @@ import org.pcollections.TreePMap;
  * The configs of one share group. The accessors return the effective values.
  *
  * @param values the configs that are set, by Kafka's names, with valid values
+ * @param authors who set those that make servers copy records; unknown for those from before feature level 9
  */
-public record GroupConfigs(Map<String, String> values) {
+public record GroupConfigs(Map<String, String> values, Map<String, Caller> authors) {
     public static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
+    public static final String DEAD_LETTER_COPIES = "errors.deadletterqueue.copy.record.enable";
     public static final GroupConfigs DEFAULT = new GroupConfigs(Map.of());
 
     private static final String BY_DURATION = "by_duration:";
@@ -69,10 +72,8 @@ public record GroupConfigs(Map<String, String> values) {
             value -> value.matches("[a-zA-Z0-9._-]{0,249}") && !value.startsWith("__"),
             "empty, or the name of a topic that does not begin with __",
             "The topic that gets a dead letter for each rejected or exhausted record.");
-    private static final TopicConfig COPIES = flag(
-            "errors.deadletterqueue.copy.record.enable",
-            false,
-            "Whether a dead letter has the key, value and headers of its record.");
+    private static final TopicConfig COPIES =
+            flag(DEAD_LETTER_COPIES, false, "Whether a dead letter has the key, value and headers of its record.");
 
     private static final List<TopicConfig> ALL = List.of(
             START,
@@ -88,6 +89,11 @@ public record GroupConfigs(Map<String, String> values) {
 
     public GroupConfigs {
         values = TreePMap.from(values);
+        authors = TreePMap.from(authors);
+    }
+
+    public GroupConfigs(Map<String, String> values) {
+        this(values, Map.of());
     }
 
     /** Returns the definitions of all group configs. */
@@ -112,9 +118,10 @@ public record GroupConfigs(Map<String, String> values) {
     }
 
     /** Returns the configs after a change with checked values, or throws VALIDATION if they contradict each other. */
-    public GroupConfigs changed(Map<String, String> set, Collection<String> reset) {
-        GroupConfigs next =
-                new GroupConfigs(TreePMap.from(values).minusAll(reset).plusAll(set));
+    public GroupConfigs changed(Map<String, String> set, Map<String, Caller> setBy, Collection<String> reset) {
+        GroupConfigs next = new GroupConfigs(
+                TreePMap.from(values).minusAll(reset).plusAll(set),
+                TreePMap.from(authors).minusAll(reset).minusAll(set.keySet()).plusAll(setBy));
         if (next.heartbeatMillis() >= next.sessionMillis()) {
             throw new MillraceException(
                     ErrorCode.VALIDATION,

@@ -132,6 +132,96 @@ class RolesIT {
     }
 
     @Test
+    void withoutATrustPolicyOnlyANamedActionGrantsARole() {
+        Map<String, String> actions = Map.of(
+                "star",
+                "\"Action\": \"*\"",
+                "other",
+                "\"NotAction\": \"millrace:*\"",
+                "named",
+                "\"Action\": [\"*\", \"STS:Assume*\"]");
+        actions.forEach((name, action) ->
+                access.putPolicy(name, document("\"Effect\": \"Allow\", \"Resource\": \"*\", " + action)));
+
+        assertRejected("AccessDenied", "by its name", () -> assume(key("star", "star"), "writer"));
+        assertRejected("AccessDenied", "by its name", () -> assume(key("other", "other"), "writer"));
+        put(assume(key("named", "named"), "writer"));
+    }
+
+    @Test
+    void aTrustPolicyDecidesWhoMayAssumeItsRole() {
+        access.putPolicy("all", document("\"Effect\": \"Allow\", \"Resource\": \"*\", \"Action\": \"*\""));
+        AwsCredentials trusted = key("trusted");
+        AwsCredentials wildcard = key("wildcard", "all");
+        trust(
+                "guarded",
+                "\"Action\": \"sts:AssumeRole\", \"Principal\": {\"AWS\": \"arn:aws:iam::000000000000:user/trusted\"}");
+        // A program that does not know trust policies must not remove one.
+        identity("role/guarded", "Producer", "ReadOnly");
+        AwsCredentials session = assume(trusted, "guarded");
+
+        put(session);
+        assertThat(access.trustPolicies()).containsKey("role/guarded");
+        assertRejected("AccessDenied", "trust policy", () -> assume(wildcard, "guarded"));
+        assertRejected("AccessDenied", "trust policy", () -> assume(OPERATOR, "guarded"));
+
+        trust(
+                "guarded",
+                "\"Action\": \"sts:AssumeRole\", \"Principal\": {\"AWS\": \"arn:aws:iam::000000000000:root\"}");
+        put(assume(wildcard, "guarded"));
+        assertRejected("AccessDeniedException", "role/guarded", () -> put(session));
+    }
+
+    @Test
+    void aTrustPolicyNamesTokensAsInAwsOrByTheirGroups() {
+        String name = issuer.identity("").replaceAll("^oidc/|/$", "");
+        trust("pod", """
+                "Action": "sts:AssumeRoleWithWebIdentity", "Principal": {"Federated": "arn:aws:iam::000000000000:oidc-provider/NAME"},
+                "Condition": {"StringLike": {"NAME:sub": "system:serviceaccount:shop:*", "NAME:aud": "millrace"}}""".replace("NAME", name));
+        trust("team", "\"Action\": \"sts:*\", \"Principal\": {\"AWS\": \"arn:aws:iam::000000000000:group/pods:team\"}");
+
+        put(assume(issuer.token("system:serviceaccount:shop:cart", "any"), "pod"));
+        assertRejected(
+                "AccessDenied",
+                "trust policy",
+                () -> assume(issuer.token("system:serviceaccount:other:cart", "any"), "pod"));
+        put(assume(issuer.token("member", "team"), "team"));
+        assertRejected("AccessDenied", "trust policy", () -> assume(issuer.token("member", "shop"), "team"));
+    }
+
+    @Test
+    void mistakesInATrustPolicyAreNamed() {
+        Map<String, String> mistakes = Map.of(
+                "Remove Resource", "\"Action\": \"sts:*\", \"Principal\": \"*\", \"Resource\": \"*\"",
+                "does not assume a role", "\"Action\": \"kinesis:*\", \"Principal\": \"*\"",
+                "does not name an issuer",
+                        "\"Action\": \"sts:*\", \"Principal\": {\"Federated\": \"accounts.google.com\"}",
+                "sts:externalid",
+                        "\"Action\": \"sts:*\", \"Principal\": \"*\", \"Condition\": {\"StringEquals\": {\"sts:ExternalId\": \"x\"}}");
+
+        mistakes.forEach((message, statement) ->
+                assertThatThrownBy(() -> trust("wrong", statement)).hasMessageContaining(message));
+    }
+
+    @Test
+    void aDenyOfASessionMatchesIt() {
+        String session = "arn:aws:sts::000000000000:assumed-role/watched/test";
+        access.putPolicy(
+                "not-test",
+                document(
+                        "\"Effect\": \"Deny\", \"Action\": \"*\", \"Resource\": \"*\", \"Condition\": {\"ArnLike\": {\"aws:PrincipalArn\": \""
+                                + session + "\"}}"));
+        identity("role/watched", "Producer", "not-test");
+        key("after-watched");
+
+        assertRejected("AccessDeniedException", "explicit deny", () -> put(assume(OPERATOR, "watched")));
+        try (StsClient sts = client(StsClient.builder(), OPERATOR)) {
+            put(session(sts.assumeRole(r -> r.roleArn(ARN + "watched").roleSessionName("another"))
+                    .credentials()));
+        }
+    }
+
+    @Test
     void unsupportedParametersAreRejectedByName() {
         Map<String, Consumer<AssumeRoleRequest.Builder>> changes = Map.of(
                 "Policy",
@@ -231,6 +321,18 @@ class RolesIT {
     private static void policy(String name, String effect, String action) {
         access.putPolicy(name, """
                 {"Version": "2012-10-17", "Statement": {"Effect": "%s", "Action": "%s", "Resource": "%swriter"}}""".formatted(effect, action, ARN));
+    }
+
+    /** Returns when the server knows the role. */
+    private static void trust(String role, String statement) {
+        access.putRole(
+                new IdentityDescription("role/" + role, List.of("Producer"), List.of()),
+                document("\"Effect\": \"Allow\", " + statement));
+        key("after-" + role);
+    }
+
+    private static String document(String statement) {
+        return "{\"Version\": \"2012-10-17\", \"Statement\": {" + statement + "}}";
     }
 
     private static String accessLog() {

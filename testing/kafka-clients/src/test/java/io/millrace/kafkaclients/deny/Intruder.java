@@ -1,0 +1,155 @@
+package io.millrace.kafkaclients.deny;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.google.protobuf.Message;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Context;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.millrace.client.NewAccessKey;
+import io.millrace.client.internal.net.CallerCredentials;
+import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.mirror.ClusterCalls;
+import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.TestCluster;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
+import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.kinesis.KinesisClient;
+import software.amazon.awssdk.services.sts.StsClient;
+import software.amazon.awssdk.services.sts.model.Credentials;
+import software.amazon.awssdk.services.sts.model.StsException;
+
+/** A user that remembers everything that the cluster tells it. Thread-safe. */
+final class Intruder implements AutoCloseable {
+    private final TestCluster cluster;
+    private final NewAccessKey key;
+    private final ManagedChannel connection;
+    private final Channel channel;
+    private final StringBuffer seen = new StringBuffer();
+    private final Set<String> called = ConcurrentHashMap.newKeySet();
+    private volatile String lastRefusal = "";
+
+    Intruder(TestCluster cluster, NewAccessKey key) {
+        this.cluster = cluster;
+        this.key = key;
+        connection = Grpc.newChannelBuilder(cluster.endpoint(), InsecureChannelCredentials.create())
+                .build();
+        channel = ClientInterceptors.intercept(
+                connection,
+                CallerCredentials.accessKey(
+                        key.key().id(), key.secret(), cluster.environment().time()));
+    }
+
+    /** Returns the first response to a call, or empty if it is refused. */
+    <Q, A extends Message> Optional<A> attempt(MethodDescriptor<Q, A> method, Q request) {
+        called.add(method.getFullMethodName());
+        AtomicReference<Optional<A>> result = new AtomicReference<>(Optional.empty());
+        Await.until(
+                method.getBareMethodName() + " is served or refused",
+                () -> {
+                    try {
+                        result.set(Optional.of(call(method, request)));
+                        return true;
+                    } catch (StatusRuntimeException e) {
+                        lastRefusal = method.getBareMethodName() + ": " + e.getMessage();
+                        see(lastRefusal);
+                        return !ClusterCalls.isTransient(GrpcErrors.fromStatus(e));
+                    }
+                },
+                () -> lastRefusal);
+        result.get().ifPresent(response -> see(response.toByteString().toString(ISO_8859_1)));
+        return result.get();
+    }
+
+    private <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(Await.LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+        if (method.getType().serverSendsOneMessage()) {
+            return ClientCalls.blockingUnaryCall(channel, method, options, request);
+        }
+        try (Context.CancellableContext context = Context.current().withCancellation()) {
+            Context before = context.attach();
+            try {
+                return ClientCalls.blockingServerStreamingCall(channel, method, options, request)
+                        .next();
+            } finally {
+                context.detach(before);
+            }
+        }
+    }
+
+    /** Reads the first shard of a stream with a role, and returns whether it could assume the role. */
+    boolean readAs(String role, String stream) {
+        Credentials session;
+        try (StsClient sts =
+                aws(StsClient.builder(), AwsBasicCredentials.create(key.key().id(), key.secret()))) {
+            session = sts.assumeRole(it ->
+                            it.roleArn("arn:aws:iam::000000000000:" + role).roleSessionName("intruder"))
+                    .credentials();
+        } catch (StsException refused) {
+            lastRefusal = refused.getMessage();
+            return false;
+        }
+        try (KinesisClient kinesis = aws(
+                KinesisClient.builder(),
+                AwsSessionCredentials.create(
+                        session.accessKeyId(), session.secretAccessKey(), session.sessionToken()))) {
+            String iterator = kinesis.getShardIterator(
+                            it -> it.streamName(stream).shardId(Scene.SHARD).shardIteratorType("TRIM_HORIZON"))
+                    .shardIterator();
+            kinesis.getRecords(it -> it.shardIterator(iterator))
+                    .records()
+                    .forEach(record -> see(record.data().asUtf8String()));
+        }
+        return true;
+    }
+
+    private <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C aws(
+            B builder, AwsCredentials credentials) {
+        return builder.endpointOverride(cluster.gateway(0))
+                .region(Region.US_EAST_1)
+                .credentialsProvider(StaticCredentialsProvider.create(credentials))
+                .httpClientBuilder(UrlConnectionHttpClient.builder())
+                .build();
+    }
+
+    /** Adds what has reached the user in another way, as through its handler. */
+    void see(String text) {
+        seen.append(text);
+    }
+
+    boolean hasSeen(String text) {
+        return seen.indexOf(text) >= 0;
+    }
+
+    /** Returns the full names of the methods that it has called. */
+    Set<String> called() {
+        return called;
+    }
+
+    String lastRefusal() {
+        return lastRefusal;
+    }
+
+    @Override
+    public void close() {
+        connection.shutdownNow();
+    }
+}
