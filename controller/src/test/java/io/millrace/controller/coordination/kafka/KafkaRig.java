@@ -20,6 +20,7 @@ import io.millrace.controller.coordination.command.CoordinationOutcome;
 import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.kafkastate.GroupException;
 import io.millrace.controller.coordination.kafkastate.KafkaGroup;
+import io.millrace.controller.coordination.kafkastate.KafkaGroups;
 import io.millrace.controller.coordination.kafkastate.SessionTimeouts;
 import io.millrace.controller.coordination.kafkastate.StreamPartition;
 import io.millrace.controller.coordination.session.CoordinationLog;
@@ -145,6 +146,10 @@ public final class KafkaRig implements CoordinationLog {
         world.wait(time);
         coordinator.tick();
         settle();
+    }
+
+    KafkaGroups groups() {
+        return state.kafkaGroups();
     }
 
     KafkaGroup group() {

@@ -3,16 +3,21 @@ package io.millrace.controller.coordination.kafka;
 import static io.millrace.controller.coordination.kafka.KafkaRig.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.controller.coordination.kafka.ServerAssignedGroup.Heartbeat;
 import io.millrace.controller.coordination.kafka.ServerAssignedGroup.Reply;
 import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.kafkastate.KafkaGroup;
 import io.millrace.controller.coordination.kafkastate.KafkaGroupLimits;
+import io.millrace.controller.coordination.kafkastate.KafkaGroups;
+import io.millrace.proto.api.v1.Caller;
+import io.millrace.proto.storage.v1.CoordinationRecord;
 import io.millrace.proto.storage.v1.KafkaGroupCommand;
 import io.millrace.proto.storage.v1.KafkaMemberState;
 import io.millrace.proto.storage.v1.KafkaOffsetState;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +72,28 @@ class ShareGroupTest {
 
         assertThat(partitions(rig.answer(heartbeat("alive", epoch)))).containsExactly(0, 1, 2, 3);
         assertThat(rig.errorOf(() -> heartbeat("silent", silent))).isEqualTo(GroupError.UNKNOWN_MEMBER_ID);
+    }
+
+    @Test
+    void aConfigKeepsItsAuthorInASnapshotUntilItIsSetAgain() {
+        Caller alice = Caller.newBuilder().setPrincipal("user/alice").build();
+        KafkaGroupCommand.Builder first = KafkaGroupCommand.newBuilder().setGroup(GROUP);
+        first.getConfigureBuilder()
+                .putSet(GroupConfigs.DEAD_LETTER_TOPIC, "letters")
+                .putSet(GroupConfigs.DEAD_LETTER_COPIES, "true")
+                .putAuthors(GroupConfigs.DEAD_LETTER_TOPIC, alice)
+                .putAuthors(GroupConfigs.DEAD_LETTER_COPIES, alice);
+        KafkaGroupCommand.Builder second = KafkaGroupCommand.newBuilder().setGroup(GROUP);
+        second.getConfigureBuilder().putSet(GroupConfigs.DEAD_LETTER_COPIES, "false");
+        assertThat(rig.write(first.build())).isEqualTo(GroupError.NONE);
+        assertThat(rig.write(second.build())).isEqualTo(GroupError.NONE);
+
+        KafkaGroups restored = KafkaGroups.EMPTY;
+        for (CoordinationRecord stored : rig.groups().toRecords()) {
+            restored = restored.with(stored.getKafkaGroup());
+        }
+
+        assertThat(restored.configsOf(GROUP).authors()).isEqualTo(Map.of(GroupConfigs.DEAD_LETTER_TOPIC, alice));
     }
 
     @Test
