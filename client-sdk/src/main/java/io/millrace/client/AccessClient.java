@@ -46,7 +46,8 @@ public interface AccessClient {
      * Deletes an identity, which then has no permissions.
      *
      * @param name the name of the identity, as in {@link IdentityDescription#name()}
-     * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if it has access keys, ACLs or members
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if it has access keys, ACLs or members,
+     *     or if a trust policy names it
      */
     void deleteIdentity(String name);
 

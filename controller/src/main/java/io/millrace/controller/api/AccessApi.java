@@ -189,9 +189,26 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
                 AccessServiceGrpc.getDeleteIdentityMethod(),
                 request,
                 caller,
-                new Change<>(
-                        it -> MetadataCommands.deleteIdentity(it.getName()),
-                        response -> DeleteIdentityResponse.getDefaultInstance()));
+                new Change<>(this::deletion, response -> DeleteIdentityResponse.getDefaultInstance()));
+    }
+
+    /** The next identity of that name would inherit the trust. */
+    private MetadataEntry deletion(DeleteIdentityRequest request) {
+        String name = request.getName();
+        AccessRules access = backend.image().access();
+        for (IdentityState role : access.identities().values()) {
+            if (!role.getTrustPolicy().isEmpty()
+                    && !role.getName().equals(name)
+                    && access.identity(name).isPresent()
+                    && PolicyDocument.parse(PolicyType.TRUST, role.getTrustPolicy())
+                            .names(name)) {
+                throw new MillraceException(
+                        ErrorCode.RESOURCE_IN_USE,
+                        "The trust policy of " + role.getName() + " names " + name
+                                + "; change it first with `millrace user trust`.");
+            }
+        }
+        return MetadataCommands.deleteIdentity(name);
     }
 
     @Override

@@ -57,6 +57,9 @@ public interface Guard {
     /** Whether the caller's policies allow a call of the public API now. */
     boolean allows(Caller caller, String method, Message request);
 
+    /** Returns the response that a server got to a call, without what it quotes of streams that the caller is denied. */
+    <A> A shownTo(Caller caller, String method, Message request, A response);
+
     /**
      * Whether they allow a call that makes something new, whatever that may be called.
      *

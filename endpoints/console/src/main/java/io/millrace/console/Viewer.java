@@ -86,6 +86,11 @@ record Viewer(Caller caller, Channel channel, Guard guard) {
         return guard.allows(caller, method.getFullMethodName(), request);
     }
 
+    /** Returns a response that the server got, as this viewer would have got it. */
+    <Q extends Message, A> A sees(MethodDescriptor<Q, A> method, Q request, A response) {
+        return guard.shownTo(caller, method.getFullMethodName(), request, response);
+    }
+
     /** Whether they allow it for one name of something new or another. */
     boolean maySome(MethodDescriptor<?, ?> method, Function<String, Message> naming) {
         return guard.allowsSome(caller, method.getFullMethodName(), naming);

@@ -16,7 +16,9 @@ import io.millrace.proto.api.v1.GroupLagRequest;
 import io.millrace.proto.api.v1.GroupServiceGrpc;
 import io.millrace.proto.api.v1.GroupSummary;
 import io.millrace.proto.api.v1.ListDeliveriesRequest;
+import io.millrace.proto.api.v1.ListDeliveriesResponse;
 import io.millrace.proto.api.v1.ListFunctionsRequest;
+import io.millrace.proto.api.v1.ListFunctionsResponse;
 import io.millrace.proto.api.v1.ListGroupsRequest;
 import io.millrace.proto.api.v1.ListStreamsRequest;
 import io.millrace.proto.api.v1.StreamSummary;
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,19 +119,25 @@ final class Visible {
     /** The answer to a call that changes nothing, as the viewer would get it. */
     <Q extends Message, A> A look(MethodDescriptor<Q, A> method, Q request) {
         // A refusal has the words of the services, and is in the access log.
-        return (viewer.may(method, request) ? server : viewer).call(method, request);
+        return viewer.sees(method, request, (viewer.may(method, request) ? server : viewer).call(method, request));
     }
 
     /** As {@link #look}; empty when he may not. */
     <Q extends Message, A> Optional<A> lookIfAllowed(MethodDescriptor<Q, A> method, Q request) {
-        return viewer.may(method, request) ? server.ifFound(method, request) : Optional.empty();
+        return viewer.may(method, request)
+                ? server.ifFound(method, request).map(response -> viewer.sees(method, request, response))
+                : Optional.empty();
     }
 
     /** Returns a response for each request, or empty where a call fails. All are empty unless the viewer may make them all. */
     <Q extends Message, A> List<Optional<A>> lookAtAll(MethodDescriptor<Q, A> method, List<Q> requests) {
-        return requests.stream().allMatch(request -> viewer.may(method, request))
-                ? server.tryAll(method, requests, Function.identity())
-                : Collections.nCopies(requests.size(), Optional.empty());
+        if (!requests.stream().allMatch(request -> viewer.may(method, request))) {
+            return Collections.nCopies(requests.size(), Optional.empty());
+        }
+        List<Optional<A>> responses = server.tryAll(method, requests, Function.identity());
+        return IntStream.range(0, requests.size())
+                .mapToObj(i -> responses.get(i).map(response -> viewer.sees(method, requests.get(i), response)))
+                .toList();
     }
 
     /** Returns the addresses for Kafka clients by listener. Every authenticated caller may know them. */
@@ -149,14 +158,14 @@ final class Visible {
     }
 
     Optional<DescribeStreamLoadResponse> load(String stream) {
+        var method = AdminServiceGrpc.getDescribeStreamLoadMethod();
+        DescribeStreamLoadRequest request =
+                DescribeStreamLoadRequest.newBuilder().setStreamName(stream).build();
         return loads.computeIfAbsent(
                 stream,
                 name -> Optional.ofNullable(snapshot().loads().get(name))
-                        .filter(load -> viewer.may(
-                                AdminServiceGrpc.getDescribeStreamLoadMethod(),
-                                DescribeStreamLoadRequest.newBuilder()
-                                        .setStreamName(name)
-                                        .build())));
+                        .filter(load -> viewer.may(method, request))
+                        .map(load -> viewer.sees(method, request, load)));
     }
 
     /** The one with the oldest unread record first. */
@@ -193,18 +202,30 @@ final class Visible {
 
     /** Without the tokens in their URLs and attributes: the snapshot was taken as a server, which sees them. */
     List<Delivery> deliveries() {
-        return viewer.may(DeliveryServiceGrpc.getListDeliveriesMethod(), ListDeliveriesRequest.getDefaultInstance())
-                ? snapshot().deliveries().stream()
-                        .map(it -> it.toBuilder()
-                                .setSpec(EndpointUrls.hidden(it.getSpec()))
-                                .build())
-                        .toList()
-                : List.of();
+        var method = DeliveryServiceGrpc.getListDeliveriesMethod();
+        ListDeliveriesRequest request = ListDeliveriesRequest.getDefaultInstance();
+        if (!viewer.may(method, request)) {
+            return List.of();
+        }
+        ListDeliveriesResponse all = ListDeliveriesResponse.newBuilder()
+                .addAllDeliveries(snapshot().deliveries())
+                .build();
+        return viewer.sees(method, request, all).getDeliveriesList().stream()
+                .map(it -> it.toBuilder()
+                        .setSpec(EndpointUrls.hidden(it.getSpec()))
+                        .build())
+                .toList();
     }
 
     List<FunctionInfo> functions() {
-        return viewer.may(FunctionServiceGrpc.getListFunctionsMethod(), ListFunctionsRequest.getDefaultInstance())
-                ? snapshot().functions()
-                : List.of();
+        var method = FunctionServiceGrpc.getListFunctionsMethod();
+        ListFunctionsRequest request = ListFunctionsRequest.getDefaultInstance();
+        if (!viewer.may(method, request)) {
+            return List.of();
+        }
+        ListFunctionsResponse all = ListFunctionsResponse.newBuilder()
+                .addAllFunctions(snapshot().functions())
+                .build();
+        return viewer.sees(method, request, all).getFunctionsList();
     }
 }

@@ -78,6 +78,11 @@ final class KnownKeys implements Guard {
     }
 
     @Override
+    public <A> A shownTo(Caller caller, String method, Message request, A response) {
+        return response;
+    }
+
+    @Override
     public boolean allowsSome(Caller caller, String method, Function<String, Message> naming) {
         return true;
     }

@@ -31,7 +31,9 @@ import io.millrace.server.config.GatewayConfig;
 import io.millrace.server.config.ResourcePolicyRule;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -105,10 +107,11 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
         }
         String method = call.getMethodDescriptor().getFullMethodName();
         Consumer<Q> check = message -> check(caller, method, (Message) message);
+        if (PublicServices.has(method, Effect.QUOTES)) {
+            return hidingQuotations(call, headers, next, caller, check);
+        }
         if (call.getMethodDescriptor().getType().serverSendsOneMessage()) {
-            return new Checked<>(
-                    next.startCall(PublicServices.has(method, Effect.QUOTES) ? discreet(call, caller) : call, headers),
-                    check);
+            return new Checked<>(next.startCall(call, headers), check);
         }
         Runnable credentials = CallerAuthentication.PROOF.get();
         return new Checked<>(
@@ -119,16 +122,28 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
                 check);
     }
 
-    private <Q, A> ServerCall<Q, A> discreet(ServerCall<Q, A> call, Caller caller) {
-        return new SimpleForwardingServerCall<>(call) {
-            // Hiding keeps the type of a response.
-            @SuppressWarnings("unchecked")
+    /** All methods that quote are unary. */
+    private <Q, A> ServerCall.Listener<Q> hidingQuotations(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next, Caller caller, Consumer<Q> check) {
+        String method = call.getMethodDescriptor().getFullMethodName();
+        AtomicReference<Message> request = new AtomicReference<>();
+        ServerCall<Q, A> hiding = new SimpleForwardingServerCall<>(call) {
             @Override
             public void sendMessage(A response) {
-                super.sendMessage((A) new Quotations(names.get(), stream -> isDeniedReading(caller, stream))
-                        .hide((Message) response));
+                super.sendMessage(shownTo(caller, method, Objects.requireNonNull(request.get()), response));
             }
         };
+        return new Checked<>(next.startCall(hiding, headers), check.andThen(message -> request.set((Message) message)));
+    }
+
+    /** Returns a response without what it quotes of streams that the caller is denied. */
+    // Hiding keeps the type of a response.
+    @SuppressWarnings("unchecked")
+    <A> A shownTo(Caller caller, String method, Message request, A response) {
+        return PublicServices.has(method, Effect.QUOTES)
+                ? (A) new Quotations(names.get(), stream -> isDeniedReading(caller, stream))
+                        .hide(request, (Message) response)
+                : response;
     }
 
     @Override
@@ -271,13 +286,13 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
         return Optional.of(decision.refusal(request));
     }
 
-    /** Returns the refusal of a change of tags after which the caller could read or destroy what it is denied now. */
+    /** Returns the refusal of a change of tags after which the caller could read, write or destroy what it is denied now. */
     private Optional<String> liftedDeny(Caller caller, String method, Message message) {
         MetadataImage now = image.get();
         for (String stream : PublicServices.retaggedBy(method, message, names.get())) {
             TagContext before = new TagContext(now, stream, RequestTags.NONE);
             TagContext after = TagContext.after(now, stream, PublicServices.tagsOf(method, message));
-            Optional<String> lifted = Stream.of(Effect.READS, Effect.DESTROYS)
+            Optional<String> lifted = Stream.of(Effect.values())
                     .flatMap(effect -> effect.actions().stream())
                     .map(action -> Permission.unlessDenied(action, stream))
                     .filter(permission ->

@@ -103,6 +103,11 @@ public final class ConsoleGuard implements Guard {
     }
 
     @Override
+    public <A> A shownTo(Caller caller, String method, Message request, A response) {
+        return authorization.shownTo(caller, method, request, response);
+    }
+
+    @Override
     public boolean allowsSome(Caller caller, String method, Function<String, Message> naming) {
         return authorization.allowsSome(caller, method, naming);
     }

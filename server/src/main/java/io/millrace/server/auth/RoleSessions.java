@@ -148,6 +148,6 @@ public final class RoleSessions {
         }
         return refusal.decidedBy() == PolicyType.TRUST
                 ? "allow it in the role's trust policy."
-                : "allow that action by its name in a policy.";
+                : "allow it in a policy, which must name the action if the role has no trust policy.";
     }
 }

@@ -87,6 +87,19 @@ class RoleSessionsTest {
     }
 
     @Test
+    void aTrustPolicyThatCannotBeReadTrustsNobody() {
+        image = MetadataDelta.next(
+                image,
+                3,
+                List.of(MetadataRecords.identity(IdentityState.newBuilder()
+                        .setName("role/reader")
+                        .setTrustPolicy("{}")
+                        .build())));
+
+        assertThatThrownBy(() -> secret(signed)).hasMessageContaining("a policy denies it");
+    }
+
+    @Test
     void aSessionEndsWithItsIssuer() {
         assertThatThrownBy(() -> secret(sessions.start(
                         WANTED.toBuilder().setIssuer("https://gone.example").build(), LIFE)))

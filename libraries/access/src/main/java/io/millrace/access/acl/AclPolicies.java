@@ -66,6 +66,10 @@ public final class AclPolicies {
                     AclValidation.user(acl).flatMap(KafkaUsers::subject).map(Subjects::normalized);
             boolean denies = acl.getEffect() == Acl.Effect.DENY;
             subject.map(Callers.CERTIFICATE::concat).ifPresent(identities::add);
+            // An ARN is read as the URI of a certificate, but a Deny also covers the caller that has the ARN.
+            AclValidation.user(acl)
+                    .filter(name -> denies && name.startsWith("arn:"))
+                    .ifPresent(named -> add(named, entry));
             if (subject.filter(KafkaUsers::isCommonNameOnly).isPresent()) {
                 add(COMMON_NAME + arn(state.getIdentity()), entry);
                 add((denies ? SUBJECT : EXACT_SUBJECT) + subject.orElseThrow(), entry);
@@ -122,6 +126,7 @@ public final class AclPolicies {
         Set<String> owners = new LinkedHashSet<>(List.of(caller, arn(Acls.WILDCARD)));
         owners.add(SUBJECT + request.acl().subject());
         owners.add(request.acl().exactSubject() ? EXACT_SUBJECT + request.acl().subject() : COMMON_NAME + caller);
+        owners.add(request.principal().session());
         owners.addAll(groups);
         owners.addAll(request.principal().groups());
         if (!request.acl().accessKeyId().isEmpty()) {

@@ -38,16 +38,28 @@ public final class ConditionKeys {
     /** Returns the keys that a type of policy can use, as policies spell them. */
     static List<String> supported(PolicyType type) {
         return type == PolicyType.TRUST
-                ? Stream.concat(SUPPORTED.stream(), Stream.of("sts:RoleSessionName", "ISSUER:aud", "ISSUER:sub"))
+                ? Stream.concat(
+                                SUPPORTED.stream(),
+                                Stream.of(
+                                        "sts:RoleSessionName",
+                                        "and ISSUER:aud and ISSUER:sub for the statement's Federated issuer"))
                         .toList()
                 : SUPPORTED;
     }
 
+    /**
+     * Returns whether only a trust policy has a key. The claims of a token are known for the issuers that the statement names, so that a
+     * misspelled issuer cannot make a Deny match nothing.
+     */
+    static boolean isOfTrust(String key, Principals principals) {
+        return key.equals(SESSION_NAME)
+                || principals.issuers().stream()
+                        .anyMatch(issuer -> key.equals(issuer + ":aud") || key.equals(issuer + ":sub"));
+    }
+
     /** @param key in lower case */
-    static boolean isSupported(String key, PolicyType type) {
+    static boolean isSupported(String key) {
         return isTag(key)
-                || (type == PolicyType.TRUST
-                        && (key.equals(SESSION_NAME) || key.endsWith(":aud") || key.endsWith(":sub")))
                 || SUPPORTED.stream()
                         .anyMatch(known -> known.toLowerCase(Locale.ROOT).equals(key));
     }

@@ -37,6 +37,15 @@ final class DocumentReader {
             "Condition");
 
     private static final Pattern ACTION = Pattern.compile("\\*|[a-zA-Z0-9-]+:[a-zA-Z0-9*?]+");
+    /** Only the first two are served, but trust policies from AWS often list others with them. */
+    private static final List<String> OF_TRUST = List.of(
+            "sts:assumerole",
+            "sts:assumerolewithwebidentity",
+            "sts:assumerolewithsaml",
+            "sts:setcontext",
+            "sts:setsourceidentity",
+            "sts:tagsession");
+
     private static final int ARN_PARTS = 6;
 
     private final PolicyType type;
@@ -145,7 +154,7 @@ final class DocumentReader {
                                 + " kinesis:PutRecord or kinesis:Get*, or * for all.");
             }
             String pattern = action.toLowerCase(Locale.ROOT);
-            if (type == PolicyType.TRUST && !pattern.equals("*") && !pattern.startsWith("sts:")) {
+            if (type == PolicyType.TRUST && OF_TRUST.stream().noneMatch(Glob.of(pattern)::matches)) {
                 throw element.place()
                         .refuse(Place.quote(action) + " does not assume a role; write sts:AssumeRole or"
                                 + " sts:AssumeRoleWithWebIdentity, and attach the role's permissions as policies.");
@@ -159,6 +168,10 @@ final class DocumentReader {
     private static Resources role(Place place, Map<String, JsonNode> elements) {
         if (elements.containsKey("Resource") || elements.containsKey("NotResource")) {
             throw place.refuse("it names a resource, but a trust policy applies to its own role. Remove Resource.");
+        }
+        if (elements.values().stream().anyMatch(element -> element.toString().contains(":assumed-role/"))) {
+            throw place.refuse("it names a session, but a session cannot assume a role. To allow or deny the names of"
+                    + " this role's sessions, use the condition key sts:RoleSessionName.");
         }
         return new Resources(true, List.of());
     }

@@ -3,9 +3,12 @@ package io.millrace.access.policy;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A policy, read and compiled: patterns, values and variables are parsed once, here. Immutable. */
 public final class PolicyDocument {
+
+    private static final int ARN_PARTS = 6;
 
     private final PolicyType type;
     private final List<Statement> statements;
@@ -54,11 +57,25 @@ public final class PolicyDocument {
         return statements.stream()
                 .flatMap(statement -> statement
                         .keys()
-                        .filter(key -> !ConditionKeys.isSupported(key, type))
+                        .filter(key -> !isSupported(key, statement))
                         .distinct()
                         .map(key -> "Statement " + statement.label() + ": servers do not supply the condition key "
                                 + Place.quote(key) + ", so it is missing in every request; remove or replace it."))
                 .toList();
+    }
+
+    private boolean isSupported(String key, Statement statement) {
+        Principals principals = statement.principals();
+        return ConditionKeys.isSupported(key)
+                || (type == PolicyType.TRUST && principals != null && ConditionKeys.isOfTrust(key, principals));
+    }
+
+    /** Returns whether a Principal element names an identity such as {@code user/alice}, in any account. */
+    public boolean names(String identity) {
+        return statements.stream()
+                .flatMap(statement -> Stream.ofNullable(statement.principals()))
+                .flatMap(principals -> principals.arns().stream())
+                .anyMatch(arn -> arn.split(":", ARN_PARTS)[ARN_PARTS - 1].equals(identity));
     }
 
     public PolicyType type() {

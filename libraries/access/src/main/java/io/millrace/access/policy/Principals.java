@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -28,7 +29,7 @@ record Principals(boolean inverted, boolean everybody, Set<String> accounts, Set
         ITSELF
     }
 
-    /** Federated names the issuer of a token in a trust policy. Otherwise, the kinds beside AWS match nobody. */
+    /** Federated names the issuer of a token in a trust policy. In a resource policy, the kinds beside AWS match nobody. */
     private static final List<String> KINDS = List.of("AWS", "Service", "Federated", "CanonicalUser");
 
     private static final String EVERYBODY = "*";
@@ -55,6 +56,9 @@ record Principals(boolean inverted, boolean everybody, Set<String> accounts, Set
                 names.addAll(ofKind);
             } else if (type == PolicyType.TRUST && kind.getKey().equals("Federated")) {
                 ofKind.forEach(issuer -> names.add(checkedIssuer(place, issuer)));
+            } else if (type == PolicyType.TRUST) {
+                throw place.refuse(
+                        "no principal of the type " + kind.getKey() + " assumes roles here; use AWS or Federated.");
             }
         }
         Set<String> accounts = new HashSet<>();
@@ -83,6 +87,14 @@ record Principals(boolean inverted, boolean everybody, Set<String> accounts, Set
                             + " arn:aws:iam::123456789012:oidc-provider/login.example.com, with the issuer's URL without its scheme and last slash.");
         }
         return arn;
+    }
+
+    /** Returns the issuers that it names, in lower case and without their schemes. */
+    List<String> issuers() {
+        return arns.stream()
+                .filter(arn -> ISSUER.matcher(arn).matches())
+                .map(arn -> arn.substring(arn.indexOf('/') + 1).toLowerCase(Locale.ROOT))
+                .toList();
     }
 
     Match match(Principal principal) {

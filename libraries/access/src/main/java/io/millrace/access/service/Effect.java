@@ -13,10 +13,13 @@ public enum Effect {
     /** Records of a stream are removed or replaced. The caller must not be denied that. */
     DESTROYS("kinesis:DecreaseStreamRetentionPeriod", "kinesis:DeleteStream"),
 
-    /** The tags of a stream change. That must not lift a Deny of the caller's reading or destroying it. */
+    /** Records are added, which displace older ones by compaction or by the limit on size. Such a call needs one of these actions. */
+    WRITES("kinesis:PutRecords", "kinesis:PutRecord"),
+
+    /** The tags of a stream change. That must not lift the caller's Deny of any of the actions above. */
     RETAGS,
 
-    /** The response has error messages that may quote records. A caller who is denied reading their stream does not get them. */
+    /** The response has keys, or error messages that may quote records. A caller who is denied reading their stream does not get them. */
     QUOTES,
 
     /** It concerns the records that a standalone queue or a delivery stream owns, which only their own actions protect. */

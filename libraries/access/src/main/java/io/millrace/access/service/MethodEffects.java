@@ -60,8 +60,6 @@ final class MethodEffects {
             reads(StreamServiceGrpc.getSubscribeMethod(), ownStreams()),
             reads(PartitionServiceGrpc.getFetchBatchesMethod(), ownStreams()),
             reads(PartitionServiceGrpc.getShareRecordsMethod(), ownStreams()),
-            // The load shows the hottest keys.
-            reads(AdminServiceGrpc.getDescribeStreamLoadMethod(), ownStreams()),
             reads(QueueAdminServiceGrpc.getCreateQueueMethod(), ownStreams()),
             reads(
                     QueueServiceGrpc.getReceiveMessagesMethod(),
@@ -127,6 +125,9 @@ final class MethodEffects {
                             FunctionServiceGrpc.SERVICE_NAME,
                             "CreateFunction UpdateFunction DescribeFunction ListFunctions PauseFunction"
                                     + " ResumeFunction DeleteFunction TagFunction"),
+                    have(Effect.QUOTES, AdminServiceGrpc.SERVICE_NAME, "DescribeStreamLoad"),
+                    have(Effect.WRITES, StreamServiceGrpc.SERVICE_NAME, "PutRecord PutRecords AppendBlocks"),
+                    have(Effect.WRITES, PartitionServiceGrpc.SERVICE_NAME, "AppendBatches"),
                     have(Effect.OWNED_RECORDS, DeliveryServiceGrpc.SERVICE_NAME, "UpdateDelivery DeleteDelivery"),
                     have(
                             Effect.OWNED_RECORDS,
@@ -180,9 +181,7 @@ final class MethodEffects {
                             OperationsServiceGrpc.SERVICE_NAME,
                             "ListNodes DrainNode RemoveNode CanStopNode FinalizeUpgrade DescribeControllers"
                                     + " DescribeTier AdoptTier ListDeletedStreams DescribeBalance PauseBalancer MovePartition"),
-                    methods(
-                            PartitionServiceGrpc.SERVICE_NAME,
-                            "AppendBatches ListPartitionOffsets ListPartitionProducers"),
+                    methods(PartitionServiceGrpc.SERVICE_NAME, "ListPartitionOffsets ListPartitionProducers"),
                     methods(QueueAdminServiceGrpc.SERVICE_NAME, "DescribeQueue ListQueues TagQueue"),
                     methods(
                             QueueServiceGrpc.SERVICE_NAME,
@@ -193,9 +192,7 @@ final class MethodEffects {
                             "RegisterSchema FindSchemaVersion GetRegisteredSchema GetSchemaVersion ListSubjects"
                                     + " DescribeSubject CheckSchema DeleteSubject GetRegistryConfig UpdateRegistryConfig"),
                     methods(SchemaServiceGrpc.SERVICE_NAME, "PutSchema DescribeSchema ListSchemas DeleteSchema"),
-                    methods(
-                            StreamServiceGrpc.SERVICE_NAME,
-                            "PutRecord PutRecords PutToDelivery AppendBlocks GetShardIterator WatchStreamMap"),
+                    methods(StreamServiceGrpc.SERVICE_NAME, "PutToDelivery GetShardIterator WatchStreamMap"),
                     methods(
                             TableServiceGrpc.SERVICE_NAME,
                             "CreateTable UpdateTable DeleteTable DescribeTable ListTables ReadItems WriteItems"),

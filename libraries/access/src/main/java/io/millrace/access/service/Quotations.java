@@ -3,6 +3,8 @@ package io.millrace.access.service;
 import com.google.protobuf.Message;
 import io.millrace.access.ResourceNames;
 import io.millrace.proto.api.v1.Delivery;
+import io.millrace.proto.api.v1.DescribeStreamLoadRequest;
+import io.millrace.proto.api.v1.DescribeStreamLoadResponse;
 import io.millrace.proto.api.v1.FunctionInfo;
 import io.millrace.proto.api.v1.ListDeliveriesResponse;
 import io.millrace.proto.api.v1.ListFunctionsResponse;
@@ -10,7 +12,7 @@ import java.util.function.Predicate;
 
 /**
  * Hides the reasons for which a delivery or function has stalled or failed. They repeat what a destination or handler said, which often
- * quotes the record. Pure.
+ * quotes the record. It also hides the hottest keys of a stream. Pure.
  */
 public final class Quotations {
 
@@ -26,7 +28,10 @@ public final class Quotations {
     }
 
     /** Returns the response of a method that {@link Effect#QUOTES} as the caller may see it. It has the same type. */
-    public Message hide(Message response) {
+    public Message hide(Message request, Message response) {
+        if (request instanceof DescribeStreamLoadRequest asked && response instanceof DescribeStreamLoadResponse load) {
+            return isDenied.test(asked.getStreamName()) ? withoutKeys(load) : load;
+        }
         if (response instanceof Delivery delivery) {
             return delivery(delivery);
         }
@@ -50,6 +55,12 @@ public final class Quotations {
         }
         throw new IllegalArgumentException(
                 "the quotations of " + response.getDescriptorForType().getName() + " are unknown");
+    }
+
+    private static DescribeStreamLoadResponse withoutKeys(DescribeStreamLoadResponse load) {
+        DescribeStreamLoadResponse.Builder shown = load.toBuilder();
+        shown.getShardsBuilderList().forEach(shard -> shard.clearHotKeys());
+        return shown.build();
     }
 
     private Delivery delivery(Delivery delivery) {

@@ -18,6 +18,7 @@ import io.millrace.common.metadata.TopicConfig;
 import io.millrace.common.metadata.TopicConfigs;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.FunctionInfo;
+import io.millrace.proto.api.v1.ShardLoad;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,8 +54,9 @@ class EffectsTest {
     }
 
     @Test
-    void exactlyTheMethodsThatReturnADeliveryOrAFunctionQuote() {
-        Set<Descriptor> quoting = Set.of(Delivery.getDescriptor(), FunctionInfo.getDescriptor());
+    void exactlyTheMethodsThatReturnReasonsOrKeysQuote() {
+        Set<Descriptor> quoting =
+                Set.of(Delivery.getDescriptor(), FunctionInfo.getDescriptor(), ShardLoad.getDescriptor());
         for (MethodDescriptor<?, ?> method : PublicServices.methods()) {
             Message response = (Message) Objects.requireNonNull(
                     ((PrototypeMarshaller<?>) method.getResponseMarshaller()).getMessagePrototype());
@@ -67,6 +69,9 @@ class EffectsTest {
             assertThat(PublicServices.has(method.getFullMethodName(), Effect.QUOTES))
                     .as(method.getFullMethodName())
                     .isEqualTo(quotes);
+            assertThat(!quotes || method.getType() == MethodDescriptor.MethodType.UNARY)
+                    .as(method.getFullMethodName())
+                    .isTrue();
         }
     }
 

@@ -97,8 +97,11 @@ class PermissionPageTest {
             String rule = switch (effect) {
                 case READS -> "Shows or copies records | " + denied;
                 case DESTROYS -> "Removes records | " + denied;
-                case RETAGS -> "Changes a stream's tags | It must not end a Deny of those actions.";
-                case QUOTES -> "May quote records in a status | A Deny of `kinesis:GetRecords` hides the reason.";
+                case WRITES -> "Adds records, which can displace older ones | Only the call's own actions";
+                case RETAGS ->
+                    "Changes a stream's tags | It must not end a Deny of reading, removing or adding records.";
+                case QUOTES ->
+                    "May quote records in a status, or shows hot keys | A Deny of `kinesis:GetRecords` hides the reason and the keys.";
                 case OWNED_RECORDS ->
                     "Shows, moves or removes the records of a standalone queue or a delivery stream | Only the call's own actions";
                 case GRANTS_ACCESS -> "Changes access | Only the call's own actions. Whoever has them can lift a Deny.";

@@ -156,6 +156,8 @@ final class CopyRoutes {
                         .map(Delivery::getStatus))
                 .contains(DeliveryStatus.DELIVERY_FAILED);
         intruder.attempt(DeliveryServiceGrpc.getListDeliveriesMethod(), ListDeliveriesRequest.getDefaultInstance());
+        browse(scene, "deliveries");
+        intruder.browse("delivery?name=" + name);
         intruder.attempt(
                 DeliveryServiceGrpc.getReportDeliveryMethod(),
                 report(describe(scene, "failed"))
@@ -180,6 +182,14 @@ final class CopyRoutes {
         intruder.attempt(
                 DeliveryServiceGrpc.getDeleteDeliveryMethod(),
                 DeleteDeliveryRequest.newBuilder().setName(name).build());
+    }
+
+    private static void browse(Scene scene, String list) {
+        Await.until("the console shows the problem", () -> {
+            String page = scene.intruder.browse(list);
+            return page.contains(scene.marker) || page.contains("The reason is hidden");
+        });
+        scene.intruder.browse("overview");
     }
 
     private static FunctionSpec.Builder function(Scene scene, String url) {
@@ -270,6 +280,7 @@ final class CopyRoutes {
                         .map(FunctionInfo::getBlockedCount))
                 .contains(1);
         intruder.attempt(FunctionServiceGrpc.getListFunctionsMethod(), ListFunctionsRequest.getDefaultInstance());
+        browse(scene, "functions");
         intruder.attempt(
                 FunctionServiceGrpc.getTagFunctionMethod(),
                 TagFunctionRequest.newBuilder()

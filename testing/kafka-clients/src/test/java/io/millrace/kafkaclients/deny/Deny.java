@@ -10,7 +10,7 @@ enum Deny {
     /** The control, which shows that a route works. */
     NONE,
     BY_NAME,
-    /** This names only the actions that read and remove records directly. */
+    /** This names only the actions that read, add and remove records directly. */
     BY_TAG,
     BY_ACL;
 
@@ -31,7 +31,7 @@ enum Deny {
             case BY_TAG -> """
                     , {"Effect": "Deny", "Resource": "*", "Condition": {"StringEquals": {"aws:ResourceTag/%s": "%s"}},
                        "Action": ["kinesis:GetRecords", "kinesis:SubscribeToShard", "kinesis:DeleteStream",
-                                  "kinesis:DecreaseStreamRetentionPeriod"]}""".formatted(TAG, prefix);
+                                  "kinesis:DecreaseStreamRetentionPeriod", "kinesis:PutRecord*"]}""".formatted(TAG, prefix);
             case BY_ACL -> "";
         };
         cluster.client()

@@ -15,10 +15,15 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.millrace.client.NewAccessKey;
 import io.millrace.client.internal.net.CallerCredentials;
+import io.millrace.common.auth.CallSignature;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.cluster.TestCluster;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,6 +48,7 @@ final class Intruder implements AutoCloseable {
     private final NewAccessKey key;
     private final ManagedChannel connection;
     private final Channel channel;
+    private final HttpClient http = HttpClient.newHttpClient();
     private final StringBuffer seen = new StringBuffer();
     private final Set<String> called = ConcurrentHashMap.newKeySet();
     private volatile String lastRefusal = "";
@@ -128,6 +134,39 @@ final class Intruder implements AutoCloseable {
                 .credentialsProvider(StaticCredentialsProvider.create(credentials))
                 .httpClientBuilder(UrlConnectionHttpClient.builder())
                 .build();
+    }
+
+    /** Opens pages of the console, which has its own copy of the cluster's state, and returns the last. */
+    String browse(String... pages) {
+        String signature = CallSignature.of(
+                        key.key().id(),
+                        key.secret(),
+                        "millrace.console/SignIn",
+                        cluster.environment().time().wallMillis() / 1000)
+                .text();
+        String cookie = send(request("sign-in")
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString("{\"signature\":\"" + signature + "\"}")))
+                .headers()
+                .firstValue("set-cookie")
+                .orElseThrow()
+                .replaceFirst(";.*", "");
+        String body = "";
+        for (String page : pages) {
+            body = send(request(page).header("Cookie", cookie)).body();
+            see(body);
+        }
+        return body;
+    }
+
+    private HttpRequest.Builder request(String page) {
+        return HttpRequest.newBuilder(URI.create(cluster.consoleUrl() + "/api/" + page))
+                .timeout(Await.LIMIT);
+    }
+
+    private HttpResponse<String> send(HttpRequest.Builder request) {
+        return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+                .join();
     }
 
     /** Adds what has reached the user in another way, as through its handler. */

@@ -138,15 +138,18 @@ final class ReadRoutes {
         IntStream.range(0, 500)
                 .forEach(i ->
                         burst.addRecordsBuilder().setPartitionKey(scene.marker).setData(ByteString.copyFromUtf8("x")));
-        untilRefused(scene, () -> {
+        DescribeStreamLoadRequest request = DescribeStreamLoadRequest.newBuilder()
+                .setStreamName(stream)
+                .setLimit(1)
+                .build();
+        Await.until("the owner sees a hot key", () -> {
             scene.call(StreamServiceGrpc.getPutRecordsMethod(), burst.build());
-            return scene.intruder.attempt(
-                    AdminServiceGrpc.getDescribeStreamLoadMethod(),
-                    DescribeStreamLoadRequest.newBuilder()
-                            .setStreamName(stream)
-                            .setLimit(1)
-                            .build());
+            return scene.call(AdminServiceGrpc.getDescribeStreamLoadMethod(), request)
+                    .toString()
+                    .contains(scene.marker);
         });
+        scene.intruder.attempt(AdminServiceGrpc.getDescribeStreamLoadMethod(), request);
+        scene.intruder.browse("stream?name=" + stream, "overview");
     }
 
     private static CreateQueueRequest queue(Scene scene, String name) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.client.AccessClient;
+import io.millrace.client.AclBinding;
 import io.millrace.client.IdentityDescription;
 import io.millrace.client.NewAccessKey;
 import io.millrace.testkit.Await;
@@ -143,8 +144,8 @@ class RolesIT {
         actions.forEach((name, action) ->
                 access.putPolicy(name, document("\"Effect\": \"Allow\", \"Resource\": \"*\", " + action)));
 
-        assertRejected("AccessDenied", "by its name", () -> assume(key("star", "star"), "writer"));
-        assertRejected("AccessDenied", "by its name", () -> assume(key("other", "other"), "writer"));
+        assertRejected("AccessDenied", "must name the action", () -> assume(key("star", "star"), "writer"));
+        assertRejected("AccessDenied", "must name the action", () -> assume(key("other", "other"), "writer"));
         put(assume(key("named", "named"), "writer"));
     }
 
@@ -162,8 +163,12 @@ class RolesIT {
 
         put(session);
         assertThat(access.trustPolicies()).containsKey("role/guarded");
-        assertRejected("AccessDenied", "trust policy", () -> assume(wildcard, "guarded"));
-        assertRejected("AccessDenied", "trust policy", () -> assume(OPERATOR, "guarded"));
+        assertRejected("AccessDenied", "role's trust policy", () -> assume(wildcard, "guarded"));
+        assertRejected("AccessDenied", "role's trust policy", () -> assume(OPERATOR, "guarded"));
+        cluster.client().admin().deleteAccessKey(key("former").accessKeyId());
+        trust("former", "\"Action\": \"sts:*\", \"Principal\": {\"AWS\": \"arn:aws:iam::000000000000:user/former\"}");
+        assertThatThrownBy(() -> access.deleteIdentity("user/former"))
+                .hasMessageContaining("trust policy of role/former");
 
         trust(
                 "guarded",
@@ -186,18 +191,28 @@ class RolesIT {
                 "trust policy",
                 () -> assume(issuer.token("system:serviceaccount:other:cart", "any"), "pod"));
         put(assume(issuer.token("member", "team"), "team"));
-        assertRejected("AccessDenied", "trust policy", () -> assume(issuer.token("member", "shop"), "team"));
+        assertRejected("AccessDenied", "role's trust policy", () -> assume(issuer.token("member", "shop"), "team"));
     }
 
     @Test
     void mistakesInATrustPolicyAreNamed() {
         Map<String, String> mistakes = Map.of(
-                "Remove Resource", "\"Action\": \"sts:*\", \"Principal\": \"*\", \"Resource\": \"*\"",
-                "does not assume a role", "\"Action\": \"kinesis:*\", \"Principal\": \"*\"",
+                "Remove Resource",
+                "\"Action\": \"sts:*\", \"Principal\": \"*\", \"Resource\": \"*\"",
+                "does not assume a role",
+                "\"Action\": \"sts:AsumeRole\", \"Principal\": \"*\"",
+                "names a session",
+                "\"Action\": \"sts:*\", \"Principal\": {\"AWS\": \"arn:aws:sts::000000000000:assumed-role/a/b\"}",
+                "type Service",
+                "\"Action\": \"sts:*\", \"Principal\": {\"Service\": \"lambda.amazonaws.com\"}",
+                "https://a.example:sub",
+                """
+                "Action": "sts:*", "Principal": {"Federated": "arn:aws:iam::000000000000:oidc-provider/a.example"},
+                "Condition": {"StringEquals": {"https://a.example:sub": "x"}}""",
                 "does not name an issuer",
-                        "\"Action\": \"sts:*\", \"Principal\": {\"Federated\": \"accounts.google.com\"}",
+                "\"Action\": \"sts:*\", \"Principal\": {\"Federated\": \"accounts.google.com\"}",
                 "sts:externalid",
-                        "\"Action\": \"sts:*\", \"Principal\": \"*\", \"Condition\": {\"StringEquals\": {\"sts:ExternalId\": \"x\"}}");
+                "\"Action\": \"sts:*\", \"Principal\": \"*\", \"Condition\": {\"StringEquals\": {\"sts:ExternalId\": \"x\"}}");
 
         mistakes.forEach((message, statement) ->
                 assertThatThrownBy(() -> trust("wrong", statement)).hasMessageContaining(message));
@@ -216,8 +231,21 @@ class RolesIT {
 
         assertRejected("AccessDeniedException", "explicit deny", () -> put(assume(OPERATOR, "watched")));
         try (StsClient sts = client(StsClient.builder(), OPERATOR)) {
-            put(session(sts.assumeRole(r -> r.roleArn(ARN + "watched").roleSessionName("another"))
-                    .credentials()));
+            AwsCredentials another =
+                    session(sts.assumeRole(r -> r.roleArn(ARN + "watched").roleSessionName("another"))
+                            .credentials());
+            put(another);
+
+            access.createAcls(List.of(new AclBinding(
+                    AclBinding.ResourceType.TOPIC,
+                    "orders",
+                    AclBinding.PatternType.LITERAL,
+                    "User:" + session.replace("/test", "/another"),
+                    "*",
+                    AclBinding.Operation.ALL,
+                    AclBinding.Effect.DENY)));
+            key("after-acl");
+            assertRejected("AccessDeniedException", "an ACL", () -> put(another));
         }
     }
 
