@@ -49,7 +49,7 @@ final class Intruder implements AutoCloseable {
     private final ManagedChannel connection;
     private final Channel channel;
     private final HttpClient http = HttpClient.newHttpClient();
-    private final StringBuffer seen = new StringBuffer();
+    private final Set<String> seen = ConcurrentHashMap.newKeySet();
     private final Set<String> called = ConcurrentHashMap.newKeySet();
     private volatile String lastRefusal = "";
 
@@ -171,11 +171,11 @@ final class Intruder implements AutoCloseable {
 
     /** Adds what has reached the user in another way, as through its handler. */
     void see(String text) {
-        seen.append(text);
+        seen.add(text);
     }
 
     boolean hasSeen(String text) {
-        return seen.indexOf(text) >= 0;
+        return seen.stream().anyMatch(it -> it.contains(text));
     }
 
     /** Returns the full names of the methods that it has called. */
