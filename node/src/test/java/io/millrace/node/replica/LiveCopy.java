@@ -29,7 +29,6 @@ final class LiveCopy {
                 copyDatabase(store.resolve("db"), copy.resolve("db"));
                 copy(store.resolve("log"), copy.resolve("log"));
                 copy(entries, copy.resolve("db/entries"));
-                copy(store.resolve("db/packs"), copy.resolve("db/packs"));
                 copy(store.resolve("db/packing"), copy.resolve("db/packing"));
                 // A file whose blocks have moved into the database since that was copied is missed, too.
                 if (names(copy.resolve("db/entries")).containsAll(before)) {
@@ -59,12 +58,16 @@ final class LiveCopy {
         List<Path> manifests = files(from, "MANIFEST");
         copy(manifests, to);
         List<Path> others = files(from, "");
+        List<Path> packs = Files.isDirectory(from.resolve("packs")) ? files(from.resolve("packs"), "") : List.of();
         for (Path manifest : manifests) {
             if (Files.size(manifest) != Files.size(to.resolve(manifest.getFileName()))) {
                 throw new NoSuchFileException(manifest.toString(), null, "it may name files that are gone");
             }
         }
         copy(others, to);
+        if (!packs.isEmpty()) {
+            copy(packs, Files.createDirectories(to.resolve("packs")));
+        }
     }
 
     private static void copy(Path from, Path to) throws IOException {
