@@ -38,11 +38,12 @@ final class ShareCall {
 
     private final Node node;
     private final ShareRecordsRequest request;
-    private final ShareDefinition group;
+
     private final Holder holder;
     private final CompletableFuture<ShareRecordsResponse.Builder> fetched = new CompletableFuture<>();
     private final Signals signals = Signals.working();
     private final ColdReads cold;
+    private volatile ShareDefinition group;
     private volatile boolean expired;
     private boolean listening;
     private boolean failedBefore;
@@ -56,6 +57,7 @@ final class ShareCall {
     record Node(
             ServingContext context,
             Lookups lookups,
+            ShareDefinitions definitions,
             LedShares shares,
             ShardReader reader,
             Executor wakeUps,
@@ -144,6 +146,17 @@ final class ShareCall {
                                 node.shares().nowMillis()))
                         .orElseGet(() -> CompletableFuture.completedFuture(null)))
                 .handle((stored, failure) -> Optional.ofNullable(failure).map(PartitionException::of));
+    }
+
+    /** Like {@link #targets}, after a wait during which the configs of the group may have changed. */
+    private CompletableFuture<List<Target>> currentTargets() {
+        CompletableFuture<ShareDefinition> current = node.definitions().get(request.getGroupName(), false);
+        return current.thenComposeAsync(
+                found -> {
+                    group = found;
+                    return targets();
+                },
+                current.isDone() ? Runnable::run : node.wakeUps());
     }
 
     /** Looks up the partitions. When the future completes, so have those of their shares. */
@@ -334,7 +347,7 @@ final class ShareCall {
 
     private void schedule() {
         try {
-            node.wakeUps().execute(() -> look(this::targets));
+            node.wakeUps().execute(() -> look(this::currentTargets));
         } catch (MillraceException overloaded) {
             fetched.completeExceptionally(overloaded);
         }

@@ -56,6 +56,7 @@ public final class SharePlane implements AutoCloseable {
         node = new ShareCall.Node(
                 context,
                 new Lookups(context, freshness, threads.wakeUps()),
+                definitions,
                 shares,
                 reader,
                 threads.wakeUps(),

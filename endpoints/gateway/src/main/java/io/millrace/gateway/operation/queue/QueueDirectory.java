@@ -1,6 +1,7 @@
 package io.millrace.gateway.operation.queue;
 
 import io.grpc.Context;
+import io.millrace.common.concurrent.Remembered;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.env.Timers;
@@ -24,7 +25,7 @@ import java.util.function.Function;
  */
 public final class QueueDirectory {
 
-    private static final long MAX_AGE_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final Remembered.Ages AGES = new Remembered.Ages(Duration.ofMillis(500), Duration.ofSeconds(1));
     private static final int MAX_ENTRIES = 10_000;
 
     /** For this long after its creation, a queue may be unknown to a server. */
@@ -33,12 +34,10 @@ public final class QueueDirectory {
     private static final Duration RETRY_DELAY = Duration.ofMillis(50);
     private static final int MAX_RETRIES = 20;
 
-    private record Entry(Queue queue, long fetchedNanos) {}
-
     private final Backend backend;
     private final TimeSource time;
     private final Timers timers;
-    private final Map<DescribeQueueRequest, Entry> entries = new ConcurrentHashMap<>();
+    private final Map<DescribeQueueRequest, Remembered<Queue>> entries = new ConcurrentHashMap<>();
 
     public QueueDirectory(Backend backend, Environment environment) {
         this.backend = backend;
@@ -97,19 +96,21 @@ public final class QueueDirectory {
     }
 
     private CompletableFuture<Queue> find(DescribeQueueRequest key, RequestContext context) {
-        Entry known = entries.get(key);
+        Remembered<Queue> known = entries.get(key);
         if (known == null) {
             return fetch(key, context);
         }
-        if (time.monotonicNanos() - known.fetchedNanos() < MAX_AGE_NANOS) {
-            return CompletableFuture.completedFuture(known.queue());
+        return known.get(() -> renew(key, context), QueueDirectory::isNotFound);
+    }
+
+    /** Other calls wait for this one too, so it is not canceled with the call that starts it. */
+    private CompletableFuture<Queue> renew(DescribeQueueRequest key, RequestContext context) {
+        Context previous = Context.ROOT.attach();
+        try {
+            return fetch(key, context);
+        } finally {
+            Context.ROOT.detach(previous);
         }
-        // Other calls go on with the old entry meanwhile, and all do while the controllers have no leader.
-        entries.replace(key, known, new Entry(known.queue(), time.monotonicNanos()));
-        return fetch(key, context)
-                .exceptionallyCompose(failure -> isNotFound(failure)
-                        ? CompletableFuture.failedFuture(failure)
-                        : CompletableFuture.completedFuture(known.queue()));
     }
 
     /** Returns a queue as the leading controller knows it now. */
@@ -120,7 +121,7 @@ public final class QueueDirectory {
                         if (entries.size() >= MAX_ENTRIES) {
                             entries.clear();
                         }
-                        entries.put(key, new Entry(queue, time.monotonicNanos()));
+                        entries.put(key, new Remembered<>(queue, time.monotonicNanos(), AGES, time));
                     } else if (isNotFound(failure)) {
                         entries.remove(key);
                     }
@@ -129,6 +130,6 @@ public final class QueueDirectory {
 
     /** Forgets a queue that was changed or deleted through this gateway. */
     public void forget(String name) {
-        entries.values().removeIf(entry -> entry.queue().getName().equals(name));
+        entries.values().removeIf(entry -> entry.value().getName().equals(name));
     }
 }
