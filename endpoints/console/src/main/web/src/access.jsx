@@ -5,7 +5,7 @@ import { Search } from './streams.jsx';
 import { Action, Command, Copy, Delete, Empty, Field, Me, Page, Panel, Stale, State, Table, Waiting } from './ui.jsx';
 
 const split = (text) => text.split(/[\s,]+/).filter(Boolean);
-const identity = (name) => (name.includes('/') ? name : `user/${name}`);
+const identity = (name) => (/^(user|role|group|certificate|oidc)\//.test(name) ? name : `user/${name}`);
 const shown = (name) => name.replace(/^user\//, '');
 const flags = (flag, values) => values.map((value) => ` --${flag} ${word(value)}`).join('');
 

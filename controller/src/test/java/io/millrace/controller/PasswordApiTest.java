@@ -63,7 +63,7 @@ class PasswordApiTest {
     @Test
     void reservedNamesAndUnusableCredentialsAreRejected() {
         cluster.ready();
-        for (String name : List.of("admin", "", "*", "ANONYMOUS", "CN=app", "group/ops")) {
+        for (String name : List.of("kafka/admin", "", "*", "ANONYMOUS", "CN=app", "group/ops")) {
             assertThatThrownBy(() -> set(name, CREDENTIAL))
                     .hasMessageContaining("'" + name + "' cannot have a password");
         }

@@ -269,9 +269,9 @@ public final class UserCommand {
         return access.identities().stream().filter(it -> it.name().equals(name)).findFirst();
     }
 
-    /** A name without a slash is a user's. */
+    /** A name that does not begin with its kind is a user's. */
     static String full(String name) {
-        return name.contains("/") ? name : Callers.USER + name;
+        return Callers.hasKind(name) ? name : Callers.USER + name;
     }
 
     /** What picocli leaves out is null. */

@@ -1,5 +1,6 @@
 package io.millrace.cli.access;
 
+import io.millrace.access.acl.KafkaUsers;
 import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.option.OutputOption;
@@ -7,7 +8,6 @@ import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
 import io.millrace.client.HashedPassword;
 import io.millrace.client.IdentityDescription;
-import io.millrace.common.auth.Callers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import java.io.IOException;
@@ -32,9 +32,10 @@ record UserImport(ConnectionOptions connection, OutputOption output, String file
             List<String> imported = new ArrayList<>();
             Map<String, String> skipped = new TreeMap<>();
             users.forEach((user, credentials) -> {
-                Optional<String> problem = existing.contains(Callers.USER + user)
-                        ? Optional.of("It exists here; add --overwrite if it is the same user.")
-                        : store(cluster, user, credentials);
+                Optional<String> problem =
+                        KafkaUsers.user(user).filter(existing::contains).isPresent()
+                                ? Optional.of("It exists here; add --overwrite if it is the same user.")
+                                : store(cluster, user, credentials);
                 problem.ifPresentOrElse(why -> skipped.put(user, why), () -> imported.add(user));
             });
             List<String> lines =

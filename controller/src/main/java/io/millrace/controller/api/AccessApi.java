@@ -151,13 +151,21 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
                 state(role).setTrustPolicy(role.getTrustPolicy()).build());
     }
 
-    private IdentityState.Builder state(Identity identity) {
-        requireLevel();
-        if (!IDENTITY.matcher(identity.getName()).matches()) {
-            throw invalid("'" + identity.getName()
-                    + "' is not a valid name; use user/NAME or role/NAME with letters, digits and"
+    private void checkName(String name) {
+        if (KafkaUsers.isWide(name)) {
+            if (!KafkaUsers.user(KafkaUsers.nameOf(name)).equals(Optional.of(name))) {
+                throw invalid("'" + name + "' is not a valid name; after user/, " + KafkaUsers.USER_NAMES);
+            }
+            KafkaUsers.requireLevel(backend.image().cluster(), name);
+        } else if (!IDENTITY.matcher(name).matches()) {
+            throw invalid("'" + name + "' is not a valid name; use user/NAME, role/NAME with letters, digits and"
                     + " _+=,.@-, or group/NAME, certificate/NAME or oidc/ISSUER/NAME without spaces");
         }
+    }
+
+    private IdentityState.Builder state(Identity identity) {
+        requireLevel();
+        checkName(identity.getName());
         for (String group : identity.getGroupsList()) {
             if (group.startsWith(Callers.GROUP)
                     || !IDENTITY.matcher(Callers.GROUP + group).matches()) {

@@ -2,6 +2,7 @@ package io.millrace.controller.api;
 
 import io.grpc.stub.StreamObserver;
 import io.millrace.access.acl.AclValidation;
+import io.millrace.access.acl.KafkaUsers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
@@ -48,7 +49,12 @@ final class AclCalls {
         CreateAclsResponse.Builder response = CreateAclsResponse.newBuilder();
         for (int i = 0; i < request.getAclsCount(); i++) {
             try {
-                valid.add(AclValidation.check(request.getAcls(i)));
+                AclState acl = AclValidation.check(request.getAcls(i));
+                // Any text after User:user/ has always been accepted.
+                if (!acl.getAcl().getPrincipal().equals("User:" + acl.getIdentity())) {
+                    KafkaUsers.requireLevel(backend.image().cluster(), acl.getIdentity());
+                }
+                valid.add(acl);
             } catch (MillraceException invalid) {
                 if (!request.getSkipInvalid()) {
                     throw invalid;

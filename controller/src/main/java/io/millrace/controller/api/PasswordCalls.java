@@ -52,7 +52,10 @@ final class PasswordCalls {
     private CompletableFuture<AlterPasswordsResponse> alter(AlterPasswordsRequest request) {
         backend.image().cluster().require(FeatureLevels.PASSWORDS, "passwords");
         check(request);
-        String identity = Callers.USER + request.getUser();
+        String identity = KafkaUsers.user(request.getUser()).orElse(Callers.USER + request.getUser());
+        if (request.getSetCount() > 0) {
+            KafkaUsers.requireLevel(backend.image().cluster(), identity);
+        }
         AlterPasswordsResponse response = AlterPasswordsResponse.getDefaultInstance();
         // Operators write the same credentials again and again.
         if (request.getRemoveCount() == 0
@@ -61,7 +64,7 @@ final class PasswordCalls {
             return CompletableFuture.completedFuture(response);
         }
         AlterPasswordsCommand.Builder command = AlterPasswordsCommand.newBuilder()
-                .setUser(request.getUser())
+                .setUser(identity.substring(Callers.USER.length()))
                 .addAllRemove(request.getRemoveList())
                 .setRemoveAll(request.getRemoveAll());
         for (ScramCredential given : request.getSetList()) {
@@ -80,11 +83,11 @@ final class PasswordCalls {
     }
 
     private static void check(AlterPasswordsRequest request) {
-        if (request.getSetCount() > 0 && !KafkaUsers.isOrdinaryUser(request.getUser())) {
+        if (request.getSetCount() > 0 && KafkaUsers.user(request.getUser()).isEmpty()) {
             throw new MillraceException(
                     ErrorCode.INVALID_ARGUMENT,
                     "'" + QuotedText.shortened(request.getUser(), 200) + "' cannot have a password; "
-                            + KafkaUsers.ORDINARY_NAMES + ".");
+                            + KafkaUsers.USER_NAMES + ".");
         }
         request.getSetList().forEach(ScramMechanism::check);
         Set<ScramMechanism> named = EnumSet.noneOf(ScramMechanism.class);
@@ -106,7 +109,7 @@ final class PasswordCalls {
             for (IdentityState user : backend.image().access().identities().values()) {
                 for (PasswordState password : user.getPasswordsList()) {
                     response.addPasswordsBuilder()
-                            .setUser(user.getName().substring(Callers.USER.length()))
+                            .setUser(KafkaUsers.nameOf(user.getName()))
                             .setMechanism(password.getMechanism())
                             .setIterations(password.getIterations());
                 }

@@ -1,5 +1,6 @@
 package io.millrace.controller.command;
 
+import io.millrace.access.acl.AclValidation;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.metadata.AccessRules;
@@ -54,7 +55,8 @@ final class AccessHandlers {
         }
         // An Allow would outlive the identity, and removing a Deny with it could widen the access of a certificate.
         Optional<String> principal = image.access().acls().all().stream()
-                .filter(acl -> acl.getIdentity().equals(name))
+                .filter(acl -> acl.getIdentity().equals(name)
+                        || AclValidation.secondUser(acl).equals(Optional.of(name)))
                 .map(acl -> acl.getAcl().getPrincipal())
                 .findFirst();
         if (principal.isPresent()) {

@@ -99,7 +99,7 @@ public final class ClusterPolicies {
                                         "The trust policy of " + role.getName(),
                                         warnings)
                                 .orElse(TRUSTS_NOBODY)));
-        AclPolicies acls = new AclPolicies(account, rules.acls());
+        AclPolicies acls = new AclPolicies(account, rules);
         Map<String, List<String>> groups = new HashMap<>();
         rules.identities()
                 .forEach((name, identity) -> groups.put(

@@ -8,7 +8,6 @@ import com.nimbusds.jwt.JWTParser;
 import com.nimbusds.jwt.SignedJWT;
 import io.millrace.access.acl.KafkaUsers;
 import io.millrace.access.policy.RequiredClaims;
-import io.millrace.common.auth.Callers;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
@@ -119,10 +118,14 @@ public final class BearerTokens implements AutoCloseable {
     Owner owner(JWTClaimsSet claims) {
         requireClaims(claims);
         String name = name(claims);
-        if (config.mapToUsers() && !KafkaUsers.isOrdinaryUser(name)) {
-            throw refused("the token's name '" + name + "' cannot be mapped to a user; " + KafkaUsers.ORDINARY_NAMES);
+        if (!config.mapToUsers()) {
+            return new Owner("oidc/" + issuerName + "/" + name, groups(claims));
         }
-        return new Owner((config.mapToUsers() ? Callers.USER : "oidc/" + issuerName + "/") + name, groups(claims));
+        return new Owner(
+                KafkaUsers.user(name)
+                        .orElseThrow(() -> refused("the token's name '" + name + "' cannot be mapped to a user; "
+                                + KafkaUsers.USER_NAMES)),
+                groups(claims));
     }
 
     /**

@@ -61,13 +61,12 @@ final class CertificateName {
                             .setExactSubject(true)
                             .build());
         }
-        if (!KafkaUsers.isOrdinaryUser(name)) {
-            throw new MillraceException(
-                    ErrorCode.UNAUTHENTICATED,
-                    "tls.principal-mapping-rules turns the certificate " + subject + " into '" + name + "'; "
-                            + KafkaUsers.ORDINARY_NAMES);
-        }
-        return Optional.of(Caller.newBuilder().setPrincipal(Callers.USER + name).build());
+        String user = KafkaUsers.user(name)
+                .orElseThrow(() -> new MillraceException(
+                        ErrorCode.UNAUTHENTICATED,
+                        "tls.principal-mapping-rules turns the certificate " + subject + " into '" + name + "'; "
+                                + KafkaUsers.USER_NAMES));
+        return Optional.of(Caller.newBuilder().setPrincipal(user).build());
     }
 
     private static Optional<String> of(X509Certificate certificate) {

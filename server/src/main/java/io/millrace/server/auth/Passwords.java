@@ -3,12 +3,13 @@ package io.millrace.server.auth;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.millrace.access.StoredPasswords;
-import io.millrace.common.auth.Callers;
+import io.millrace.access.acl.KafkaUsers;
 import io.millrace.common.auth.ScramMechanism;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HmacSha256;
+import io.millrace.common.metadata.AccessRules;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.proto.api.v1.ScramCredential;
 import io.millrace.proto.storage.v1.PasswordState;
@@ -56,9 +57,10 @@ public final class Passwords implements AutoCloseable {
 
     /** @throws MillraceException NO_LEADER while the server is starting, or UNAVAILABLE if it cannot open the password */
     Optional<Password> find(String user, ScramMechanism mechanism) {
-        String principal = Callers.USER + user;
-        return StoredPasswords.find(ClusterView.known(image).access(), principal, mechanism.saslName())
-                .map(stored -> new Password(principal, stored.getUid(), open(principal, stored)));
+        AccessRules rules = ClusterView.known(image).access();
+        return KafkaUsers.user(user)
+                .flatMap(principal -> StoredPasswords.find(rules, principal, mechanism.saslName())
+                        .map(stored -> new Password(principal, stored.getUid(), open(principal, stored))));
     }
 
     private ScramCredential open(String principal, PasswordState stored) {

@@ -68,8 +68,11 @@ class TokenIssuersTest {
                             podsKey, Map.of("client_id", "millrace", "kubernetes.io", Map.of("namespace", "shop")))))
                     .isEqualTo(new BearerTokens.Owner("user/alice", List.of("pods:shop")));
             assertThatThrownBy(() -> issuers.owner(token(podsKey, Map.of()))).hasMessageContaining("audience is []");
-            assertThatThrownBy(() -> issuers.owner(token(podsKey, Map.of("client_id", "millrace", "sub", "admin"))))
-                    .hasMessageContaining("'admin' cannot be mapped");
+            assertThat(issuers.owner(token(podsKey, Map.of("client_id", "millrace", "sub", "admin")))
+                            .principal())
+                    .isEqualTo("user/kafka/admin");
+            assertThatThrownBy(() -> issuers.owner(token(podsKey, Map.of("client_id", "millrace", "sub", "role/x"))))
+                    .hasMessageContaining("'role/x' cannot be mapped");
         }
     }
 

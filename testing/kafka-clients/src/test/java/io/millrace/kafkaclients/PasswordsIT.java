@@ -4,22 +4,34 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.access.acl.KafkaUsers;
 import io.millrace.client.AccessClient;
 import io.millrace.client.NewAccessKey;
 import io.millrace.testkit.cluster.SharedCluster;
 import io.millrace.testkit.cluster.TestCluster;
+import java.util.HexFormat;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnacceptableCredentialException;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -89,7 +101,7 @@ class PasswordsIT {
                 assertThatThrownBy(() -> alter(team, upsertion(other, "mine")))
                         .hasCauseInstanceOf(ClusterAuthorizationException.class);
             }
-            assertThatThrownBy(() -> alter(operator, upsertion("admin", "mine")))
+            assertThatThrownBy(() -> alter(operator, upsertion("role/boss", "mine")))
                     .hasCauseInstanceOf(UnacceptableCredentialException.class);
             assertThatThrownBy(() -> alter(
                             operator,
@@ -97,6 +109,38 @@ class PasswordsIT {
                     .hasCauseInstanceOf(UnacceptableCredentialException.class);
         }
         assertThatThrownBy(() -> access.setPassword(bossKey, "mine")).hasMessageContaining("ID of an access key");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"team/app", "shop:orders", "svc$", "Order Service", "a=b,c", "jörg|7", "admin"})
+    void aNameThatKafkaAcceptsGetsOnlyItsOwnAcls(String name) throws Exception {
+        String topic = "of-" + HexFormat.of().formatHex(name.getBytes(UTF_8));
+        AclBinding acl = new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
+                new AccessControlEntry("User:" + name, "*", AclOperation.CREATE, AclPermissionType.ALLOW));
+        try (Admin operator = admin(TestCluster.OPERATOR, TestCluster.OPERATOR_SECRET)) {
+            alter(operator, upsertion(name, "secret"));
+            operator.createAcls(List.of(acl)).all().get();
+            assertThat(operator.describeUserScramCredentials().all().get()).containsKey(name);
+            // Kafka's client does not decode other letters than ASCII in its own SCRAM message.
+            String mechanism = name.chars().allMatch(letter -> letter < 128) ? SCRAM : "PLAIN";
+            try (Admin user = cluster.kafka().admin(Logins.sasl(mechanism, name, "secret"))) {
+                create(user, topic);
+                assertThatThrownBy(() -> create(user, "not-" + topic))
+                        .hasCauseInstanceOf(TopicAuthorizationException.class);
+            }
+            String identity = KafkaUsers.user(name).orElseThrow();
+            assertThatThrownBy(() -> cluster.client().access().deleteIdentity(identity))
+                    .hasMessageContaining("has ACLs");
+            operator.deleteAcls(List.of(acl.toFilter())).all().get();
+            cluster.client().access().deleteIdentity(identity);
+        }
+    }
+
+    private static void create(Admin admin, String topic) throws Exception {
+        admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1)), new CreateTopicsOptions().validateOnly(true))
+                .all()
+                .get();
     }
 
     private static UserScramCredentialUpsertion upsertion(String user, String password) {

@@ -30,6 +30,13 @@ import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +52,9 @@ class UserMigrationIT {
             "DENY User:alice READ TOPIC orders-secret",
             "ALLOW User:bob READ TOPIC orders",
             "ALLOW User:gone ALL TOPIC *",
+            "ALLOW User:admin WRITE TOPIC orders",
+            "ALLOW User:team/app READ TOPIC orders",
+            "ALLOW User:shop:orders ALL TOPIC orders-secret",
             "ALLOW User:CN=app,OU=prod WRITE TOPIC orders",
             "ALLOW User:CN=app READ TOPIC *");
 
@@ -82,9 +92,9 @@ class UserMigrationIT {
             run(cluster, 0, "migrate", "--from", from, "--promote", "--idle-time", "1s");
             String dump = dump();
             assertThat(run(cluster, ExitCode.REFUSED, "user", "import", dump))
-                    .contains("Imported 2 of 3", "Skipped admin");
+                    .contains("Imported 5 of 6", "Skipped role/reader");
             assertThat(run(cluster, ExitCode.REFUSED, "user", "import", dump))
-                    .contains("Imported 0 of 3", "--overwrite");
+                    .contains("Imported 0 of 6", "--overwrite");
 
             logins.forEach((name, login) -> assertThat(
                             outcomes(cluster, login, cluster.config(0).kafka().port()))
@@ -101,11 +111,19 @@ class UserMigrationIT {
                 new UserScramCredentialUpsertion(
                         "bob", new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), "secret"),
                 new UserScramCredentialUpsertion("admin", strong, "secret"),
+                new UserScramCredentialUpsertion("team/app", strong, "secret"),
+                new UserScramCredentialUpsertion("shop:orders", strong, "secret"),
+                new UserScramCredentialUpsertion("role/reader", strong, "secret"),
                 new UserScramCredentialUpsertion("gone", strong, "secret"),
                 new UserScramCredentialDeletion("gone", ScramMechanism.SCRAM_SHA_512))) {
             kafka.alterUserScramCredentials(List.of(change)).all().get();
         }
         kafka.createAcls(ACLS.stream().map(AclRequests::binding).toList()).all().get();
+        kafka.createAcls(List.of(new AclBinding(
+                        new ResourcePattern(ResourceType.TOPIC, "orders", PatternType.LITERAL),
+                        new AccessControlEntry("User:order service", "*", AclOperation.ALL, AclPermissionType.ALLOW))))
+                .all()
+                .get();
         kafka.createTopics(TOPICS.stream()
                         .map(name -> new NewTopic(name, 1, (short) 1))
                         .toList())
@@ -129,7 +147,16 @@ class UserMigrationIT {
         logins.put("bob", Logins.sasl("SCRAM-SHA-256", "bob", "secret"));
         logins.put("another mechanism", Logins.sasl("SCRAM-SHA-512", "bob", "secret"));
         logins.put("a deleted user", Logins.sasl("SCRAM-SHA-512", "gone", "secret"));
-        for (String subject : List.of("CN=app,OU=prod", "CN=app,OU=test", "CN=app", "CN=Alice,OU=people", "CN=alice")) {
+        for (String user : List.of("admin", "team/app", "shop:orders")) {
+            logins.put(user, Logins.sasl("SCRAM-SHA-512", user, "secret"));
+        }
+        for (String subject : List.of(
+                "CN=Order Service,OU=people",
+                "CN=app,OU=prod",
+                "CN=app,OU=test",
+                "CN=app",
+                "CN=Alice,OU=people",
+                "CN=alice")) {
             logins.put(subject, Logins.certificate(clients.certifySubject(subject)));
         }
         return logins;

@@ -54,7 +54,8 @@ final class PrincipalFindings {
         }
         Optional<String> subject = KafkaUsers.subject(name);
         if (subject.isEmpty()) {
-            return Optional.of(KafkaUsers.isOrdinaryUser(name) ? Difference.USER : Difference.RESERVED);
+            return Optional.of(
+                    KafkaUsers.user(name).isPresent() && !name.equals("admin") ? Difference.USER : Difference.RESERVED);
         }
         if (!subject.get().equals(name)) {
             return Optional.of(Difference.SPELLING);

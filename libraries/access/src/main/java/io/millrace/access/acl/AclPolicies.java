@@ -7,6 +7,7 @@ import io.millrace.access.policy.PolicyType;
 import io.millrace.access.policy.Principal;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.metadata.AccessRules;
 import io.millrace.common.metadata.Acls;
 import io.millrace.proto.api.v1.Acl;
 import io.millrace.proto.storage.v1.AclState;
@@ -50,9 +51,11 @@ public final class AclPolicies {
     private final Set<String> identities = new HashSet<>();
 
     /** @param account twelve digits */
-    public AclPolicies(String account, Acls acls) {
+    public AclPolicies(String account, AccessRules rules) {
         this.account = account;
-        this.acls = acls;
+        acls = rules.acls();
+        // A token or certificate that is named admin gets no Allow until somebody has created that user.
+        boolean hasKafkaAdmin = rules.identity(KafkaUsers.ADMIN).isPresent();
         Map<String, PolicyDocument> documents = new HashMap<>();
         for (AclState state : acls.all()) {
             Acl acl = state.getAcl();
@@ -66,6 +69,12 @@ public final class AclPolicies {
                     AclValidation.user(acl).flatMap(KafkaUsers::subject).map(Subjects::normalized);
             boolean denies = acl.getEffect() == Acl.Effect.DENY;
             subject.map(Callers.CERTIFICATE::concat).ifPresent(identities::add);
+            AclValidation.secondUser(state)
+                    .filter(user -> denies || hasKafkaAdmin || !user.equals(KafkaUsers.ADMIN))
+                    .ifPresent(user -> {
+                        identities.add(user);
+                        add(arn(user), entry);
+                    });
             // An ARN is read as the URI of a certificate, but a Deny also covers the caller that has the ARN.
             AclValidation.user(acl)
                     .filter(name -> denies && name.startsWith("arn:"))

@@ -53,6 +53,11 @@ public final class AclValidation {
                 .map(name -> name.substring(USER.length()));
     }
 
+    /** Returns the user whom an ACL covers besides its identity, because they have the same name in Kafka. */
+    public static Optional<String> secondUser(AclState acl) {
+        return user(acl.getAcl()).flatMap(KafkaUsers::user).filter(user -> !user.equals(acl.getIdentity()));
+    }
+
     private static void checkResource(Acl acl) {
         if (acl.getResourceType() == Acl.ResourceType.RESOURCE_TYPE_UNSPECIFIED
                 || acl.getResourceType() == Acl.ResourceType.UNRECOGNIZED) {

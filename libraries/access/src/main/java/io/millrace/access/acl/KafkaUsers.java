@@ -1,29 +1,46 @@
 package io.millrace.access.acl;
 
 import io.millrace.common.auth.Callers;
+import io.millrace.common.error.QuotedText;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.Acls;
+import io.millrace.common.metadata.ClusterInfo;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.security.auth.x500.X500Principal;
 
-/** Translates the user names in Kafka's ACLs and quotas into identities. */
+/**
+ * Translates Kafka's user names into identities.
+ *
+ * <p>A name from outside the cluster, which comes with a password, a mapped certificate or a mapped token, is that of a
+ * {@linkplain #user user}. In ACLs and quotas, a name can also be any other {@linkplain #identity identity}. No user may have a name
+ * that means a role, a group, an issuer's user or a certificate there, or it would get their ACLs. Two kinds of names have both
+ * meanings, because Kafka clusters use them for users: {@code admin}, and those such as {@code shop:orders}, which could be a URI.
+ */
 public final class KafkaUsers {
 
-    /** The end of an error message about a name that is not {@linkplain #isOrdinaryUser ordinary}. */
-    public static final String ORDINARY_NAMES =
-            "use a name of 1 to 128 letters, digits and _+=,.@- other than admin, ANONYMOUS or CN=NAME";
+    /** The end of an error message about a name that no {@linkplain #user user} can have. */
+    public static final String USER_NAMES =
+            "use 1 to 255 characters without *, ?, control characters or outer spaces, and neither"
+                    + " ANONYMOUS, kafka/admin, CN=NAME, a URL, a URN, an ARN, nor a name that begins with user/, role/, group/,"
+                    + " certificate/ or oidc/";
 
-    private static final Pattern USER_NAME = Pattern.compile("[\\w+=,.@-]{1,128}");
-    private static final Pattern FULL_NAME = Pattern.compile("(user|role|group|certificate|oidc)/.+");
+    /** The user whose name in Kafka is {@code admin}. Unlike {@link Callers#ADMIN}, it starts without permissions. */
+    public static final String ADMIN = Callers.USER + "kafka/admin";
+
+    private static final String ADMIN_NAME = "admin";
+    private static final Pattern USER_NAME = Pattern.compile("(?![\\p{Z}])[^\\p{C}*?]{1,255}(?<!\\p{Z})");
+    private static final Pattern AWS_NAME = Pattern.compile("[\\w+=,.@-]{1,128}");
     private static final Pattern URI = Pattern.compile("[a-zA-Z][\\w+.-]*:\\S+");
+    private static final Pattern CERTAIN_URI = Pattern.compile("(?i)[a-z][\\w+.-]*:/.*|(urn|arn):.*");
 
     private KafkaUsers() {}
 
     /** Returns an identity such as {@code user/alice}, {@code *} for the wildcard, or empty for a name that no caller can have. */
     public static Optional<String> identity(String name) {
-        if (name.equals(Acls.WILDCARD) || FULL_NAME.matcher(name).matches()) {
+        if (name.equals(Acls.WILDCARD) || Callers.hasKind(name)) {
             return Optional.of(name);
         }
         if (name.equals("ANONYMOUS")) {
@@ -37,11 +54,43 @@ public final class KafkaUsers {
                 .or(() -> USER_NAME.matcher(name).matches() ? Optional.of(Callers.USER + name) : Optional.empty());
     }
 
-    /** Returns whether a name from outside the cluster may stand for {@code user/NAME}. The administrator's never does. */
-    public static boolean isOrdinaryUser(String name) {
+    /** Returns the user for whom a name from outside the cluster stands, or empty if it is invalid or reserved. */
+    public static Optional<String> user(String name) {
+        if (name.equals(ADMIN_NAME)) {
+            return Optional.of(ADMIN);
+        }
         String user = Callers.USER + name;
-        return !user.equals(Callers.ADMIN)
-                && identity(name).filter(user::equals).isPresent();
+        boolean valid = USER_NAME.matcher(name).matches()
+                && !user.equals(ADMIN)
+                && !CERTAIN_URI.matcher(name).matches()
+                && (URI.matcher(name).matches() || identity(name).equals(Optional.of(user)));
+        return valid ? Optional.of(user) : Optional.empty();
+    }
+
+    /** Returns the name by which Kafka's clients and tools know a user, which is given as {@code user/NAME}. */
+    public static String nameOf(String user) {
+        return user.equals(ADMIN) ? ADMIN_NAME : user.substring(Callers.USER.length());
+    }
+
+    /** Returns the other identity that has a user's name in ACLs and quotas, if there is one. */
+    public static Optional<String> namesake(String identity) {
+        return isWide(identity)
+                ? identity(nameOf(identity)).filter(other -> !other.equals(identity))
+                : Optional.empty();
+    }
+
+    /** Returns whether an identity is a user whose name AWS would not accept. These need {@code FeatureLevels.WIDE_USER_NAMES}. */
+    public static boolean isWide(String identity) {
+        return identity.startsWith(Callers.USER)
+                && !AWS_NAME.matcher(identity.substring(Callers.USER.length())).matches();
+    }
+
+    /** Throws unless the cluster's feature level allows storing an identity. */
+    public static void requireLevel(ClusterInfo cluster, String identity) {
+        if (isWide(identity)) {
+            cluster.require(
+                    FeatureLevels.WIDE_USER_NAMES, "user names such as " + QuotedText.shortened(nameOf(identity), 200));
+        }
     }
 
     /** Returns a distinguished name as Java prints the subject of a certificate, or empty for any other name. */

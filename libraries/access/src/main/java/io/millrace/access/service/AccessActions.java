@@ -3,6 +3,7 @@ package io.millrace.access.service;
 import static io.millrace.access.service.ActionRules.rule;
 import static io.millrace.access.service.ActionRules.user;
 
+import io.millrace.access.acl.KafkaUsers;
 import io.millrace.access.service.PublicService.Handler;
 import io.millrace.common.auth.Callers;
 import io.millrace.proto.api.v1.AccessServiceGrpc;
@@ -54,7 +55,7 @@ final class AccessActions {
     }
 
     private static String passwordOwner(AlterPasswordsRequest request) {
-        return Callers.USER + request.getUser();
+        return KafkaUsers.user(request.getUser()).orElse(Callers.USER + request.getUser());
     }
 
     private static List<String> passwordActions(AlterPasswordsRequest request) {

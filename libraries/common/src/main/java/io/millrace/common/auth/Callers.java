@@ -12,6 +12,7 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.MetadataUtils;
 import io.millrace.proto.api.v1.Caller;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 
 /**
  * Where the caller of a gRPC call stands: in the context of its handler, and in a header of calls that one server makes for it to
@@ -58,7 +59,14 @@ public final class Callers {
 
     private static final Context.Key<Caller> KEY = Context.keyWithDefault("millrace-caller", ANONYMOUS);
 
+    private static final Pattern WITH_KIND = Pattern.compile("(user|role|group|certificate|oidc)/.+");
+
     private Callers() {}
+
+    /** Returns whether a name begins with the kind of an identity, as {@code role/reader} does. Any other is a user's. */
+    public static boolean hasKind(String name) {
+        return WITH_KIND.matcher(name).matches();
+    }
 
     /** Who made the call that the current thread handles. */
     public static Caller current() {

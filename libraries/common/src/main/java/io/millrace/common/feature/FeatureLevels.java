@@ -236,6 +236,12 @@ public final class FeatureLevels {
     /** The configs of a share group's dead letters name who set them. */
     public static final int CONFIG_AUTHORS = 9;
 
+    /** Consumer groups have configs. */
+    public static final int CONSUMER_GROUP_CONFIGS = 9;
+
+    /** Users can have the names that Kafka accepts. */
+    public static final int WIDE_USER_NAMES = 9;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 9;
 
