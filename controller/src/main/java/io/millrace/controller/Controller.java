@@ -320,7 +320,11 @@ public final class Controller implements AutoCloseable {
                         face.balancer(),
                         config.settings().purges()),
                 new GroupApi(coordination, calls),
-                new KafkaGroupApi(coordination, calls, env.random("kafka-members")),
+                new KafkaGroupApi(
+                        coordination,
+                        calls,
+                        env.random("kafka-members"),
+                        config.settings().kafkaSessions().consumer()),
                 new TransactionApi(
                         coordination,
                         calls,

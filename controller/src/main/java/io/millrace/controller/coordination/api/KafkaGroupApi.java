@@ -7,6 +7,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.command.Creators;
 import io.millrace.controller.coordination.command.KafkaGroupHandler;
@@ -39,14 +40,17 @@ import io.millrace.proto.api.v1.ListKafkaGroupsResponse;
 import io.millrace.proto.api.v1.SyncKafkaGroupRequest;
 import io.millrace.proto.api.v1.SyncKafkaGroupResponse;
 import io.millrace.proto.api.v1.UpdateMatchedTopicsRequest;
+import io.millrace.proto.storage.v1.KafkaConfigChange;
 import io.millrace.proto.storage.v1.KafkaGroupCommand;
 import io.millrace.proto.storage.v1.KafkaMemberState;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** KafkaGroupService on a controller. The leader responds, and the others forward calls to it. Handlers do not block. */
 public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupServiceImplBase {
@@ -54,8 +58,11 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
     private final GroupBackend backend;
     private final AdminCalls calls;
     private final RandomSource random;
+    private final Duration consumerSession;
 
-    public KafkaGroupApi(GroupBackend backend, AdminCalls calls, RandomSource random) {
+    /** @param consumerSession the session timeout of consumer groups that have no config for it */
+    public KafkaGroupApi(GroupBackend backend, AdminCalls calls, RandomSource random, Duration consumerSession) {
+        this.consumerSession = consumerSession;
         this.backend = backend;
         this.calls = calls;
         this.random = random;
@@ -208,11 +215,23 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
                 request,
                 Optional.of(Callers.current())
                         .filter(any -> backend.image().cluster().allows(FeatureLevels.CONFIG_AUTHORS)));
-        if (!request.getValidateOnly()) {
-            return write(command);
+        KafkaConfigChange change = command.getConfigure();
+        if (change.getSetMap().keySet().stream().anyMatch(GroupConfigs::isOfConsumers)) {
+            backend.image().cluster().require(FeatureLevels.CONSUMER_GROUP_CONFIGS, "configs of consumer groups");
         }
-        var unused = KafkaGroupHandler.configured(groups(), command.getGroup(), command.getConfigure());
-        return CompletableFuture.completedFuture(KafkaGroupResponse.getDefaultInstance());
+        GroupConfigs next = KafkaGroupHandler.configured(groups(), command.getGroup(), change);
+        // This check depends on a setting, so the state machine cannot make it.
+        if (Stream.concat(change.getSetMap().keySet().stream(), change.getResetList().stream())
+                .anyMatch(GroupConfigs::isOfConsumers)) {
+            try {
+                next.checkConsumerTimes(consumerSession);
+            } catch (MillraceException invalid) {
+                throw GroupError.INVALID_CONFIG.because(String.valueOf(invalid.getMessage()));
+            }
+        }
+        return request.getValidateOnly()
+                ? CompletableFuture.completedFuture(KafkaGroupResponse.getDefaultInstance())
+                : write(command);
     }
 
     @Override
@@ -224,6 +243,7 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
                 () -> DescribeGroupConfigsResponse.newBuilder()
                         .putAllConfigs(
                                 groups().configsOf(request.getGroupName()).values())
+                        .putDefaults(GroupConfigs.CONSUMER_SESSION_TIMEOUT, Long.toString(consumerSession.toMillis()))
                         .build());
     }
 

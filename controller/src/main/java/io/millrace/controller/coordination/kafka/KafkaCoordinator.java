@@ -2,6 +2,7 @@ package io.millrace.controller.coordination.kafka;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.coordination.command.KafkaGroupHandler;
 import io.millrace.controller.coordination.kafkastate.CommandResult;
@@ -236,8 +237,11 @@ public final class KafkaCoordinator {
             if (request.epoch() != 0 && !(group.membership() instanceof ServerAssignedGroup)) {
                 throw GroupException.unknownMember(request.identity().getId());
             }
+            GroupConfigs configs = log.state().kafkaGroups().configsOf(name);
             return group.whenStored(group.asServerAssigned(
-                    log.image(), now(), assigned -> assigned.heartbeat(request, log.image(), capacity(), now())));
+                    log.image(),
+                    now(),
+                    assigned -> assigned.heartbeat(request, configs, log.image(), capacity(), now())));
         });
     }
 

@@ -1,12 +1,12 @@
 package io.millrace.controller.coordination.kafka;
 
+import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.Partitions;
 import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.kafkastate.GroupException;
 import io.millrace.controller.coordination.kafkastate.KafkaGroup;
 import io.millrace.controller.coordination.kafkastate.KafkaGroupLimits;
-import io.millrace.controller.coordination.kafkastate.SessionTimeouts;
 import io.millrace.controller.coordination.kafkastate.StreamPartition;
 import io.millrace.proto.storage.v1.KafkaGroupHeader;
 import io.millrace.proto.storage.v1.KafkaMemberState;
@@ -87,7 +87,7 @@ public final class ServerAssignedGroup extends Membership {
                 .forEach(member -> revocationEnds.put(member.getId(), now + member.getRebalanceTimeoutMillis()));
     }
 
-    Reply heartbeat(Heartbeat request, MetadataImage image, Capacity capacity, long now) {
+    Reply heartbeat(Heartbeat request, GroupConfigs configs, MetadataImage image, Capacity capacity, long now) {
         validate(request);
         String id = request.identity().getId();
         if (request.epoch() < 0) {
@@ -95,10 +95,12 @@ public final class ServerAssignedGroup extends Membership {
             return new Reply(id, request.epoch(), 0, Optional.empty(), Optional.empty());
         }
         Optional<KafkaMemberState> old = request.epoch() == 0 ? predecessor(request) : Optional.of(current(request));
-        KafkaMemberState member =
-                updated(old.orElse(KafkaMemberState.getDefaultInstance()), request, capacity.sessions());
+        KafkaMemberState member = updated(
+                old.orElse(KafkaMemberState.getDefaultInstance()),
+                request,
+                configs.consumerSessionMillis(capacity.sessions().consumer()));
         KafkaMemberState next = advance(old, member, request.owned(), image, capacity, now);
-        return reply(request, next, !next.getAssignedList().equals(member.getAssignedList()), now);
+        return reply(request, configs, next, !next.getAssignedList().equals(member.getAssignedList()), now);
     }
 
     /** Adds a member of either protocol, or replaces an old one with it, and moves it one step toward its target. */
@@ -204,11 +206,9 @@ public final class ServerAssignedGroup extends Membership {
         return member;
     }
 
-    private static KafkaMemberState updated(KafkaMemberState old, Heartbeat request, SessionTimeouts sessions) {
-        KafkaMemberState.Builder member = old.toBuilder()
-                .mergeFrom(request.identity())
-                .clearProtocols()
-                .setSessionTimeoutMillis((int) sessions.consumer().toMillis());
+    private static KafkaMemberState updated(KafkaMemberState old, Heartbeat request, int sessionMillis) {
+        KafkaMemberState.Builder member =
+                old.toBuilder().mergeFrom(request.identity()).clearProtocols().setSessionTimeoutMillis(sessionMillis);
         if (request.epoch() == 0) {
             member.clearEpoch().clearTopics().clearRegex().clearMatchedTopics().clearAssignor();
         }
@@ -289,7 +289,7 @@ public final class ServerAssignedGroup extends Membership {
         return held;
     }
 
-    private Reply reply(Heartbeat request, KafkaMemberState member, boolean changed, long now) {
+    private Reply reply(Heartbeat request, GroupConfigs configs, KafkaMemberState member, boolean changed, long now) {
         // Clients send every field after an error, when they may have missed an assignment.
         boolean full =
                 request.rebalanceTimeoutMillis().isPresent() && request.owned().isPresent();
@@ -301,10 +301,11 @@ public final class ServerAssignedGroup extends Membership {
         if (refresh || request.regex().isPresent()) {
             regexRefreshes.put(member.getId(), now + KafkaGroupLimits.REGEX_REFRESH_MILLIS);
         }
+        int interval = configs.consumerHeartbeatMillis(member.getSessionTimeoutMillis());
         return new Reply(
                 member.getId(),
                 member.getEpoch(),
-                waits ? KafkaGroupLimits.WAITING_HEARTBEAT_MILLIS : KafkaGroupLimits.HEARTBEAT_MILLIS,
+                waits ? Math.min(interval, KafkaGroupLimits.WAITING_HEARTBEAT_MILLIS) : interval,
                 changed || full ? Optional.of(member.getAssignedList()) : Optional.empty(),
                 refresh ? Optional.of(member.getRegex()) : Optional.empty());
     }

@@ -22,8 +22,6 @@ public final class KafkaGroupLimits {
     /** Added to sessions after a failover. A client notices a silent broker only after its session timeout. */
     public static final int FAILOVER_GRACE_MILLIS = 10_000;
 
-    public static final int HEARTBEAT_MILLIS = 2_000;
-
     /** The heartbeat interval of a member that waits for partitions. */
     public static final int WAITING_HEARTBEAT_MILLIS = 250;
 

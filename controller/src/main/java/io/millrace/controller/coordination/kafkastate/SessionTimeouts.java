@@ -7,7 +7,7 @@ import java.time.Duration;
  *
  * @param min the shortest that a member of the classic protocol may choose
  * @param max the longest that it may choose
- * @param consumer the timeout in the consumer protocol, where the servers choose it
+ * @param consumer the timeout in the consumer protocol, where the servers choose it, for groups that have no config for it
  */
 public record SessionTimeouts(Duration min, Duration max, Duration consumer) {
 

@@ -9,6 +9,7 @@ import io.millrace.common.metadata.TopicConfigs;
 import io.millrace.kafka.api.Backend;
 import io.millrace.kafka.api.RequestContext;
 import io.millrace.kafka.api.Upgrade;
+import io.millrace.proto.api.v1.DescribeGroupConfigsResponse;
 import io.millrace.proto.api.v1.KafkaGroupRequest;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
 import io.millrace.proto.api.v1.Topic;
@@ -128,30 +129,30 @@ final class DescribeConfigs {
         return name;
     }
 
-    private static CompletableFuture<GroupConfigs> ofGroup(RequestContext context, AdminRequest request, String name) {
+    private static CompletableFuture<DescribeGroupConfigsResponse> ofGroup(
+            RequestContext context, AdminRequest request, String name) {
         Upgrade.requireShareGroups(context);
         return request.call(
-                        KafkaGroupServiceGrpc.getDescribeGroupConfigsMethod(),
-                        KafkaGroupRequest.newBuilder()
-                                .setGroupName(groupName(name))
-                                .build())
-                .thenApply(response -> new GroupConfigs(response.getConfigsMap()));
+                KafkaGroupServiceGrpc.getDescribeGroupConfigsMethod(),
+                KafkaGroupRequest.newBuilder().setGroupName(groupName(name)).build());
     }
 
     private static DescribeConfigsResourceResult ofGroup(
-            GroupConfigs group, TopicConfig config, DescribeConfigsRequestData data) {
-        boolean isSet = group.values().containsKey(config.name());
+            DescribeGroupConfigsResponse group, TopicConfig config, DescribeConfigsRequestData data) {
+        boolean isSet = group.containsConfigs(config.name());
+        String standard = group.getDefaultsOrDefault(config.name(), config.defaultValue());
+        String value = group.getConfigsOrDefault(config.name(), standard);
         DescribeConfigsResourceResult result = entry(
                         config.name(),
                         config.type(),
-                        group.value(config),
+                        value,
                         isSet ? ConfigSource.GROUP_CONFIG : ConfigSource.DEFAULT_CONFIG)
                 .setDocumentation(data.includeDocumentation() ? config.description() : null);
         if (data.includeSynonyms()) {
             if (isSet) {
-                result.synonyms().add(synonym(config, group.value(config), ConfigSource.GROUP_CONFIG));
+                result.synonyms().add(synonym(config, value, ConfigSource.GROUP_CONFIG));
             }
-            result.synonyms().add(synonym(config, config.defaultValue(), ConfigSource.DEFAULT_CONFIG));
+            result.synonyms().add(synonym(config, standard, ConfigSource.DEFAULT_CONFIG));
         }
         return result;
     }

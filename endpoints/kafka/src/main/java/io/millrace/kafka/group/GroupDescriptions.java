@@ -2,6 +2,7 @@ package io.millrace.kafka.group;
 
 import io.millrace.kafka.api.ControllerCalls;
 import io.millrace.kafka.api.RequestContext;
+import io.millrace.proto.api.v1.ConfigureKafkaGroupRequest;
 import io.millrace.proto.api.v1.DescribeKafkaGroupResponse;
 import io.millrace.proto.api.v1.JoinKafkaGroupRequest;
 import io.millrace.proto.api.v1.KafkaAssignment;
@@ -208,7 +209,15 @@ final class GroupDescriptions {
         boolean delete = context.allows(
                 KafkaGroupServiceGrpc.getDeleteKafkaGroupMethod(),
                 KafkaGroupRequest.newBuilder().setGroupName(name).build());
+        boolean describeConfigs = context.allows(
+                KafkaGroupServiceGrpc.getDescribeGroupConfigsMethod(),
+                KafkaGroupRequest.newBuilder().setGroupName(name).build());
+        boolean alterConfigs = context.allows(
+                KafkaGroupServiceGrpc.getConfigureKafkaGroupMethod(),
+                ConfigureKafkaGroupRequest.newBuilder().setGroupName(name).build());
         return (1 << AclOperation.DESCRIBE.code())
+                | (describeConfigs ? 1 << AclOperation.DESCRIBE_CONFIGS.code() : 0)
+                | (alterConfigs ? 1 << AclOperation.ALTER_CONFIGS.code() : 0)
                 | (read ? 1 << AclOperation.READ.code() : 0)
                 | (delete ? 1 << AclOperation.DELETE.code() : 0);
     }

@@ -15,6 +15,8 @@ public final class ConfigEffects {
             Map.of(GroupConfigs.DEAD_LETTER_TOPIC, Effect.READS, GroupConfigs.DEAD_LETTER_COPIES, Effect.READS);
 
     static final Set<String> HARMLESS_OF_GROUPS = Set.of(
+            "consumer.heartbeat.interval.ms",
+            "consumer.session.timeout.ms",
             "share.auto.offset.reset",
             "share.delivery.count.limit",
             "share.heartbeat.interval.ms",

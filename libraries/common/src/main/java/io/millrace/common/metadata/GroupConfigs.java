@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.pcollections.TreePMap;
 
 /**
- * The configs of one share group. The accessors return the effective values.
+ * The configs of one share group or consumer group. The accessors return the effective values.
  *
  * @param values the configs that are set, by Kafka's names, with valid values
  * @param authors who set those that make servers copy records; unknown for those from before feature level 9
@@ -24,6 +24,7 @@ import org.pcollections.TreePMap;
 public record GroupConfigs(Map<String, String> values, Map<String, Caller> authors) {
     public static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
     public static final String DEAD_LETTER_COPIES = "errors.deadletterqueue.copy.record.enable";
+    public static final String CONSUMER_SESSION_TIMEOUT = "consumer.session.timeout.ms";
     public static final GroupConfigs DEFAULT = new GroupConfigs(Map.of());
 
     private static final String BY_DURATION = "by_duration:";
@@ -75,6 +76,19 @@ public record GroupConfigs(Map<String, String> values, Map<String, Caller> autho
     private static final TopicConfig COPIES =
             flag(DEAD_LETTER_COPIES, false, "Whether a dead letter has the key, value and headers of its record.");
 
+    private static final TopicConfig CONSUMER_HEARTBEAT = number(
+            "consumer.heartbeat.interval.ms",
+            2_000,
+            100,
+            60_000,
+            "The time between the heartbeats of a member of the consumer protocol.");
+    private static final TopicConfig CONSUMER_SESSION = number(
+            CONSUMER_SESSION_TIMEOUT,
+            45_000,
+            1_000,
+            1_800_000,
+            "A member of the consumer protocol is removed after this time without a heartbeat.");
+
     private static final List<TopicConfig> ALL = List.of(
             START,
             ISOLATION,
@@ -85,7 +99,9 @@ public record GroupConfigs(Map<String, String> values, Map<String, Caller> autho
             HEARTBEAT,
             SESSION,
             DEAD_LETTERS,
-            COPIES);
+            COPIES,
+            CONSUMER_HEARTBEAT,
+            CONSUMER_SESSION);
 
     public GroupConfigs {
         values = TreePMap.from(values);
@@ -122,13 +138,45 @@ public record GroupConfigs(Map<String, String> values, Map<String, Caller> autho
         GroupConfigs next = new GroupConfigs(
                 TreePMap.from(values).minusAll(reset).plusAll(set),
                 TreePMap.from(authors).minusAll(reset).minusAll(set.keySet()).plusAll(setBy));
-        if (next.heartbeatMillis() >= next.sessionMillis()) {
+        requireLonger(SESSION, next.sessionMillis(), HEARTBEAT, next.heartbeatMillis());
+        return next;
+    }
+
+    /** Returns whether a config is one of consumer groups, which need {@code FeatureLevels.CONSUMER_GROUP_CONFIGS}. */
+    public static boolean isOfConsumers(String name) {
+        return name.equals(CONSUMER_HEARTBEAT.name()) || name.equals(CONSUMER_SESSION.name());
+    }
+
+    /** Throws VALIDATION unless the session of a consumer group is longer than its heartbeat interval. */
+    public void checkConsumerTimes(Duration defaultSession) {
+        requireLonger(
+                CONSUMER_SESSION,
+                consumerSessionMillis(defaultSession),
+                CONSUMER_HEARTBEAT,
+                Integer.parseInt(value(CONSUMER_HEARTBEAT)));
+    }
+
+    private static void requireLonger(
+            TopicConfig session, int sessionMillis, TopicConfig heartbeat, int heartbeatMillis) {
+        if (heartbeatMillis >= sessionMillis) {
             throw new MillraceException(
                     ErrorCode.VALIDATION,
-                    SESSION.name() + " is " + next.sessionMillis() + ", but must exceed " + HEARTBEAT.name()
-                            + ", which is " + next.heartbeatMillis() + ".");
+                    session.name() + " is " + sessionMillis + ", but must exceed " + heartbeat.name() + ", which is "
+                            + heartbeatMillis + ".");
         }
-        return next;
+    }
+
+    /** @param defaultSession the value of the setting {@code kafka.consumer-session-timeout} */
+    public int consumerSessionMillis(Duration defaultSession) {
+        return values.containsKey(CONSUMER_SESSION_TIMEOUT)
+                ? Integer.parseInt(value(CONSUMER_SESSION))
+                : (int) defaultSession.toMillis();
+    }
+
+    /** Returns the heartbeat interval, which is shortened if the setting has been lowered below it. */
+    public int consumerHeartbeatMillis(int sessionMillis) {
+        int configured = Integer.parseInt(value(CONSUMER_HEARTBEAT));
+        return configured < sessionMillis ? configured : sessionMillis / 3;
     }
 
     public String value(TopicConfig config) {
