@@ -2,6 +2,7 @@ package io.millrace.node.partition;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.node.peer.Faults;
@@ -14,6 +15,8 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
@@ -27,12 +30,21 @@ final class AppendCall implements StreamObserver<AppendBatchesRequest> {
     /** The pause before another attempt to queue batches. A full queue holds much more work than this. */
     private static final Duration QUEUE_PAUSE = Duration.ofMillis(2);
 
+    /**
+     * A missing partition may be new, so the controllers are asked, while all later requests of the call wait. After a miss, the
+     * node's own metadata decides for this long. Producers repeat a write that fails so.
+     */
+    private static final Duration MISS_MEMORY = Duration.ofSeconds(5);
+
     private final ServingContext context;
     private final Lookups lookups;
     private final BatchWriter writer;
     private final ResumingProducers resuming;
     private final Executor retries;
     private final ServerCallStreamObserver<AppendBatchesResponse> call;
+
+    /** When the controllers were last asked in vain about a missing partition. */
+    private volatile OptionalLong missedNanos = OptionalLong.empty();
 
     // Guarded by this.
     private final Deque<AppendRequest> unanswered = new ArrayDeque<>();
@@ -78,12 +90,30 @@ final class AppendCall implements StreamObserver<AppendBatchesRequest> {
         synchronized (this) {
             unanswered.add(request);
         }
-        var unused = lookups.all(batches, batch -> AppendRequest.writable(lookups, batch))
+        var unused = find(batches)
                 .thenCompose(found -> request.check(message, found))
                 .thenRun(() -> submit(request))
                 .exceptionally(failure -> {
                     fail(failure);
                     return null;
+                });
+    }
+
+    private CompletableFuture<List<Lookup>> find(List<PartitionBatch> batches) {
+        TimeSource time = context.env().time();
+        boolean asks =
+                missedNanos.isEmpty() || time.monotonicNanos() - missedNanos.getAsLong() >= MISS_MEMORY.toNanos();
+        return lookups.all(
+                        batches,
+                        batch -> AppendRequest.writable(lookups, batch),
+                        lookup -> lookup.dependsOnMetadata() && (asks || !lookup.isMissing()))
+                .thenApply(found -> {
+                    if (asks
+                            && found.stream()
+                                    .anyMatch(lookup -> lookup.isMissing() || lookup.equals(Lookup.UNCONFIRMED))) {
+                        missedNanos = OptionalLong.of(time.monotonicNanos());
+                    }
+                    return found;
                 });
     }
 

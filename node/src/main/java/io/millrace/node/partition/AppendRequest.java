@@ -178,6 +178,7 @@ final class AppendRequest {
         return PartitionAppend.newBuilder()
                 .setError(failure.error())
                 .setErrorMessage(failure.text())
+                .addAllInvalidRecords(failure.invalidRecords())
                 .setBaseOffset(-1)
                 .setLogAppendMillis(-1)
                 .setStartOffset(-1)

@@ -26,11 +26,13 @@ final class BatchChecks {
     /** The most bytes that the compressed batches of one request may expand to. They are expanded one at a time. */
     static final long MAX_EXPANDED_BYTES = 256 << 20;
 
-    private static final long NO_TIMESTAMP = -1;
+    /** Each takes far more bytes in the response than it may have in the request. */
+    private static final int MAX_LISTED_RECORDS = 10_000;
 
     private final long nowMillis;
     private final AppendBatchesRequest request;
     private long expanded;
+    private int listedRecords;
 
     /** @param nowMillis the time with which the timestamps of records are compared */
     BatchChecks(AppendBatchesRequest request, long nowMillis) {
@@ -56,16 +58,11 @@ final class BatchChecks {
                     PartitionError.PARTITION_ERROR_INVALID_TIMESTAMP,
                     "a producer may not set the timestamp type LogAppendTime; set the topic's message.timestamp.type instead");
         }
-        if (topic.isCompacted() && contents.firstWithoutKey() >= 0) {
-            throw new PartitionException(
-                    PartitionError.PARTITION_ERROR_INVALID_RECORD,
-                    "record " + contents.firstWithoutKey() + " of the batch has no key, which the compacted topic "
-                            + partition.stream().name() + " requires");
-        }
+        checkRecords(partition.stream(), batch, contents);
         if (topic.usesLogAppendTime()) {
             batch.useLogAppendTime();
         } else {
-            checkTimestamps(partition.stream(), contents.records().restarted());
+
             batch.setMaxTimestamp(contents.maxTimestampMillis());
         }
         if (batch.compression() == BatchCompression.NONE) {
@@ -73,8 +70,6 @@ final class BatchChecks {
                     .flatMap(batch::compressed)
                     .map(BatchBlocks::allocate)
                     .orElse(block);
-        } else {
-            checkRecordSizes(partition.stream(), contents.records().restarted());
         }
         ShardInfo shard = partition.openShard().orElseThrow();
         boolean idempotent = batch.producerId() >= 0;
@@ -128,41 +123,13 @@ final class BatchChecks {
         }
     }
 
-    private void checkTimestamps(StreamInfo stream, RecordCursor records) {
-        long before = stream.topic().timestampBeforeMaxMillis();
-        long after = stream.topic().timestampAfterMaxMillis();
-        if (before == Long.MAX_VALUE && after == Long.MAX_VALUE) {
-            return;
-        }
-        long earliest = before == Long.MAX_VALUE ? Long.MIN_VALUE : nowMillis - before;
-        long latest = nowMillis + Math.min(after, Long.MAX_VALUE - nowMillis);
-        while (records.next()) {
-            long timestamp = records.timestampMillis();
-            if (timestamp != NO_TIMESTAMP && (timestamp < earliest || timestamp > latest)) {
-                throw new PartitionException(
-                        PartitionError.PARTITION_ERROR_INVALID_TIMESTAMP,
-                        "record " + records.index() + " of the batch has the timestamp " + timestamp
-                                + ", which is more than "
-                                + (timestamp < earliest ? before + " ms before" : after + " ms after")
-                                + " the cluster's time, " + nowMillis + "; check the producer's clock or raise the "
-                                + (timestamp < earliest
-                                        ? TopicConfigs.TIMESTAMP_BEFORE_MAX_MS
-                                        : TopicConfigs.TIMESTAMP_AFTER_MAX_MS)
-                                + " of topic " + stream.name());
-            }
-        }
-    }
-
-    private static void checkRecordSizes(StreamInfo stream, RecordCursor records) {
-        int limit = Integer.parseInt(stream.topic().value(TopicConfigs.MAX_DECOMPRESSED_BYTES));
-        while (limit < records.size() && records.next()) {
-            if (records.recordSize() > limit) {
-                throw new PartitionException(
-                        PartitionError.PARTITION_ERROR_INVALID_RECORD,
-                        "record " + records.index() + " of the batch has " + records.recordSize()
-                                + " bytes uncompressed, but the " + TopicConfigs.MAX_DECOMPRESSED_BYTES + " of topic "
-                                + stream.name() + " is " + limit);
-            }
+    private void checkRecords(StreamInfo stream, RecordBatch batch, RecordBatch.Contents contents) {
+        try {
+            new RecordRules(stream, nowMillis, batch.compression() != BatchCompression.NONE)
+                    .check(contents, Math.max(1, MAX_LISTED_RECORDS - listedRecords));
+        } catch (PartitionException rejected) {
+            listedRecords += rejected.invalidRecords().size();
+            throw rejected;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.node.partition;
 
+import io.millrace.proto.api.v1.PartitionError;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -7,6 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The result of looking up one partition of a request: the partition, or the reason why it cannot be served. */
 final class Lookup {
+    /** Replaces a result that needs confirmed metadata while no controller responds. */
+    static final Lookup UNCONFIRMED =
+            failed(PartitionException.retry("no controller confirms this node's metadata at the moment"));
+
     private final @Nullable LedPartition partition;
     private final @Nullable PartitionException failure;
 
@@ -37,6 +42,10 @@ final class Lookup {
 
     Optional<LedPartition> found() {
         return Optional.ofNullable(partition);
+    }
+
+    boolean isMissing() {
+        return failure != null && failure.error() == PartitionError.PARTITION_ERROR_UNKNOWN_TOPIC_OR_PARTITION;
     }
 
     boolean dependsOnMetadata() {

@@ -52,7 +52,12 @@ final class Lookups {
 
     /** Looks up each item. A failure that newer metadata could remove is reported only after the controller has confirmed it. */
     <T> CompletableFuture<List<Lookup>> all(List<T> items, Function<T, LedPartition> find) {
-        return withFreshMetadata(() -> CompletableFuture.completedFuture(each(items, find)), Lookup::dependsOnMetadata);
+        return all(items, find, Lookup::dependsOnMetadata);
+    }
+
+    /** @param doubtful selects the results that need confirmed metadata */
+    <T> CompletableFuture<List<Lookup>> all(List<T> items, Function<T, LedPartition> find, Predicate<Lookup> doubtful) {
+        return withFreshMetadata(() -> CompletableFuture.completedFuture(each(items, find)), doubtful);
     }
 
     /**
@@ -98,10 +103,9 @@ final class Lookups {
     }
 
     private static List<Lookup> unconfirmed(List<Lookup> lookups, Predicate<Lookup> doubtful) {
-        Lookup retry =
-                Lookup.failed(PartitionException.retry("no controller confirms this node's metadata at the moment"));
+
         return lookups.stream()
-                .map(lookup -> doubtful.test(lookup) ? retry : lookup)
+                .map(lookup -> doubtful.test(lookup) ? Lookup.UNCONFIRMED : lookup)
                 .toList();
     }
 

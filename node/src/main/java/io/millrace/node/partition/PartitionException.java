@@ -4,7 +4,9 @@ import io.millrace.common.batch.InvalidBatchException;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.proto.api.v1.InvalidRecord;
 import io.millrace.proto.api.v1.PartitionError;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,9 +16,16 @@ final class PartitionException extends RuntimeException {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionException.class);
 
     private final PartitionError error;
+    private final transient List<InvalidRecord> invalidRecords;
 
     PartitionException(PartitionError error, String message) {
+        this(error, message, List.of());
+    }
+
+    /** @param invalidRecords the records because of which a batch is rejected */
+    PartitionException(PartitionError error, String message, List<InvalidRecord> invalidRecords) {
         super(message, null, false, false);
+        this.invalidRecords = List.copyOf(invalidRecords);
         this.error = error;
     }
 
@@ -75,6 +84,10 @@ final class PartitionException extends RuntimeException {
 
     PartitionError error() {
         return error;
+    }
+
+    List<InvalidRecord> invalidRecords() {
+        return invalidRecords;
     }
 
     String text() {

@@ -330,6 +330,23 @@ class PartitionApiTest {
     }
 
     @Test
+    void writesToAMissingPartitionDoNotEachWaitForTheControllers() {
+        int before = rig.node.news.questions();
+        for (int i = 0; i < 10; i++) {
+            rig.send(to(9, batch(1, 1)));
+            assertThat(rig.response().getResults(0).getError())
+                    .isEqualTo(PartitionError.PARTITION_ERROR_UNKNOWN_TOPIC_OR_PARTITION);
+        }
+        assertThat(rig.node.news.questions()).isEqualTo(before + 1);
+
+        rig.env.advance(Duration.ofSeconds(5));
+        before = rig.node.news.questions();
+        rig.send(to(9, batch(1, 1)));
+        var unused = rig.response();
+        assertThat(rig.node.news.questions()).isEqualTo(before + 1);
+    }
+
+    @Test
     void aRequestForAnEarlierStreamOfTheSameNameIsRejected() {
         rig.send(to(0, batch(1, 1)).setStreamUid(Samples.STREAM_UID + 1));
 

@@ -19,7 +19,7 @@ final class ResponseText {
     private static final Pattern MEASURED = Pattern.compile(
             "(logDir='[^']+'|(sessionId|totalBytes|usableBytes|partitionSize|logEndOffset|last\\w+Timestamp)=[1-9]\\d*|highWatermark=[1-9]\\d*(?=, currentVoters))");
     private static final Pattern DEFAULTS = Pattern.compile(
-            "(, )?(errorMessage=null|topicId=A{22}|throttleTimeMs=0|nodeEndpoints=\\[]|recordErrors=\\[]|offlineReplicas=\\[]|preferredReadReplica=-1|\\w+AuthorizedOperations=-2147483648"
+            "(, )?(errorMessage=null|batchIndexErrorMessage=null|topicId=A{22}|throttleTimeMs=0|nodeEndpoints=\\[]|recordErrors=\\[]|offlineReplicas=\\[]|preferredReadReplica=-1|\\w+AuthorizedOperations=-2147483648"
                     + "|(divergingEpoch|currentLeader|snapshotId)=\\w+\\([^)]*\\)|records=MemoryRecords\\(.*?]\\)|abortedTransactions=(null|\\[]))");
 
     private ResponseText() {}
@@ -42,10 +42,9 @@ final class ResponseText {
     private static void removeWording(Object message) {
         try {
             for (Method method : message.getClass().getMethods()) {
-                if (method.getName().equals("setErrorMessage")) {
+                if (method.getName().matches("set(BatchIndex)?ErrorMessage")) {
                     method.invoke(message, (Object) null);
-                } else if (method.getName().equals("setRecordErrors")) {
-                    method.invoke(message, List.of());
+
                 } else if (method.getParameterCount() == 0
                         && method.getDeclaringClass().equals(message.getClass())
                         && Iterable.class.isAssignableFrom(method.getReturnType())

@@ -60,6 +60,7 @@ final class ProduceHandler implements Handler<ProduceRequestData> {
     private static final int TRANSACTIONAL_FLAG = 0x10;
 
     private static final int ZSTD_VERSION = 7;
+    private static final int RECORD_ERRORS_VERSION = 8;
     private static final int LEADER_HINT_VERSION = 10;
     private static final int ABORTABLE_VERSION = 11;
     private static final int ADDS_PARTITIONS_VERSION = 12;
@@ -284,6 +285,13 @@ final class ProduceHandler implements Handler<ProduceRequestData> {
                 fail(result, Errors.TRANSACTION_ABORTABLE, append.getErrorMessage());
             } else {
                 fail(result, Errors.forCode((short) append.getErrorValue()), append.getErrorMessage());
+                if (context.version() >= RECORD_ERRORS_VERSION) {
+                    append.getInvalidRecordsList()
+                            .forEach(invalid -> result.recordErrors()
+                                    .add(new ProduceResponseData.BatchIndexAndErrorMessage()
+                                            .setBatchIndex(invalid.getIndex())
+                                            .setBatchIndexErrorMessage(invalid.getMessage())));
+                }
             }
         }
         if (appended.getThrottleMillis() > 0) {
