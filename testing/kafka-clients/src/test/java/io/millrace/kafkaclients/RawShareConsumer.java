@@ -38,10 +38,12 @@ final class RawShareConsumer implements AutoCloseable {
     private final String group;
     private final String topic;
     private final MetadataResponseData.MetadataResponseTopic metadata;
+    private RawClient current;
     private int epoch;
 
     RawShareConsumer(RawClient client, String group, String topic) {
         this.client = client;
+        current = client;
         this.group = group;
         this.topic = topic;
         metadata = client.call(Requests.metadata(false, topic), 12, MetadataResponseData.class)
@@ -109,7 +111,7 @@ final class RawShareConsumer implements AutoCloseable {
 
     /** Returns the errors and the locked ranges, such as "0-9#2" for a second delivery. Other partitions than 0 have a prefix. */
     String send(ShareFetchRequestData request) {
-        ShareFetchResponseData response = client.call(request, 2, ShareFetchResponseData.class);
+        ShareFetchResponseData response = current.call(request, 2, ShareFetchResponseData.class);
         if (response.errorCode() != 0) {
             return "request " + Errors.forCode(response.errorCode());
         }
@@ -136,7 +138,7 @@ final class RawShareConsumer implements AutoCloseable {
     }
 
     String send(ShareAcknowledgeRequestData request) {
-        ShareAcknowledgeResponseData response = client.call(request, 2, ShareAcknowledgeResponseData.class);
+        ShareAcknowledgeResponseData response = current.call(request, 2, ShareAcknowledgeResponseData.class);
         if (response.errorCode() != 0) {
             return "request " + Errors.forCode(response.errorCode());
         }
@@ -190,6 +192,16 @@ final class RawShareConsumer implements AutoCloseable {
         String[] offsets = locked.split("[-#]", 3);
         assertThat(acknowledge(Long.parseLong(offsets[0]), Long.parseLong(offsets[1]), type))
                 .isEqualTo("NONE");
+    }
+
+    /** Sends some requests of the session on another connection. */
+    String on(RawClient connection, Supplier<String> requests) {
+        current = connection;
+        try {
+            return requests.get();
+        } finally {
+            current = client;
+        }
     }
 
     String closeSession() {

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -237,7 +238,7 @@ class ShareGroupsIT {
         PartitionMovesIT.awaitEnd(cluster, () -> {});
         cluster.roll(Map.of());
         try (RawShareConsumer consumer = raw("holes")) {
-            assertThat(consumer.take(20)).isEqualTo("0-0#2 2-9#1");
+            assertThat(consumer.take(20)).isEqualTo("0-0#2 2-9#2");
         }
     }
 
@@ -281,17 +282,16 @@ class ShareGroupsIT {
         awaitFinished("poison", new GroupPartition.Share(0, 0, 1, 0, 0));
     }
 
-    /** See https://github.com/apache/kafka/pull/19430. */
     @Test
-    void cleanRestartsUseUpNoAttempts() {
-        create("restarts", Map.of());
-        write("restarts", 0, 0, 3);
-        for (int restart = 0; restart < 10; restart++) {
+    void aRecordWhoseConsumerAlwaysClosesIsDiscarded() {
+        create("restarts", Map.of(), "share.delivery.count.limit=3");
+        write("restarts", 0, 0, 1);
+        for (int attempt = 1; attempt <= 3; attempt++) {
             try (var consumer = consumer("restarts", EXPLICIT)) {
-                assertThat(poll(consumer, 3))
-                        .allMatch(record -> record.deliveryCount().orElseThrow() == 1);
+                assertThat(poll(consumer, 1).get(0).deliveryCount()).hasValue((short) attempt);
             }
         }
+        awaitFinished("restarts", new GroupPartition.Share(0, 0, 1, 0, 0));
     }
 
     /** See https://github.com/confluentinc/librdkafka/pull/5414. */
@@ -434,6 +434,46 @@ class ShareGroupsIT {
             create("undone", Map.of());
             write("undone", 0, 0, 2);
             assertThat(poll(consumer, 2)).extracting(ConsumerRecord::offset).containsExactly(0L, 1L);
+        }
+    }
+
+    /** The fetch is waiting when the config changes. The timeout of a lock shows when the node's copy of it must be too old. */
+    @Test
+    void aWaitingFetchFollowsAChangeOfTheIsolationLevel() throws Exception {
+        create("changed", Map.of());
+        create("clock", Map.of(), "share.record.lock.duration.ms=3500");
+        write("clock", 0, 0, 1);
+        try (var producer = cluster.kafka().producer(Map.of("transactional.id", "changed"));
+                RawShareConsumer consumer = raw("changed");
+                RawShareConsumer clock = raw("clock")) {
+            write("changed", 0, 0, 1);
+            consumer.acknowledge(consumer.take(10), ACCEPT);
+            CompletableFuture<String> fetch = CompletableFuture.supplyAsync(
+                    () -> consumer.take(() -> consumer.fetch(10).setMaxWaitMs(30_000)));
+            configureGroup("changed", "share.isolation.level=read_committed");
+            assertThat(clock.take(1)).isEqualTo("0-0#1");
+            assertThat(clock.take(1)).isEqualTo("0-0#2");
+
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("changed", "aborted")).get();
+            producer.abortTransaction();
+            write("changed", 0, 2, 1);
+
+            assertThat(fetch.get()).isEqualTo("2-2#1");
+        }
+    }
+
+    @Test
+    void anotherCallerCannotUseASession() {
+        create("private", Map.of());
+        write("private", 0, 0, 1);
+        try (RawShareConsumer consumer = raw("private");
+                RawClient other = RawClient.authenticated(port, TestCluster.OPERATOR, TestCluster.OPERATOR_SECRET)) {
+            assertThat(consumer.take(1)).isEqualTo("0-0#1");
+            assertThat(consumer.on(other, () -> consumer.acknowledge(0, 0, ACCEPT)))
+                    .isEqualTo("request SHARE_SESSION_NOT_FOUND");
+            assertThat(consumer.acknowledge(0, 0, ACCEPT)).isEqualTo("NONE");
         }
     }
 

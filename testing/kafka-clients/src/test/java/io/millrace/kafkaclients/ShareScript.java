@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -31,6 +32,7 @@ import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** Sends a fixed series of requests about share groups, many of them wrong, to a cluster of one broker. */
 final class ShareScript {
@@ -52,6 +54,9 @@ final class ShareScript {
             script.sessions();
             script.acknowledgments();
             script.attempts();
+            script.connections();
+            script.closes();
+            script.closesOfTheJavaClient();
             script.administration();
             return script.responses;
         }
@@ -79,7 +84,10 @@ final class ShareScript {
                 "share.partition.max.record.locks=1",
                 "errors.deadletterqueue.topic.name=__x",
                 "unheard=1",
-                "consumer.session.timeout.ms=50000")) {
+                "consumer.session.timeout.ms=50000",
+                "consumer.session.timeout.ms=10",
+                "consumer.heartbeat.interval.ms=6000",
+                "consumer.heartbeat.interval.ms=50000")) {
             ask("set " + config, configure("g", config).setValidateOnly(true), 1);
         }
         ask("configure no group", configure("", "share.delivery.count.limit=3"), 1);
@@ -194,6 +202,62 @@ final class ShareScript {
             }
             responses.put("always released", String.join(", ", deliveries));
         }
+    }
+
+    /** franz-go fetches on one connection, and acknowledges on another. */
+    private void connections() {
+        try (RawShareConsumer consumer = start("connections", 10, 10, 10);
+                RawShareConsumer other = new RawShareConsumer(new RawClient(port), "connections", "connections");
+                RawClient second = new RawClient(port)) {
+            consumer.join();
+            responses.put("fetch on the first connection", consumer.take(10));
+            responses.put("accept on the second", consumer.on(second, () -> consumer.acknowledge(0, 9, ACCEPT)));
+            responses.put("fetch on the second", consumer.on(second, () -> consumer.take(10)));
+            second.close();
+            responses.put("accept after the second has closed", consumer.acknowledge(10, 19, ACCEPT));
+            responses.put("fetch on the first again", consumer.take(10));
+            responses.put("close on the second", consumer.on(second, consumer::closeSession));
+            responses.put(
+                    "fetch after that close", consumer.send(consumer.fetch(1).setShareSessionEpoch(1)));
+            responses.put("records of that session", other.take(10));
+        }
+    }
+
+    private void closes() {
+        try (RawShareConsumer consumer = start("closes", 1)) {
+            consumer.join();
+            List<String> deliveries = new ArrayList<>();
+            while (deliveries.size() < 10 && !deliveries.contains("0-0#5")) {
+                deliveries.add(consumer.take(1));
+                consumer.closeSession();
+            }
+            responses.put("always closed", String.join(", ", deliveries));
+            client.send(Requests.produce("closes", 0, Requests.batch(Requests.record(1, "k", "v"))), 9);
+            consumer.acknowledge(consumer.take(1), RELEASE);
+            deliveries.clear();
+            for (int i = 0; i < 3; i++) {
+                deliveries.add(consumer.take(1));
+                consumer.closeSession();
+            }
+            responses.put("released and then closed", String.join(", ", deliveries));
+        }
+    }
+
+    /** The application fails on a record, and closes its consumer. */
+    private void closesOfTheJavaClient() {
+        start("thrown", 1).close();
+        List<Short> counts = new ArrayList<>();
+        while (counts.size() < 10 && !counts.contains((short) 5)) {
+            try (var consumer = new KafkaShareConsumer<>(
+                    Map.<String, Object>of("bootstrap.servers", "127.0.0.1:" + port, "group.id", "thrown"),
+                    new StringDeserializer(),
+                    new StringDeserializer())) {
+                consumer.subscribe(List.of("thrown"));
+                counts.add(
+                        ShareGroupsIT.poll(consumer, 1).get(0).deliveryCount().orElseThrow());
+            }
+        }
+        responses.put("always closed by Java's client", counts.toString());
     }
 
     private void administration() {

@@ -1,5 +1,6 @@
 package io.millrace.kafka.record;
 
+import io.millrace.common.env.RandomSource;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.metadata.MetadataImage;
@@ -47,6 +48,7 @@ final class FetchSession implements AutoCloseable {
 
     private final ByteBudget memory;
     private final Backend backend;
+    private final RandomSource random;
     private final Map<GroupId, Leadership> leaders = new HashMap<>();
 
     // These are replaced when a session ends, because clearing them would not release their tables.
@@ -65,6 +67,7 @@ final class FetchSession implements AutoCloseable {
     private boolean usesIds;
 
     FetchSession(ByteBudget memory, Backend backend) {
+        random = backend.environment().random("fetch-sessions");
         this.memory = memory;
         this.backend = backend;
     }
@@ -92,7 +95,8 @@ final class FetchSession implements AutoCloseable {
         boolean opens = request.sessionEpoch() == FetchMetadata.INITIAL_EPOCH;
         if (opens) {
             close();
-            id = id % Integer.MAX_VALUE + 1;
+            // With a counter, a client that continues on another connection could get that connection's session.
+            id = 1 + Math.floorMod(random.nextLong(), Integer.MAX_VALUE);
             usesIds = withIds;
         } else if (!isOpen() || request.sessionId() != id) {
             return Errors.FETCH_SESSION_ID_NOT_FOUND;

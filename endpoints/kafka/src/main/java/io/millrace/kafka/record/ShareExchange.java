@@ -82,7 +82,7 @@ final class ShareExchange {
     }
 
     CompletableFuture<ShareFetchResponseData> run() {
-        if (context.isCanceled()) {
+        if (context.isCanceled() && !closes) {
             return CompletableFuture.completedFuture(new ShareFetchResponseData());
         }
         boolean fetches = !closes && request.maxRecords() > 0;
@@ -92,8 +92,12 @@ final class ShareExchange {
         }
         addAcknowledgments();
         List<Part> sent = admitted();
-        ShareRecordsRequest.Builder builder = session.beginCall()
-                .setEnding(closes ? ShareRecordsRequest.Ending.ENDING_CLOSED : ShareRecordsRequest.Ending.ENDING_NONE);
+        ShareRecordsRequest.Builder builder = session.beginCall(fetches);
+        if (closes) {
+            // As in Kafka, the deliveries count. A record because of which its consumer closes would otherwise return
+            // forever.
+            builder.setEnding(ShareRecordsRequest.Ending.ENDING_BROKEN).setUnansweredCall(session.runningFetch());
+        }
         sent.forEach(part -> builder.addPartitions(part.query));
         if (fetches && !session.partitions().isEmpty()) {
             builder.setMaxRecords(Math.min(request.maxRecords(), MAX_RECORDS))
@@ -106,9 +110,7 @@ final class ShareExchange {
         ShareRecordsRequest call = builder.build();
         // The consumer may disconnect without waiting for the response to a clean close, which must not cancel it.
         RequestContext caller = closes ? context.detached() : context;
-        if (closes) {
-            session.end();
-        }
+
         return caller.callOnConnection(
                         PartitionServiceGrpc.getShareRecordsMethod(),
                         call,
@@ -158,17 +160,22 @@ final class ShareExchange {
     private ShareFetchResponseData respond(
             ShareRecordsRequest call, List<Part> sent, ShareRecordsResponse answer, @Nullable Throwable failure) {
         ShareFetchResponseData response = new ShareFetchResponseData();
-        if (failure != null || context.isCanceled()) {
-            session.withdraw(call);
-        }
-        session.answered();
+        boolean delivers = session.finishCall(call, failure == null && !context.isCanceled());
         if (failure != null) {
             Errors error = ReadErrors.of(failure);
             sent.forEach(part -> part.fail(error));
             context.client().pause(Duration.ofMillis(ERROR_WAIT_MILLIS));
         } else {
             for (int i = 0; i < sent.size(); i++) {
-                complete(sent.get(i).result, answer.getResults(i));
+                SharePartitionResult result = answer.getResults(i);
+                complete(
+                        sent.get(i).result,
+                        delivers
+                                ? result
+                                : result.toBuilder()
+                                        .clearBatches()
+                                        .clearLocked()
+                                        .build());
             }
             sent.stream()
                     .filter(part -> !part.result.acquiredRecords().isEmpty())

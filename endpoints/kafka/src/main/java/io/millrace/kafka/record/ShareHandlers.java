@@ -22,11 +22,11 @@ final class ShareHandlers {
     private static final Duration REJECTION_DELAY = Duration.ofMillis(100);
 
     private final ByteBudget responses;
-    private final ByteBudget sessions;
+    private final ShareSessions sessions;
 
     ShareHandlers(ByteBudget responses, ByteBudget sessions) {
         this.responses = responses;
-        this.sessions = sessions;
+        this.sessions = new ShareSessions(sessions);
     }
 
     CompletableFuture<ShareFetchResponseData> fetch(RequestContext context, ShareFetchRequestData request) {
@@ -40,8 +40,7 @@ final class ShareHandlers {
 
     private CompletableFuture<ShareFetchResponseData> serve(
             RequestContext context, ShareFetchRequestData request, boolean isFetch) {
-        ShareSession session =
-                context.client().attachment(ShareSession.class, () -> new ShareSession(sessions, context.asServer()));
+        ShareSession session;
         try {
             Upgrade.requireShareGroups(context);
             if (!context.authorize(
@@ -55,8 +54,8 @@ final class ShareHandlers {
                 throw Errors.INVALID_SHARE_SESSION_EPOCH.exception();
             }
             ShareMessages.check(request);
-            session.accept(request);
-            if (isFetch) {
+            session = sessions.accept(context, request);
+            if (isFetch && request.shareSessionEpoch() != ShareSession.CLOSING) {
                 session.update(request);
             }
         } catch (ApiException rejection) {

@@ -15,60 +15,63 @@ import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The share session of a connection: its member, its partitions, and the epoch of its next request. The node holds the locks in the
- * session's name, and is told when the connection breaks. Used only on the connection's thread.
+ * The share session of a member: its partitions, and the epoch of its next request. The node holds the locks in the session's name,
+ * and is told when the session ends. Thread-safe, because its requests can come on several connections.
  */
-final class ShareSession implements AutoCloseable {
+final class ShareSession {
     static final int OPENING = 0;
     static final int CLOSING = -1;
+
+    /** The approximate heap that a session takes without its partitions, if its names have the greatest length. */
+    private static final int SESSION_BYTES = 2048;
 
     private static final int BYTES_PER_PARTITION = 96;
 
     private final ByteBudget memory;
     private final RequestContext server;
+    private final String group;
+    private final String name;
     private List<Partition> partitions = new ArrayList<>();
-    private String group = "";
-    private String member = "";
-    private String name = "";
     private int epoch;
     private long calls;
-    private long runningCall;
+    private long runningFetch;
     private boolean grown;
+    private boolean ended;
 
     /** A partition as share requests name it. */
     record Partition(Uuid topicId, int number) {}
 
-    /** @param server makes the calls that release locks, which must not depend on the consumer's permissions */
-    ShareSession(ByteBudget memory, RequestContext server) {
+    /**
+     * Creates a session, or throws Kafka's exception if there is no memory for it.
+     *
+     * @param server makes the calls that release locks, which must not depend on the consumer's permissions
+     */
+    ShareSession(ByteBudget memory, RequestContext server, String group, String name) {
         this.memory = memory;
         this.server = server;
+        this.group = group;
+        this.name = name;
+        reserve(SESSION_BYTES);
     }
 
-    /** Opens or continues the session, or throws Kafka's exception. A member that opens its session again keeps its locks. */
-    void accept(ShareFetchRequestData request) {
-        boolean same = request.groupId().equals(group) && request.memberId().equals(member);
-        if (request.shareSessionEpoch() == OPENING) {
-            if (!same) {
-                close();
-                group = request.groupId();
-                member = request.memberId();
-                name = Long.toHexString(server.backend()
-                                .environment()
-                                .random("share-sessions")
-                                .nextLong()) + "-" + server.client().acceptedMicros() + "-" + calls;
-            }
+    /** Accepts the epoch of a request, or throws Kafka's exception. */
+    synchronized void advance(int requested) {
+        requireOpen();
+        if (requested == CLOSING) {
+            end();
+        } else if (requested == OPENING) {
             replace(Set.of());
-            epoch = OPENING;
-        } else if (!same) {
-            throw Errors.SHARE_SESSION_NOT_FOUND.exception();
-        } else if (request.shareSessionEpoch() != epoch && request.shareSessionEpoch() != CLOSING) {
+            epoch = 1;
+        } else if (requested == epoch) {
+            epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
+        } else {
             throw Errors.INVALID_SHARE_SESSION_EPOCH.exception();
         }
-        epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
     }
 
     /** Adds and removes the partitions that a fetch names, or throws Kafka's exception. */
-    void update(ShareFetchRequestData request) {
+    synchronized void update(ShareFetchRequestData request) {
+        requireOpen();
         Set<Partition> next = new LinkedHashSet<>(partitions);
         request.topics()
                 .forEach(topic -> topic.partitions()
@@ -80,62 +83,90 @@ final class ShareSession implements AutoCloseable {
         replace(next);
     }
 
+    private void requireOpen() {
+        if (ended) {
+            throw Errors.SHARE_SESSION_NOT_FOUND.exception();
+        }
+    }
+
     private void replace(Set<Partition> next) {
         long growth = (long) BYTES_PER_PARTITION * (next.size() - partitions.size());
         if (growth < 0) {
             memory.release(-growth);
-        } else if (growth > 0 && !memory.tryReserve(growth, 0)) {
-            throw Errors.SHARE_SESSION_LIMIT_REACHED.exception(
-                    "The sessions of this server have used up their memory. Raise kafka.memory, or add servers.");
+        } else if (growth > 0) {
+            reserve(growth);
         }
         partitions = new ArrayList<>(next);
     }
 
+    private void reserve(long bytes) {
+        if (!memory.tryReserve(bytes, 0)) {
+            throw Errors.SHARE_SESSION_LIMIT_REACHED.exception(
+                    "The sessions of this server have used up their memory. Raise kafka.memory, or add servers.");
+        }
+    }
+
     /** Returns the partitions in the order in which they are served. */
-    List<Partition> partitions() {
-        return partitions;
+    synchronized List<Partition> partitions() {
+        return List.copyOf(partitions);
     }
 
     /** Moves the first partition that had records to the end, so that each gets its turn at the front. */
-    void served(Partition first) {
+    synchronized void served(Partition first) {
         Collections.rotate(partitions, -(partitions.indexOf(first) + 1));
     }
 
     /** Returns the start of the next call to the node. */
-    ShareRecordsRequest.Builder beginCall() {
-        ShareRecordsRequest.Builder call = nextCall().setRefresh(grown);
-        grown = false;
-        runningCall = calls;
+    synchronized ShareRecordsRequest.Builder beginCall(boolean fetches) {
+        ShareRecordsRequest.Builder call = nextCall();
+        if (fetches) {
+            call.setRefresh(grown);
+            grown = false;
+            runningFetch = calls;
+        }
         return call;
     }
 
-    /** Notes that the consumer gets the response to the last call. */
-    void answered() {
-        runningCall = 0;
+    /**
+     * Notes the end of a call, and returns whether the consumer may get its records. They are freed otherwise, because a session
+     * that has ended meanwhile cannot acknowledge them.
+     *
+     * @param responds whether the consumer gets the node's response
+     */
+    boolean finishCall(ShareRecordsRequest call, boolean responds) {
+        ShareRecordsRequest.Builder withdrawal;
+        synchronized (this) {
+            if (runningFetch == call.getCallNumber()) {
+                runningFetch = 0;
+            }
+            if (call.getMaxRecords() == 0 || (responds && !ended)) {
+                return true;
+            }
+            withdrawal = nextCall().setUnansweredCall(call.getCallNumber());
+        }
+        send(withdrawal);
+        return false;
     }
 
-    /** Frees the records that a call may have locked, although the consumer will never see them. */
-    void withdraw(ShareRecordsRequest call) {
-        send(nextCall()
-                .setGroupName(call.getGroupName())
-                .setSession(call.getSession())
-                .setUnansweredCall(call.getCallNumber()));
-    }
-
-    /** Ends a session whose locks are being released. */
-    void end() {
-        replace(Set.of());
-        group = "";
-        member = "";
+    /** Returns the number of a fetch that is still running, or 0. */
+    synchronized long runningFetch() {
+        return runningFetch;
     }
 
     /** Ends the session of a consumer that has not closed it, and may have crashed. */
-    @Override
-    public void close() {
-        if (!member.isEmpty()) {
-            send(nextCall().setUnansweredCall(runningCall).setEnding(ShareRecordsRequest.Ending.ENDING_BROKEN));
+    void abandon() {
+        ShareRecordsRequest.Builder release;
+        synchronized (this) {
             end();
+            release = nextCall().setUnansweredCall(runningFetch).setEnding(ShareRecordsRequest.Ending.ENDING_BROKEN);
         }
+        send(release);
+    }
+
+    private void end() {
+        replace(Set.of());
+        memory.release(SESSION_BYTES);
+        ended = true;
     }
 
     private ShareRecordsRequest.Builder nextCall() {
