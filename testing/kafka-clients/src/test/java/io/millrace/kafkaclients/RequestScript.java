@@ -35,12 +35,14 @@ import java.util.TreeSet;
 import java.util.function.IntFunction;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -266,6 +268,13 @@ final class RequestScript {
                 9);
         ask("produce too much", produce("small", 0, batch(record(1, "k", "v".repeat(300)))), 9);
         ask("produce no key to a compacted topic", produce("compact", 0, batch(record(1, null, "v"))), 9);
+        ask(
+                "produce two invalid records among valid ones",
+                produce(
+                        "compact",
+                        0,
+                        batch(record(1, "k", "v"), record(1, null, "v"), record(1, "k", "v"), record(1, null, "v"))),
+                9);
         ask("produce no bytes", produce("t", 0, MemoryRecords.EMPTY), 9);
         ByteBuffer flipped = one().buffer();
         ask(
@@ -451,6 +460,13 @@ final class RequestScript {
         ask("log directory of an empty partition", Requests.logDirs("current", 1, 9), 1);
         ask("log directory of a missing topic", Requests.logDirs("missing", 0), 4);
         ask("log directory of no topics", new DescribeLogDirsRequestData(), 4);
+        String directory = client.call(Requests.logDirs("current", 0), 5, DescribeLogDirsResponseData.class)
+                .results()
+                .get(0)
+                .logDir();
+        ask("move a replica to its directory", moveReplica(directory, "current", 0), 2);
+        ask("move a replica to a missing directory", moveReplica("/missing", "current", 0), 2);
+        ask("move a missing replica", moveReplica(directory, "current", 9), 1);
         ask("quorum", Requests.quorum("__cluster_metadata"), 1);
         ask("quorum with nodes", Requests.quorum("__cluster_metadata"), 2);
         ask("quorum of a topic", Requests.quorum("t"), 2);
@@ -599,6 +615,10 @@ final class RequestScript {
         ask("empty cleanup policy", describeConfigs("ruled", "cleanup.policy"), 4);
         ask("produce an old timestamp", produce("ruled", 0, one()), 9);
         ask(
+                "produce an old timestamp after a valid one",
+                produce("ruled", 0, batch(record(-1, "k", "v"), record(1, "k", "v"))),
+                9);
+        ask(
                 "produce a record that expands too much",
                 produce(
                         "ruled",
@@ -608,6 +628,17 @@ final class RequestScript {
         ask("produce for the topic's codec", produce("ruled", 0, batch(record(-1, "k", "v".repeat(99)))), 9);
         ask("fetch the topic's codec", fetch("ruled", 0, 0), 12);
         ask("delete records without a cleanup policy", deleteRecords("ruled", 0, 1), 2);
+    }
+
+    private static AlterReplicaLogDirsRequestData moveReplica(String directory, String topic, int partition) {
+        var wanted = new AlterReplicaLogDirsRequestData.AlterReplicaLogDir().setPath(directory);
+        wanted.topics()
+                .add(new AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic()
+                        .setName(topic)
+                        .setPartitions(List.of(partition)));
+        AlterReplicaLogDirsRequestData request = new AlterReplicaLogDirsRequestData();
+        request.dirs().add(wanted);
+        return request;
     }
 
     private static MemoryRecords one() {

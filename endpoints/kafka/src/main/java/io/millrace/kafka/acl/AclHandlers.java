@@ -14,6 +14,7 @@ public final class AclHandlers {
     private AclHandlers() {}
 
     public static void register(Handlers handlers, Predicate<String> isAccessKey) {
+        DelegationTokens.register(handlers);
         ScramCredentials scram = new ScramCredentials(isAccessKey);
         handlers.add(ApiKeys.CREATE_ACLS, 1, 3, CreateAclsRequestData.class, AclRequests::create)
                 .add(ApiKeys.DESCRIBE_ACLS, 1, 3, DescribeAclsRequestData.class, AclRequests::describe)

@@ -7,21 +7,28 @@ import io.millrace.common.metadata.Partitions;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.kafka.api.LocalNode;
 import io.millrace.kafka.api.RequestContext;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData.AlterReplicaLogDirPartitionResult;
+import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData.AlterReplicaLogDirTopicResult;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
+import org.apache.kafka.common.protocol.Errors;
 
-/** Serves DescribeLogDirs: the data directory of this server, and the partitions that have a replica in it. */
+/** Serves DescribeLogDirs and AlterReplicaLogDirs: the data directory of this server, and the partitions that have a replica in it. */
 final class LogDirs {
 
     private static final long UNKNOWN = -1;
@@ -59,6 +66,42 @@ final class LogDirs {
                                             .setPartitions(partitions))));
             return new DescribeLogDirsResponseData().setResults(List.of(directory));
         });
+    }
+
+    /** A server has one directory, so a replica either is where the request wants it, or cannot get there. */
+    static CompletableFuture<AlterReplicaLogDirsResponseData> alter(
+            RequestContext context, AlterReplicaLogDirsRequestData request) {
+        Visibility.requireCluster(context);
+        return context.backend().node().storage().thenApply(storage -> {
+            Map<String, List<AlterReplicaLogDirPartitionResult>> results = new LinkedHashMap<>();
+            for (var directory : request.dirs()) {
+                boolean exists = directory.path().equals(storage.directory());
+                for (var topic : directory.topics()) {
+                    for (int number : topic.partitions()) {
+                        Errors error = exists ? findReplica(context, topic.name(), number) : Errors.LOG_DIR_NOT_FOUND;
+                        results.computeIfAbsent(topic.name(), name -> new ArrayList<>())
+                                .add(new AlterReplicaLogDirPartitionResult()
+                                        .setPartitionIndex(number)
+                                        .setErrorCode(error.code()));
+                    }
+                }
+            }
+            AlterReplicaLogDirsResponseData response = new AlterReplicaLogDirsResponseData();
+            results.forEach((name, partitions) -> response.results()
+                    .add(new AlterReplicaLogDirTopicResult().setTopicName(name).setPartitions(partitions)));
+            return response;
+        });
+    }
+
+    private static Errors findReplica(RequestContext context, String topic, int number) {
+        MetadataImage image = context.backend().image().get();
+        boolean found = image.stream(topic)
+                .filter(stream -> Visibility.isListed(context, stream))
+                .flatMap(stream -> Partitions.get(stream, number))
+                .filter(partition ->
+                        hasReplica(image, partition, context.backend().self()))
+                .isPresent();
+        return found ? Errors.NONE : Errors.UNKNOWN_TOPIC_OR_PARTITION;
     }
 
     /** Returns which partitions are requested, by topic. */

@@ -52,7 +52,9 @@ class PermissionPageTest {
             entry("millrace:AlterQuota", "AlterClientQuotas"),
             entry("millrace:Checkpoint", "OffsetCommit, AddOffsetsToTxn, TxnOffsetCommit, AlterShareGroupOffsets"),
             entry("millrace:ConfigureGroup", ALTER_CONFIGS),
-            entry("millrace:ClusterStatus", "DescribeLogDirs, DescribeQuorum, ListConfigResources"),
+            entry(
+                    "millrace:ClusterStatus",
+                    "DescribeLogDirs, AlterReplicaLogDirs, DescribeQuorum, ListConfigResources"),
             entry("millrace:CreateAccessKey", "AlterUserScramCredentials that sets a password"),
             entry("millrace:CreateAcls", "CreateAcls"),
             entry("millrace:DeleteAccessKey", "AlterUserScramCredentials that deletes a password"),
