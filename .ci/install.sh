@@ -42,6 +42,10 @@ install_missing() {
     command -v busybox >/dev/null || missing+=(busybox)
     # Compiles the library that traces a server's files.
     { command -v gcc >/dev/null && [ -e /usr/include/stdio.h ]; } || missing+=(gcc libc6-dev)
+    # Compile librdkafka's own tests.
+    { command -v g++ >/dev/null && command -v make >/dev/null; } || missing+=(g++ make)
+    { [ -e /usr/include/openssl/ssl.h ] && [ -e /usr/include/zlib.h ] && [ -e /usr/include/zstd.h ]; } ||
+        missing+=(libssl-dev zlib1g-dev libzstd-dev)
     # The reference for the queries of deliveries.
     command -v jq >/dev/null || missing+=(jq)
     # A destination of deliveries.

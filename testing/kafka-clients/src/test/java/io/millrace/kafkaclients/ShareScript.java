@@ -152,6 +152,8 @@ final class ShareScript {
             responses.put(
                     "fetch one byte", consumer.take(() -> consumer.fetch(100).setMaxBytes(1)));
             consumer.acknowledge(consumer.take(100), ACCEPT);
+            client.send(Requests.produce("sessions", 0, Requests.batch(Requests.record(1, "k", "v"))), 9);
+            responses.put("fetch no bytes", consumer.send(consumer.fetch(100).setMaxBytes(0)));
             responses.put("close", consumer.closeSession());
             responses.put("after a close", consumer.take(3));
             ShareFetchRequestData unknown = consumer.fetch(1).setShareSessionEpoch(0);

@@ -85,7 +85,11 @@ final class ShareExchange {
         if (context.isCanceled() && !closes) {
             return CompletableFuture.completedFuture(new ShareFetchResponseData());
         }
-        boolean fetches = !closes && request.maxRecords() > 0;
+        boolean fetches = !closes && request.maxRecords() > 0 && request.maxBytes() > 0;
+        if (!closes && !fetches && request.maxWaitMs() > 0) {
+            // A consumer whose limits allow no record would repeat its fetch at once.
+            context.client().pause(Duration.ofMillis(ERROR_WAIT_MILLIS));
+        }
         if (fetches) {
             session.partitions()
                     .forEach(id -> parts.computeIfAbsent(id, Part::new).query.setFetch(true));
