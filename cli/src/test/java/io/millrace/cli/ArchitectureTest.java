@@ -131,7 +131,8 @@ class ArchitectureTest {
                                                     + "|Lineage|LayoutShard|MirroredSettings|Partitioning|StreamMode|RecordDistribution)(\\$.*)?")))
                     // ACLs and quotas are stored as these values too, so that they read back exactly as they were
                     // written. A caller is a plain value that selects a quota.
-                    .and(not(nameMatching("io.millrace.proto.api.v1.(Acl|AclFilter|Caller|Quota)(\\$.*)?"))))
+                    .and(not(
+                            nameMatching("io.millrace.proto.api.v1.(Acl|AclFilter|Caller|ClientQuota|Quota)(\\$.*)?"))))
             .orShould()
             .dependOnClassesThat()
             .areAssignableTo(java.util.concurrent.Executor.class)

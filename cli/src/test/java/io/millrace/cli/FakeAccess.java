@@ -3,6 +3,7 @@ package io.millrace.cli;
 import io.millrace.client.AccessClient;
 import io.millrace.client.AccessKeyDescription;
 import io.millrace.client.AclBinding;
+import io.millrace.client.ClientIdQuota;
 import io.millrace.client.IdentityDescription;
 import io.millrace.client.NewAccessKey;
 import io.millrace.client.PolicyDescription;
@@ -24,6 +25,7 @@ public final class FakeAccess implements AccessClient {
     private final Map<String, String> trustPolicies = new TreeMap<>();
     private final Set<AclBinding> acls = new LinkedHashSet<>();
     public final List<UserQuota> quotaChanges = new ArrayList<>();
+    public final List<ClientIdQuota> clientQuotaChanges = new ArrayList<>();
 
     @Override
     public String caller() {
@@ -109,5 +111,15 @@ public final class FakeAccess implements AccessClient {
     @Override
     public void alterQuota(UserQuota change) {
         quotaChanges.add(change);
+    }
+
+    @Override
+    public List<ClientIdQuota> clientIdQuotas() {
+        return List.copyOf(clientQuotaChanges);
+    }
+
+    @Override
+    public void alterClientIdQuota(ClientIdQuota change) {
+        clientQuotaChanges.add(change);
     }
 }

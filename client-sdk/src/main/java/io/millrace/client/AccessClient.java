@@ -115,7 +115,7 @@ public interface AccessClient {
         throw new UnsupportedOperationException("this client cannot delete ACLs");
     }
 
-    /** {@return the quotas that are set, beginning with the default one} */
+    /** {@return the quotas of users, beginning with the default one} */
     default List<UserQuota> quotas() {
         throw new UnsupportedOperationException("this client cannot list quotas");
     }
@@ -126,6 +126,20 @@ public interface AccessClient {
      * @param change the limits to change; an empty one stays as it is, and 0 removes it
      */
     default void alterQuota(UserQuota change) {
+        throw new UnsupportedOperationException("this client cannot change quotas");
+    }
+
+    /** {@return the quotas of Kafka's client IDs, sorted by user and client ID} */
+    default List<ClientIdQuota> clientIdQuotas() {
+        throw new UnsupportedOperationException("this client cannot list quotas");
+    }
+
+    /**
+     * Changes the quota of a Kafka client ID.
+     *
+     * @param change the rates to change; an empty one stays as it is, and 0 removes it
+     */
+    default void alterClientIdQuota(ClientIdQuota change) {
         throw new UnsupportedOperationException("this client cannot change quotas");
     }
 

@@ -11,7 +11,9 @@ import io.millrace.common.limits.Limits;
 import io.millrace.proto.api.v1.AccessServiceGrpc;
 import io.millrace.proto.api.v1.Acl;
 import io.millrace.proto.api.v1.AclFilter;
+import io.millrace.proto.api.v1.AlterClientQuotaRequest;
 import io.millrace.proto.api.v1.AlterQuotaRequest;
+import io.millrace.proto.api.v1.ClientQuota;
 import io.millrace.proto.api.v1.CreateAclsRequest;
 import io.millrace.proto.api.v1.DeleteAclsRequest;
 import io.millrace.proto.api.v1.DeleteAclsResponse;
@@ -133,6 +135,43 @@ class AclApiTest {
         for (String name : List.of("*", "group/shops", "two words", "")) {
             assertThat(failure(() -> setQuota(name))).hasMessageContaining("'" + name + "' does not name one user");
         }
+    }
+
+    @Test
+    void quotasOfClientIdsWaitForTheUpgrade() {
+        cluster.madeAtLevel(FeatureLevels.CLIENT_QUOTAS - 1).ready();
+
+        assertThat(failure(() -> setQuota(ClientQuota.newBuilder()))).hasMessageContaining("finalize-upgrade");
+    }
+
+    @Test
+    void quotasOfClientIdsAreKeptApartFromThoseOfUsers() {
+        cluster.ready();
+        setQuota(ClientQuota.newBuilder().setUser("CN=shop").setClientId("app").setWriteBytesPerSecond(2));
+        setQuota(ClientQuota.newBuilder().setUser("certificate/shop").setClientId("app"));
+        setQuota(ClientQuota.newBuilder().setDefaultUser(false));
+
+        var all = access().describeQuotas(DescribeQuotasRequest.getDefaultInstance());
+        assertThat(all.getQuotasList()).as("what released clients see").isEmpty();
+        assertThat(all.getClientQuotasList())
+                .containsExactly(
+                        ClientQuota.newBuilder().setReadBytesPerSecond(1).build(),
+                        ClientQuota.newBuilder()
+                                .setUser("certificate/shop")
+                                .setClientId("app")
+                                .setWriteBytesPerSecond(2)
+                                .setReadBytesPerSecond(1)
+                                .build());
+        assertThat(failure(() -> setQuota(ClientQuota.newBuilder().setClientId("a".repeat(513)))))
+                .hasMessageContaining("has 513 bytes");
+        assertThat(failure(() -> setQuota(ClientQuota.newBuilder().setUser("*"))))
+                .hasMessageContaining("does not name one user");
+    }
+
+    private void setQuota(ClientQuota.Builder quota) {
+        var unused = access().alterClientQuota(AlterClientQuotaRequest.newBuilder()
+                .setQuota(quota.setReadBytesPerSecond(1))
+                .build());
     }
 
     private void setQuota(String user) {

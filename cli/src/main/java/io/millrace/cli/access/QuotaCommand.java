@@ -7,12 +7,15 @@ import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Human;
 import io.millrace.cli.terminal.Json;
 import io.millrace.cli.terminal.Table;
+import io.millrace.client.ClientIdQuota;
 import io.millrace.client.UserQuota;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,7 +25,7 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace quota}. */
 @Command(
         name = "quota",
-        description = "Limit the rates, connections, streams and groups of each user.",
+        description = "Limit the rates, connections, streams and groups of each user, and the rates of Kafka clients.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {"", "A quota covers all protocols together. Rates and connections are counted on each server."})
 public final class QuotaCommand {
@@ -31,12 +34,13 @@ public final class QuotaCommand {
 
     @Command(
             name = "set",
-            description = "Set some limits of a user, and keep the others.",
+            description = "Set some limits of a user or client ID, and keep the others.",
             footer = {
                 "",
                 "Examples:",
                 "  millrace quota set billing --write 5MiB/s --read 20MiB/s",
-                "  millrace quota set --default --connections 200 --streams 50 --groups 100"
+                "  millrace quota set --default --connections 200 --streams 50 --groups 100",
+                "  millrace quota set billing --client-id export --read 1MiB/s"
             })
     int set(
             @Mixin ConnectionOptions connection,
@@ -67,6 +71,10 @@ public final class QuotaCommand {
             throw CommandFailure.usage(
                     "name a limit with --write, --read, --connections, --streams or --groups, for example `--write 5MiB/s`");
         }
+        if (target.hasClient()) {
+            requireOnlyRates(connections != null || streams != null || groups != null);
+            return change(connection, output, target.client(rate("--write", write), rate("--read", read)));
+        }
         return change(
                 connection,
                 output,
@@ -96,6 +104,10 @@ public final class QuotaCommand {
             throws IOException {
         OptionalLong removed = OptionalLong.of(0);
         OptionalLong others = write || read || connections || streams || groups ? OptionalLong.empty() : removed;
+        if (target.hasClient()) {
+            requireOnlyRates(connections || streams || groups);
+            return change(connection, output, target.client(write ? removed : others, read ? removed : others));
+        }
         return change(
                 connection,
                 output,
@@ -115,15 +127,20 @@ public final class QuotaCommand {
     int list(@Mixin ConnectionOptions connection, @Mixin OutputOption output) throws IOException {
         return connection.run(cluster -> {
             List<UserQuota> all = cluster.access().quotas();
-            if (all.isEmpty()) {
+            List<ClientIdQuota> ofClients = cluster.access().clientIdQuotas();
+            if (all.isEmpty() && ofClients.isEmpty()) {
                 connection.remark("There are no quotas.");
             }
             return output.print(
-                    all.stream().map(QuotaCommand::json).toList(), () -> all.isEmpty() ? List.of() : table(all));
+                    Stream.concat(
+                                    all.stream().map(QuotaCommand::json),
+                                    ofClients.stream().map(QuotaCommand::json))
+                            .toList(),
+                    () -> tables(all, ofClients));
         });
     }
 
-    /** The user whose quota is changed. */
+    /** The user or client ID whose quota is changed. */
     static final class Target {
 
         @Parameters(
@@ -135,11 +152,35 @@ public final class QuotaCommand {
         @Option(names = "--default", description = "The quota of each user who has no limit of its own.")
         private boolean isDefault;
 
+        @Option(
+                names = "--client-id",
+                paramLabel = "ID",
+                description =
+                        "Only Kafka clients with this client.id. Without USER or --default, those of all users share the quota.")
+        private @Nullable String clientId;
+
+        @Option(
+                names = "--default-client-id",
+                description = "Like --client-id, for each ID that has no quota of its own.")
+        private boolean isDefaultClient;
+
         Optional<String> user() {
             if (isDefault == (name != null)) {
                 throw CommandFailure.usage("name either a user or --default");
             }
             return Optional.ofNullable(name);
+        }
+
+        boolean hasClient() {
+            return clientId != null || isDefaultClient;
+        }
+
+        ClientIdQuota client(OptionalLong write, OptionalLong read) {
+            if (clientId != null && isDefaultClient) {
+                throw CommandFailure.usage("give either --client-id or --default-client-id");
+            }
+            return new ClientIdQuota(
+                    name == null ? Optional.empty() : user(), isDefault, Optional.ofNullable(clientId), write, read);
         }
     }
 
@@ -152,6 +193,30 @@ public final class QuotaCommand {
                     .orElse(new UserQuota(change.user(), OptionalLong.empty(), OptionalLong.empty()));
             return output.print(json(now), () -> table(List.of(now)));
         });
+    }
+
+    private static int change(ConnectionOptions connection, OutputOption output, ClientIdQuota change)
+            throws IOException {
+        return connection.run(cluster -> {
+            cluster.access().alterClientIdQuota(change);
+            ClientIdQuota now = cluster.access().clientIdQuotas().stream()
+                    .filter(quota -> withoutRates(quota).equals(withoutRates(change)))
+                    .findFirst()
+                    .orElse(withoutRates(change));
+            return output.print(json(now), () -> tables(List.of(), List.of(now)));
+        });
+    }
+
+    private static ClientIdQuota withoutRates(ClientIdQuota quota) {
+        return new ClientIdQuota(
+                quota.user(), quota.defaultUser(), quota.clientId(), OptionalLong.empty(), OptionalLong.empty());
+    }
+
+    private static void requireOnlyRates(boolean hasOtherLimits) {
+        if (hasOtherLimits) {
+            throw CommandFailure.usage(
+                    "a client ID has only --write and --read; set --connections, --streams and --groups for its user");
+        }
     }
 
     private static OptionalLong rate(String option, @Nullable Double bytes) {
@@ -172,6 +237,23 @@ public final class QuotaCommand {
 
     private static String number(OptionalLong count) {
         return count.isPresent() ? String.valueOf(count.getAsLong()) : "-";
+    }
+
+    private static List<String> tables(List<UserQuota> ofUsers, List<ClientIdQuota> ofClients) {
+        List<String> lines = new ArrayList<>(ofUsers.isEmpty() ? List.of() : table(ofUsers));
+        if (!ofClients.isEmpty()) {
+            Table table = Table.of("USER", "CLIENT ID", "WRITE", "READ");
+            ofClients.forEach(quota -> table.row(
+                    quota.user().orElse(quota.defaultUser() ? DEFAULT : "(all)"),
+                    quota.clientId().orElse(DEFAULT),
+                    text(quota.writeBytesPerSecond()),
+                    text(quota.readBytesPerSecond())));
+            if (!lines.isEmpty()) {
+                lines.add("");
+            }
+            lines.addAll(table.lines());
+        }
+        return lines;
     }
 
     private static List<String> table(List<UserQuota> quotas) {
@@ -199,6 +281,17 @@ public final class QuotaCommand {
         quota.maxConnections().ifPresent(max -> json.put("maxConnections", max));
         quota.maxStreams().ifPresent(max -> json.put("maxStreams", max));
         quota.maxGroups().ifPresent(max -> json.put("maxGroups", max));
+        return json;
+    }
+
+    private static Map<String, Object> json(ClientIdQuota quota) {
+        Map<String, Object> json = Json.object();
+        json.put("default", quota.defaultUser());
+        quota.user().ifPresent(user -> json.put("user", user));
+        json.put("defaultClientId", quota.clientId().isEmpty());
+        quota.clientId().ifPresent(id -> json.put("clientId", id));
+        quota.writeBytesPerSecond().ifPresent(rate -> json.put("writeBytesPerSecond", rate));
+        quota.readBytesPerSecond().ifPresent(rate -> json.put("readBytesPerSecond", rate));
         return json;
     }
 }

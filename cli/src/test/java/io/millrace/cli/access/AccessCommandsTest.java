@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.cli.CommandLineHarness;
 import io.millrace.cli.terminal.ExitCode;
+import io.millrace.client.ClientIdQuota;
 import io.millrace.client.IdentityDescription;
 import io.millrace.client.UserQuota;
 import io.millrace.testkit.SavedText;
@@ -83,6 +84,32 @@ class AccessCommandsTest {
                         new UserQuota(Optional.empty(), OptionalLong.empty(), OptionalLong.of(0)),
                         new UserQuota(Optional.of("billing"), zero, zero, zero, zero, zero),
                         new UserQuota(Optional.of("shop"), none, none, OptionalLong.of(3), none, OptionalLong.of(5)));
+    }
+
+    @Test
+    void aClientIdHasOnlyRates() {
+        assertThat(cli.run("quota", "set", "--client-id", "app", "--write", "2KiB/s"))
+                .isZero();
+        assertThat(cli.run("quota", "set", "--default", "--default-client-id", "--read", "1KiB/s"))
+                .isZero();
+        assertThat(cli.run("quota", "remove", "billing", "--client-id", "app")).isZero();
+        assertThat(cli.run("quota", "list")).isZero();
+        assertThat(cli.out)
+                .containsPattern("\\(all\\) +app +2.00 KiB/s +-")
+                .containsPattern("\\(default\\) +\\(default\\) +- +1.00 KiB/s");
+        for (String wrong : List.of("--streams=1", "--default-client-id", "billing --default")) {
+            assertThat(cli.run(("quota set --client-id app --write 1MB/s " + wrong).split(" ", -1)))
+                    .isEqualTo(ExitCode.USAGE);
+        }
+
+        OptionalLong zero = OptionalLong.of(0);
+        OptionalLong none = OptionalLong.empty();
+        assertThat(cli.cluster.access.quotaChanges).isEmpty();
+        assertThat(cli.cluster.access.clientQuotaChanges)
+                .containsExactly(
+                        new ClientIdQuota(Optional.empty(), false, Optional.of("app"), OptionalLong.of(2048), none),
+                        new ClientIdQuota(Optional.empty(), true, Optional.empty(), none, OptionalLong.of(1024)),
+                        new ClientIdQuota(Optional.of("billing"), false, Optional.of("app"), zero, zero));
     }
 
     @Test

@@ -25,6 +25,8 @@ import io.millrace.controller.calls.Forwarding;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.proto.api.v1.AccessServiceGrpc;
 import io.millrace.proto.api.v1.AclList;
+import io.millrace.proto.api.v1.AlterClientQuotaRequest;
+import io.millrace.proto.api.v1.AlterClientQuotaResponse;
 import io.millrace.proto.api.v1.AlterPasswordsRequest;
 import io.millrace.proto.api.v1.AlterPasswordsResponse;
 import io.millrace.proto.api.v1.AlterQuotaRequest;
@@ -317,6 +319,11 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
     @Override
     public void alterQuota(AlterQuotaRequest request, StreamObserver<AlterQuotaResponse> caller) {
         quotas.alter(request, caller);
+    }
+
+    @Override
+    public void alterClientQuota(AlterClientQuotaRequest request, StreamObserver<AlterClientQuotaResponse> caller) {
+        quotas.alterClient(request, caller);
     }
 
     @Override

@@ -73,6 +73,7 @@ public final class CommandHandlers {
             case DELETE_ACLS -> AclCommands.handle(image, entry.getDeleteAcls());
             case ALTER_PASSWORDS -> PasswordCommands.handle(image, entry.getAlterPasswords());
             case RESEAL_PASSWORDS -> PasswordCommands.handle(image, entry.getResealPasswords());
+            case ALTER_CLIENT_QUOTA -> QuotaCommands.handle(image, entry.getAlterClientQuota());
             case ALTER_QUOTA -> QuotaCommands.handle(image, entry.getAlterQuota());
             case PUT_DEFINITION -> DefinitionHandlers.put(image, stamp, entry.getPutDefinition());
             case MOVE_DEFINITION -> DefinitionHandlers.move(image, entry.getMoveDefinition());

@@ -31,7 +31,7 @@ public record LimitUsage(String limit, long used, long max) {
                 new LimitUsage("identities", image.access().identities().size(), AccessHandlers.MAX),
                 new LimitUsage("policies", image.access().policies().size(), AccessHandlers.MAX),
                 new LimitUsage("acls", image.access().acls().size(), AclCommands.MAX_ACLS),
-                new LimitUsage("quotas", image.access().quotas().byIdentity().size(), QuotaCommands.MAX_QUOTAS),
+                new LimitUsage("quotas", image.access().quotas().size(), QuotaCommands.MAX_QUOTAS),
                 new LimitUsage("access-keys", image.accessKeys().size(), CreateAccessKeyHandler.MAX_KEYS),
                 new LimitUsage("ended-sessions", endedSessions, EndSessionHandler.MAX_SESSIONS));
     }

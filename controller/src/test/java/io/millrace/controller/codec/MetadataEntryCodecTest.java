@@ -28,10 +28,12 @@ import io.millrace.controller.autoscale.ScalePlan;
 import io.millrace.controller.command.CommandHandlers;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Outcome;
+import io.millrace.controller.command.QuotaCommands;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.command.World;
 import io.millrace.controller.placement.Loads;
+import io.millrace.proto.api.v1.ClientQuota;
 import io.millrace.proto.storage.v1.CoordinationEntry;
 import io.millrace.proto.storage.v1.EndedSessionState;
 import io.millrace.proto.storage.v1.JoinGroupCommand;
@@ -209,6 +211,7 @@ class MetadataEntryCodecTest {
                 CommandCase.DELETE_IDENTITY_POLICY,
                 CommandCase.END_SESSION,
                 CommandCase.ALTER_QUOTA,
+                CommandCase.ALTER_CLIENT_QUOTA,
                 CommandCase.ALTER_PASSWORDS,
                 CommandCase.RESEAL_PASSWORDS,
                 CommandCase.CREATE_ACLS,
@@ -253,6 +256,8 @@ class MetadataEntryCodecTest {
     void anEntryNamesTheLevelThatItsDecisionNeeds() {
         Stamp stamp = new Stamp(1, Quotas.of(Limits.UNLIMITED), Optional.empty());
         assertThat(level(stamp, MetadataCommands.raiseLevel(3))).isEqualTo(3);
+        assertThat(level(stamp, QuotaCommands.alter("", ClientQuota.getDefaultInstance())))
+                .isEqualTo(FeatureLevels.CLIENT_QUOTAS);
         assertThat(level(stamp, MetadataCommands.createCluster("c", "00", 3))).isEqualTo(3);
         ClusterTime time = new ClusterTime(5, ClusterTime.Doubt.NONE, new ClusterTime.Followed(-3, 8));
         assertThat(level(stamp, MetadataCommands.keepTime(time))).isEqualTo(FeatureLevels.CLUSTER_TIME);

@@ -17,6 +17,7 @@ final class SafeFields {
     private static final String DECLARED = """
             Acl resource_type resource_name pattern_type principal host operation effect
             AclFilter resource_type resource_name pattern_type principal host operation effect
+            AlterClientQuotaRequest validate_only
             AlterPasswordsRequest user remove remove_all
             AlterQuotaRequest validate_only
             AppendBlocksRequest stream_name
@@ -24,6 +25,7 @@ final class SafeFields {
             CancelMoveTaskRequest queue_name task_id
             CheckSchemaRequest subject version
             CheckpointRequest group_name
+            ClientQuota user default_user client_id write_bytes_per_second read_bytes_per_second
             CreateAccessKeyRequest description user
             CreateAclsRequest skip_invalid
             CreateDeliveryRequest name tags encryption_key_id

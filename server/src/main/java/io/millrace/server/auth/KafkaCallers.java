@@ -15,7 +15,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** Identifies Kafka clients by the rules of the gRPC port. Thread-safe. */
@@ -30,7 +30,7 @@ public final class KafkaCallers implements Authenticator {
     private final AccessLogging log;
     private final FailedAuthentications failed;
     private final Supplier<ConnectionQuota> connections;
-    private final Function<Caller, RateUsage> writeUsage;
+    private final BiFunction<Caller, String, RateUsage> writeUsage;
 
     public KafkaCallers(
             CallerAuthentication authentication,
@@ -40,7 +40,7 @@ public final class KafkaCallers implements Authenticator {
             AccessLogging log,
             FailedAuthentications failed,
             Supplier<ConnectionQuota> connections,
-            Function<Caller, RateUsage> writeUsage) {
+            BiFunction<Caller, String, RateUsage> writeUsage) {
         this.writeUsage = writeUsage;
         this.connections = connections;
         this.authentication = authentication;
@@ -147,8 +147,8 @@ public final class KafkaCallers implements Authenticator {
     }
 
     @Override
-    public RateUsage writeUsage(Caller caller) {
-        return writeUsage.apply(caller);
+    public RateUsage writeUsage(Caller caller, String clientId) {
+        return writeUsage.apply(caller, clientId);
     }
 
     private static Session checked(Supplier<Caller> caller, Duration lifetime) {

@@ -1,5 +1,6 @@
 package io.millrace.server.quota;
 
+import io.millrace.proto.api.v1.ClientQuota;
 import io.millrace.proto.api.v1.PartitionServiceGrpc;
 import io.millrace.proto.api.v1.QueueServiceGrpc;
 import io.millrace.proto.api.v1.Quota;
@@ -34,6 +35,10 @@ enum Direction {
 
     /** Returns the quota's rate in bytes per second, or 0 if it has none. */
     long rateOf(Quota quota) {
+        return this == WRITE ? quota.getWriteBytesPerSecond() : quota.getReadBytesPerSecond();
+    }
+
+    long rateOf(ClientQuota quota) {
         return this == WRITE ? quota.getWriteBytesPerSecond() : quota.getReadBytesPerSecond();
     }
 

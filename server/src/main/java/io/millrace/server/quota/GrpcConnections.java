@@ -20,6 +20,7 @@ public final class GrpcConnections extends ServerTransportFilter implements Serv
     /** An administrator whose connections are used up can still raise the quota. */
     private static final Set<String> EXEMPT = Set.of(
             AccessServiceGrpc.getAlterQuotaMethod().getFullMethodName(),
+            AccessServiceGrpc.getAlterClientQuotaMethod().getFullMethodName(),
             AccessServiceGrpc.getDescribeQuotasMethod().getFullMethodName());
 
     private final UserConnections connections;

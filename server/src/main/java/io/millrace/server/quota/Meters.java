@@ -1,6 +1,5 @@
 package io.millrace.server.quota;
 
-import io.millrace.common.auth.Callers;
 import io.millrace.common.auth.RateUsage;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.Timers;
@@ -8,74 +7,67 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.UserQuotas;
 import io.millrace.proto.api.v1.Caller;
 import io.prometheus.client.CollectorRegistry;
-import io.prometheus.client.Counter;
 import java.time.Duration;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The meters of the users who have a quota and have used this server lately. Thread-safe. */
+/** The meters of the users and client IDs that have a quota and have used this server lately. Thread-safe. */
 public final class Meters implements AutoCloseable {
 
     /** The longest wait that a client is asked for. Kafka clients give up a request after 30 seconds. */
     static final Duration MAX_WAIT = Duration.ofSeconds(20);
 
-    private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(30);
-    private static final String DEFAULT_LABEL = "default";
+    /** The most meters that clients can open by choosing their IDs. Each takes about 1 KiB at most. */
+    static final int MAX_CHOSEN = 20_000;
 
-    /** @param source the identity whose quota has the rate */
-    private record Key(String identity, String source, Direction direction, long rate) {}
+    /** The same for one user, which therefore cannot take the places of all others. */
+    static final int MAX_CHOSEN_BY_USER = 1_000;
+
+    private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(30);
 
     private final Supplier<MetadataImage> image;
     private final Environment environment;
-    private final Map<Key, Meter> meters = new ConcurrentHashMap<>();
-    private final Set<String> labeled = ConcurrentHashMap.newKeySet();
-    private final Counter bytes;
-    private final Counter throttled;
+    private final RateMetrics metrics;
+    private final Map<Account, Meter> meters = new ConcurrentHashMap<>();
     private final Timers.Timer sweeps;
 
-    public Meters(Supplier<MetadataImage> image, Environment environment, CollectorRegistry metrics) {
+    /** The user who has opened each account that a client chose. Guarded by this. */
+    private final Map<Account, String> choosers = new HashMap<>();
+
+    /** The number of those accounts, by user. Guarded by this. */
+    private final Map<String, Integer> chosen = new HashMap<>();
+
+    public Meters(Supplier<MetadataImage> image, Environment environment, CollectorRegistry registry) {
         this.image = image;
         this.environment = environment;
-        bytes = Counter.build(
-                        "millrace_quota_bytes_total",
-                        "Bytes that counted toward the write or read rate of a user's quota.")
-                .labelNames("user", "direction")
-                .register(metrics);
-        throttled = Counter.build(
-                        "millrace_quota_throttled_total",
-                        "Calls that were rejected or delayed because a user exceeded its quota.")
-                .labelNames("user", "direction")
-                .register(metrics);
+        metrics = new RateMetrics(registry);
         sweeps = environment.timers().every(SWEEP_INTERVAL, this::sweep);
     }
 
-    /** Returns the meter of the caller's access key, else of its identity, else its own one of the default rate; null if none applies. */
-    @Nullable Meter of(Caller caller, Direction direction) {
+    /**
+     * Returns the meter of the caller's {@link Account}, or null if no quota applies.
+     *
+     * @param clientId empty unless the caller is a Kafka client
+     */
+    @Nullable Meter of(Caller caller, Optional<String> clientId, Direction direction) {
         UserQuotas quotas = image.get().access().quotas();
-        if (quotas.isEmpty()) {
+        Account account = quotas.isEmpty() ? null : Account.of(quotas, caller, clientId, direction);
+        if (account == null) {
             return null;
         }
-        String principal = caller.getPrincipal();
-        // An anonymous caller may name a key without having proved it.
-        String key = caller.getAccessKeyId().isEmpty() || !Callers.isKnown(caller)
-                ? principal
-                : Callers.USER + caller.getAccessKeyId();
-        for (String source : List.of(key, principal, UserQuotas.DEFAULT)) {
-            long rate = quotas.of(source).map(direction::rateOf).orElse(0L);
-            if (rate > 0) {
-                String identity = source.equals(UserQuotas.DEFAULT) ? principal : source;
-                return meters.computeIfAbsent(new Key(identity, source, direction, rate), this::meter);
-            }
+        Meter known = meters.get(account);
+        if (known != null) {
+            return known;
         }
-        return null;
+        return account.isChosenByClient() ? openChosen(account, caller.getPrincipal()) : open(account);
     }
 
-    public RateUsage writeUsage(Caller caller) {
-        Meter meter = of(caller, Direction.WRITE);
+    public RateUsage writeUsage(Caller caller, String clientId) {
+        Meter meter = of(caller, Optional.of(clientId), Direction.WRITE);
         return meter == null ? RateUsage.UNLIMITED : new RateUsage(meter.rate(), meter.debt());
     }
 
@@ -83,38 +75,31 @@ public final class Meters implements AutoCloseable {
         return environment.timers();
     }
 
-    private Meter meter(Key key) {
-        labeled.add(key.source());
-        String[] labels = {label(key.source()), key.direction().label()};
-        return new Meter(
-                key.identity(),
-                key.direction(),
-                key.rate(),
-                environment.time(),
-                bytes.labels(labels),
-                throttled.labels(labels));
+    private Meter open(Account account) {
+        return meters.computeIfAbsent(account, absent -> metrics.meter(absent, environment.time()));
     }
 
-    /** Users of the default quota share their series, because there can be any number of them. */
-    private static String label(String source) {
-        return source.equals(UserQuotas.DEFAULT) ? DEFAULT_LABEL : source;
-    }
-
-    private void sweep() {
-        UserQuotas quotas = image.get().access().quotas();
-        meters.entrySet().removeIf(entry -> entry.getValue().isIdle() || !isCurrent(entry.getKey(), quotas));
-        for (String source : labeled) {
-            if (quotas.of(source).isEmpty() && labeled.remove(source)) {
-                for (Direction direction : Direction.values()) {
-                    bytes.remove(label(source), direction.label());
-                    throttled.remove(label(source), direction.label());
-                }
+    /** Without room, further IDs share one meter. Evicting an older one would forgive its debt. */
+    private synchronized Meter openChosen(Account account, String user) {
+        if (!choosers.containsKey(account)) {
+            if (choosers.size() >= MAX_CHOSEN || chosen.getOrDefault(user, 0) >= MAX_CHOSEN_BY_USER) {
+                metrics.countOverflow();
+                return open(account.sharedBy(user));
             }
+            choosers.put(account, user);
+            chosen.merge(user, 1, Integer::sum);
         }
+        return open(account);
     }
 
-    private static boolean isCurrent(Key key, UserQuotas quotas) {
-        return quotas.of(key.source()).map(key.direction()::rateOf).orElse(0L) == key.rate();
+    private synchronized void sweep() {
+        UserQuotas quotas = image.get().access().quotas();
+        meters.entrySet()
+                .removeIf(entry -> entry.getValue().isIdle() || !entry.getKey().isCurrent(quotas));
+        choosers.keySet().removeIf(account -> !meters.containsKey(account));
+        chosen.clear();
+        choosers.values().forEach(user -> chosen.merge(user, 1, Integer::sum));
+        metrics.retain(quotas);
     }
 
     @Override

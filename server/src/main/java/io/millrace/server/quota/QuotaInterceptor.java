@@ -9,9 +9,11 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.millrace.common.auth.Callers;
+import io.millrace.common.auth.ClientIds;
 import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.api.v1.PartitionServiceGrpc;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +30,7 @@ public final class QuotaInterceptor implements ServerInterceptor {
     private final Meters meters;
     private final boolean pausesClients;
 
-    /** @param pausesClients whether the callers of PartitionService are known to obey {@code throttle_millis} */
+    /** @param pausesClients whether the callers of PartitionService are known to obey {@code throttle_millis}, and to name client IDs */
     public QuotaInterceptor(Meters meters, boolean pausesClients) {
         this.meters = meters;
         this.pausesClients = pausesClients;
@@ -43,14 +45,16 @@ public final class QuotaInterceptor implements ServerInterceptor {
         if (direction == null || Callers.isServer(caller) || headers.containsKey(Callers.FORWARDED)) {
             return next.startCall(call, headers);
         }
+        // Anybody else could escape its quota by claiming to be a Kafka client with a higher one.
+        Optional<String> clientId = pausesClients ? ClientIds.of(headers) : Optional.empty();
         // A streaming call is always watched, because it may outlast the creation of a quota.
         boolean single = method.getType() == MethodDescriptor.MethodType.UNARY;
-        if (single && meters.of(caller, direction) == null) {
+        if (single && meters.of(caller, clientId, direction) == null) {
             return next.startCall(call, headers);
         }
         boolean paused = pausesClients && PartitionServiceGrpc.SERVICE_NAME.equals(method.getServiceName());
         Throttling throttling = paused ? Throttling.PAUSE : single ? Throttling.REJECT : Throttling.HOLD_BACK;
-        return new MeteredCall<>(call, caller, direction, throttling).start(headers, next);
+        return new MeteredCall<>(call, caller, clientId, direction, throttling).start(headers, next);
     }
 
     private enum Throttling {
@@ -62,15 +66,22 @@ public final class QuotaInterceptor implements ServerInterceptor {
     private final class MeteredCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
         private final Caller caller;
+        private final Optional<String> clientId;
         private final Direction direction;
         private final Throttling throttling;
         private final AtomicBoolean wakesUp = new AtomicBoolean();
         private volatile ServerCall.@Nullable Listener<Q> handler;
         private volatile boolean ended;
 
-        MeteredCall(ServerCall<Q, A> call, Caller caller, Direction direction, Throttling throttling) {
+        MeteredCall(
+                ServerCall<Q, A> call,
+                Caller caller,
+                Optional<String> clientId,
+                Direction direction,
+                Throttling throttling) {
             super(call);
             this.caller = caller;
+            this.clientId = clientId;
             this.direction = direction;
             this.throttling = throttling;
         }
@@ -112,7 +123,7 @@ public final class QuotaInterceptor implements ServerInterceptor {
         }
 
         private Q received(Q request) {
-            Meter meter = meters.of(caller, direction);
+            Meter meter = meters.of(caller, clientId, direction);
             if (meter == null) {
                 return request;
             }
@@ -127,7 +138,7 @@ public final class QuotaInterceptor implements ServerInterceptor {
 
         @Override
         public void sendMessage(A response) {
-            Meter meter = meters.of(caller, direction);
+            Meter meter = meters.of(caller, clientId, direction);
             if (meter == null) {
                 super.sendMessage(response);
                 return;
@@ -173,8 +184,9 @@ public final class QuotaInterceptor implements ServerInterceptor {
         }
 
         private Duration heldBackFor(Direction wanted) {
-            Meter meter =
-                    throttling == Throttling.HOLD_BACK && direction == wanted ? meters.of(caller, direction) : null;
+            Meter meter = throttling == Throttling.HOLD_BACK && direction == wanted
+                    ? meters.of(caller, clientId, direction)
+                    : null;
             return meter == null ? Duration.ZERO : shorter(meter.debt(), RECHECK);
         }
     }

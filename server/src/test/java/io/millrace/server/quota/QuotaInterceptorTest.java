@@ -10,8 +10,10 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.millrace.common.auth.Callers;
+import io.millrace.common.auth.ClientIds;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.metadata.ClientQuotas;
 import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
@@ -20,6 +22,7 @@ import io.millrace.proto.api.v1.AppendBatchesRequest;
 import io.millrace.proto.api.v1.AppendBatchesResponse;
 import io.millrace.proto.api.v1.BlockSlice;
 import io.millrace.proto.api.v1.Caller;
+import io.millrace.proto.api.v1.ClientQuota;
 import io.millrace.proto.api.v1.FetchBatchesRequest;
 import io.millrace.proto.api.v1.PartitionBatch;
 import io.millrace.proto.api.v1.PartitionServiceGrpc;
@@ -27,14 +30,19 @@ import io.millrace.proto.api.v1.PutRecordRequest;
 import io.millrace.proto.api.v1.Quota;
 import io.millrace.proto.api.v1.StreamServiceGrpc;
 import io.millrace.proto.api.v1.SubscribeEvent;
+import io.millrace.proto.storage.v1.ClientQuotaState;
 import io.millrace.proto.storage.v1.QuotaState;
 import io.millrace.testkit.SimulatedEnvironment;
 import io.prometheus.client.CollectorRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls through the interceptor, in simulated time. */
@@ -137,6 +145,136 @@ class QuotaInterceptorTest {
                         .build());
     }
 
+    @Test
+    void theFirstQuotaInKafkasOrderApplies() {
+        List<LongConsumer> order = new ArrayList<>();
+        for (String identity : List.of("user/KEY", "user/alice", UserQuotas.DEFAULT, ClientQuotas.ALL_USERS)) {
+            order.add(rate -> clientQuota(identity, "app", rate));
+            order.add(rate -> clientQuota(identity, ClientQuotas.DEFAULT, rate));
+            if (!identity.equals(ClientQuotas.ALL_USERS)) {
+                order.add(rate -> quota(identity, rate, 0));
+            }
+        }
+        for (int place = order.size(); place > 0; place--) {
+            order.get(place - 1).accept(100L + place);
+            assertThat(meters.writeUsage(ALICE, "app").bytesPerSecond()).isEqualTo(100L + place);
+        }
+        assertThat(meters.writeUsage(BOB, "other").bytesPerSecond()).isEqualTo(108);
+        assertThat(meters.writeUsage(BOB, "").bytesPerSecond()).isEqualTo(108);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', app, true", "'', '', true", "*, app, false", "*, '', false", "user/alice, '', false"})
+    void aDebtIsSharedOnlyByTheClientsOfItsAccount(String identity, String clientId, boolean byBob) {
+        clientQuota(identity, clientId, 1_000);
+
+        assertThat(isThrottled(ALICE, "app", 5_000)).isTrue();
+        assertThat(isThrottled(BOB, "app", 1)).isEqualTo(byBob);
+        assertThat(isThrottled(ALICE, "other", 1)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"user/alice", "user/KEY", UserQuotas.DEFAULT})
+    void noClientIdEscapesTheQuotaOfAUser(String identity) {
+        quota(identity, 1_000, 0);
+        clientQuota(ClientQuotas.ALL_USERS, "fast", 1_000_000);
+        clientQuota(ClientQuotas.ALL_USERS, ClientQuotas.DEFAULT, 1_000_000);
+
+        assertThat(isThrottled(ALICE, "fast", 5_000)).isTrue();
+        assertThat(isThrottled(ALICE, "other", 1)).isTrue();
+        assertThat(put(ALICE, 1)).isFalse();
+    }
+
+    @Test
+    void onlyTheKafkaPortMayNameAClientId() {
+        quota("user/alice", 1_000, 0);
+        clientQuota("user/alice", "fast", 1_000_000);
+
+        assertThat(isThrottled(ALICE, "fast", 5_000)).isFalse();
+        assertThat(append(
+                        new Call<>(
+                                PartitionServiceGrpc.getAppendBatchesMethod(), ALICE, false, ClientIds.headers("fast")),
+                        5_000))
+                .isTrue();
+    }
+
+    @Test
+    void tooManyClientIdsShareOneRateUntilOthersAreIdle() {
+        clientQuota(ClientQuotas.ALL_USERS, ClientQuotas.DEFAULT, 1_000);
+        assertThat(isThrottled(ALICE, "debtor", 1_000_000)).isTrue();
+        IntStream.range(1, Meters.MAX_CHOSEN_BY_USER).forEach(i -> meters.writeUsage(ALICE, "id" + i));
+
+        assertThat(isThrottled(ALICE, "late", 5_000)).isTrue();
+        assertThat(isThrottled(ALICE, "later", 1)).isTrue();
+        assertThat(isThrottled(BOB, "later", 1)).isFalse();
+        assertThat(metrics.getSampleValue("millrace_quota_client_overflows_total"))
+                .isPositive();
+
+        env.runFor(Duration.ofMinutes(1));
+        assertThat(isThrottled(ALICE, "late", 5_000)).isTrue();
+        assertThat(isThrottled(ALICE, "later", 1)).isFalse();
+        assertThat(isThrottled(ALICE, "debtor", 1)).isTrue();
+    }
+
+    @Test
+    void theMetersOfAllUsersAndTheLengthOfTheirIdsAreBounded() {
+        clientQuota(UserQuotas.DEFAULT, ClientQuotas.DEFAULT, 1_000);
+        String longest = "x".repeat(ClientQuotas.MAX_ID_BYTES);
+        clientQuota(UserQuotas.DEFAULT, longest, 1_000_000);
+        assertThat(isThrottled(ALICE, longest + "-1", 5_000)).isTrue();
+        assertThat(isThrottled(ALICE, longest + "-2", 1)).isTrue();
+
+        IntStream.range(0, Meters.MAX_CHOSEN)
+                .forEach(i -> meters.writeUsage(
+                        Caller.newBuilder().setPrincipal("user/" + i).build(), "app"));
+        assertThat(isThrottled(BOB, "one", 5_000)).isTrue();
+        assertThat(isThrottled(BOB, "two", 1)).isTrue();
+    }
+
+    @Test
+    void theSeriesOfAClientQuotaLastAsLongAsItDoes() {
+        clientQuota(ClientQuotas.ALL_USERS, "app", 1_000);
+        Supplier<Double> throttled = () -> metrics.getSampleValue(
+                "millrace_quota_client_throttled_total",
+                new String[] {"user", "client_id", "direction"},
+                new String[] {"all", "app", "write"});
+
+        assertThat(isThrottled(ALICE, "app", 5_000)).isTrue();
+        env.runFor(Duration.ofMinutes(1));
+        assertThat(throttled.get()).isOne();
+
+        clientQuota(ClientQuotas.ALL_USERS, "app", 0);
+        env.runFor(Duration.ofMinutes(1));
+        assertThat(throttled.get()).isNull();
+    }
+
+    /** Writes through the Kafka port. */
+    private boolean isThrottled(Caller caller, String clientId, int size) {
+        return append(
+                new Call<>(PartitionServiceGrpc.getAppendBatchesMethod(), caller, true, ClientIds.headers(clientId)),
+                size);
+    }
+
+    private static boolean append(Call<AppendBatchesRequest, AppendBatchesResponse> call, int size) {
+        call.listener.onMessage(AppendBatchesRequest.newBuilder()
+                .addBatches(PartitionBatch.newBuilder().setData(bytes(size)))
+                .build());
+        call.ofHandler.sendMessage(AppendBatchesResponse.getDefaultInstance());
+        return call.sent.get(0).getThrottleMillis() > 0;
+    }
+
+    private void clientQuota(String identity, String clientId, long write) {
+        ClientQuota.Builder quota = ClientQuota.newBuilder().setClientId(clientId);
+        if (write > 0) {
+            quota.setWriteBytesPerSecond(write);
+        }
+        ClientQuotaState state = ClientQuotaState.newBuilder()
+                .setIdentity(identity)
+                .setQuota(quota)
+                .build();
+        image = MetadataDelta.next(image, image.version() + 1, List.of(MetadataRecords.clientQuota(state)));
+    }
+
     /** Offers 100 records of about 1,000 bytes a second. */
     private int storedInTenSeconds(Caller caller) {
         int stored = 0;
@@ -192,10 +330,14 @@ class QuotaInterceptorTest {
         int wakeUps;
 
         Call(MethodDescriptor<Q, A> method, Caller caller, boolean kafkaPort) {
+            this(method, caller, kafkaPort, new Metadata());
+        }
+
+        Call(MethodDescriptor<Q, A> method, Caller caller, boolean kafkaPort, Metadata given) {
             this.method = method;
             ServerCallHandler<Q, A> intercepted = (call, headers) ->
                     new QuotaInterceptor(meters, kafkaPort).interceptCall(call, headers, this::handle);
-            listener = Contexts.interceptCall(Callers.contextOf(caller), this, new Metadata(), intercepted);
+            listener = Contexts.interceptCall(Callers.contextOf(caller), this, given, intercepted);
         }
 
         private ServerCall.Listener<Q> handle(ServerCall<Q, A> call, Metadata unused) {

@@ -80,6 +80,7 @@ final class AclScript {
         script.filters();
         script.scramCredentials();
         script.quotas();
+        script.clientQuotas();
         script.enforcement();
         script.lists();
         return script.results;
@@ -211,6 +212,52 @@ final class AclScript {
         results.put("describe the remaining quotas", quotas(new DescribeClientQuotasRequestData()));
     }
 
+    private void clientQuotas() {
+        String write = "producer_byte_rate";
+        alterQuota("an empty client ID", QuotaRequests.alter("client-id", "", write, 1e9));
+        alterQuota("an unknown type", QuotaRequests.alter("team", "a", write, 1e9));
+        alterQuota("of a client ID", QuotaRequests.alter("client-id", "app", write, 1e9));
+        alterQuota("of the default client ID", QuotaRequests.alter("client-id", null, write, 2e9));
+        alterQuota("of a user and a client ID", QuotaRequests.alterBoth("bob", "app", write, 3e9));
+        alterQuota("of a user and the default client ID", QuotaRequests.alterBoth("bob", null, write, 4e9));
+        alterQuota("of the default user and a client ID", QuotaRequests.alterBoth(null, "a b/ü", write, 5e9));
+        alterQuota("of both defaults", QuotaRequests.alterBoth(null, null, write, 6e9));
+        Await.until(
+                "both defaults are set",
+                () -> quotas(QuotaRequests.describe("user", 1, null)).contains("6.0E9"));
+        for (boolean strict : List.of(false, true)) {
+            String prefix = "describe " + (strict ? "strictly " : "") + "the quotas of ";
+            for (int match = 0; match <= 2; match++) {
+                String kind = List.of("one", "the default", "any").get(match);
+                var user = QuotaRequests.describe("user", match, match == 0 ? "bob" : null)
+                        .setStrict(strict);
+                var client = QuotaRequests.describe("client-id", match, match == 0 ? "app" : null)
+                        .setStrict(strict);
+                results.put(prefix + kind + " user", quotas(user));
+                results.put(prefix + kind + " client ID", quotas(client));
+                results.put(
+                        prefix + kind + " user and client ID",
+                        quotas(QuotaRequests.both(user, client).setStrict(strict)));
+            }
+        }
+        results.put(
+                "describe the quotas of an address and a user",
+                quotas(QuotaRequests.both(
+                        QuotaRequests.describe("ip", 2, null), QuotaRequests.describe("user", 2, null))));
+        alterQuota("by removing that of a client ID", QuotaRequests.alter("client-id", "app", write, null));
+        Await.until(
+                "it is gone",
+                () -> !quotas(new DescribeClientQuotasRequestData()).contains("1.0E9"));
+        results.put("describe the quotas of all entities", quotas(new DescribeClientQuotasRequestData()));
+    }
+
+    private static String name(DescribeClientQuotasResponseData.EntryData quota) {
+        return quota.entity().stream()
+                .sorted(Comparator.comparing(part -> !part.entityType().equals("user")))
+                .map(part -> (part.entityType().equals("user") ? "" : part.entityType() + ":") + part.entityName())
+                .collect(Collectors.joining("+"));
+    }
+
     private void alterQuota(String name, AlterClientQuotasRequestData request) {
         var response = admin.call(request, 1, AlterClientQuotasResponseData.class);
         results.put("alter a quota, " + name, error(response.entries().get(0).errorCode()));
@@ -222,8 +269,7 @@ final class AclScript {
                 ? error(response.errorCode())
                 : response.entries().stream()
                         .flatMap(entry -> entry.values().stream()
-                                .map(value ->
-                                        entry.entity().get(0).entityName() + " " + value.key() + "=" + value.value()))
+                                .map(value -> name(entry) + " " + value.key() + "=" + value.value()))
                         .sorted()
                         .toList()
                         .toString();

@@ -25,6 +25,24 @@ final class QuotaRequests {
         return new AlterClientQuotasRequestData().setEntries(List.of(entry));
     }
 
+    /** As {@link #alter}, for a user and a client ID. */
+    static AlterClientQuotasRequestData alterBoth(String user, String clientId, String key, Double value) {
+        AlterClientQuotasRequestData request = alter("user", user, key, value);
+        EntryData entry = request.entries().get(0);
+        entry.setEntity(List.of(
+                new EntityData().setEntityType("client-id").setEntityName(clientId),
+                entry.entity().get(0)));
+        return request;
+    }
+
+    /** Combines filters. */
+    static DescribeClientQuotasRequestData both(
+            DescribeClientQuotasRequestData one, DescribeClientQuotasRequestData other) {
+        return new DescribeClientQuotasRequestData()
+                .setComponents(
+                        List.of(one.components().get(0), other.components().get(0)));
+    }
+
     /** @param matchType 0 for the given name, 1 for the default, and 2 for any */
     static DescribeClientQuotasRequestData describe(String type, int matchType, String name) {
         return new DescribeClientQuotasRequestData()

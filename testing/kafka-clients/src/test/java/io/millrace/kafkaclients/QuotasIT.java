@@ -3,6 +3,7 @@ package io.millrace.kafkaclients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.client.ClientIdQuota;
 import io.millrace.client.ConsumerGroup;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.IdentityDescription;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -35,6 +37,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -104,6 +107,48 @@ class QuotasIT {
             put.run();
             assertThat(operator.access().quotas())
                     .contains(new UserQuota(Optional.of("mixed"), OptionalLong.empty(), OptionalLong.of(10)));
+        }
+    }
+
+    @Test
+    void aClientIdIsThrottledInEveryKindOfRequest() throws Exception {
+        cluster.streams().create("clients", 1);
+        NewAccessKey key = user("clients", 1 << 30);
+        OptionalLong slow = OptionalLong.of(10);
+        List<ClientIdQuota> quotas = List.of(
+                new ClientIdQuota(Optional.of("clients"), false, Optional.of("queue"), NONE, slow),
+                new ClientIdQuota(Optional.of("clients"), false, Optional.of("slow"), slow, slow));
+        quotas.forEach(operator.access()::alterClientIdQuota);
+        assertThat(operator.access().clientIdQuotas()).isEqualTo(quotas);
+        int port = cluster.config(0).kafka().port();
+        ShareRequests.setConfigs(port, "clients", "share.auto.offset.reset=earliest");
+        Supplier<RawClient> connect =
+                () -> RawClient.authenticated(port, key.key().id(), key.secret());
+        try (RawClient writer = connect.get();
+                RawClient reader = connect.get();
+                RawShareConsumer worker = new RawShareConsumer(connect.get().as("queue"), "clients", "clients")) {
+            var produce = Requests.produce("clients", 0, Requests.batch(Requests.record(1, "k", "v".repeat(50_000))));
+            var fetch = Requests.fetch("clients", 0, 0);
+
+            assertThat(writer.call(produce, 9, ProduceResponseData.class).throttleTimeMs())
+                    .isZero();
+            assertThat(writer.as("slow")
+                            .call(produce, 9, ProduceResponseData.class)
+                            .throttleTimeMs())
+                    .isEqualTo(20_000);
+            assertThat(reader.call(fetch, 12, FetchResponseData.class).throttleTimeMs())
+                    .isZero();
+            assertThat(reader.as("slow")
+                            .call(fetch, 12, FetchResponseData.class)
+                            .throttleTimeMs())
+                    .isEqualTo(20_000);
+            worker.join();
+            Await.until(
+                    "the share consumer is throttled",
+                    () -> worker.client
+                                    .call(worker.fetch(1).setShareSessionEpoch(0), 2, ShareFetchResponseData.class)
+                                    .throttleTimeMs()
+                            == 20_000);
         }
     }
 

@@ -23,6 +23,7 @@ final class RawClient implements AutoCloseable {
     private final int port;
     private Socket socket;
     private int correlationId;
+    private String clientId = "raw";
 
     RawClient(int port) {
         this.port = port;
@@ -47,10 +48,16 @@ final class RawClient implements AutoCloseable {
         }
     }
 
+    /** Sets the client ID of the following requests. */
+    RawClient as(String id) {
+        clientId = id;
+        return this;
+    }
+
     /** Returns the response, or empty if the server closed the connection. The next request then opens a new one. */
     Optional<ApiMessage> send(ApiMessage request, int version) {
         RequestHeader header =
-                new RequestHeader(ApiKeys.forId(request.apiKey()), (short) version, "raw", ++correlationId);
+                new RequestHeader(ApiKeys.forId(request.apiKey()), (short) version, clientId, ++correlationId);
         return send(RequestUtils.serialize(header.data(), header.headerVersion(), request, (short) version))
                 .map(response ->
                         AbstractResponse.parseResponse(response, header).data());

@@ -364,9 +364,13 @@ class RecordsAcrossProtocolsIT {
             NewTopic topic = new NewTopic(orders.topic(), 2, (short) 1).configs(Map.of("retention.ms", "-1"));
             admin.createTopics(List.of(topic)).all().get();
             admin.createAcls(List.of(acl)).all().get();
-            admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
-                            new ClientQuotaEntity(Map.of("user", "reports")),
-                            List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 7.0)))))
+            admin.alterClientQuotas(List.of(
+                            new ClientQuotaAlteration(
+                                    new ClientQuotaEntity(Map.of("user", "reports")),
+                                    List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 7.0))),
+                            new ClientQuotaAlteration(
+                                    new ClientQuotaEntity(Map.of("client-id", "export")),
+                                    List.of(new ClientQuotaAlteration.Op("consumer_byte_rate", 8.0)))))
                     .all()
                     .get();
         }
@@ -403,7 +407,7 @@ class RecordsAcrossProtocolsIT {
                             .entities()
                             .get()
                             .values())
-                    .containsExactly(Map.of("producer_byte_rate", 7.0));
+                    .containsExactlyInAnyOrder(Map.of("producer_byte_rate", 7.0), Map.of("consumer_byte_rate", 8.0));
             assertThatThrownBy(() -> admin.createTopics(List.of(new NewTopic("forbidden", 1, (short) 1)))
                             .all()
                             .get())

@@ -143,6 +143,7 @@ class RequestPermissionsIT {
                     0,
                     "millrace:DeleteAccessKey"),
             new Row(QuotaRequests.alter("user", "other", "producer_byte_rate", 1.0), 1, "millrace:AlterQuota"),
+            new Row(QuotaRequests.alterBoth("other", "app", "producer_byte_rate", 1.0), 1, "millrace:AlterQuota"),
             new Row(QuotaRequests.describe("user", 2, null), 1, "millrace:DescribeQuotas"),
             new Row(Requests.createTopic("new", 1, 1), 7, "kinesis:CreateStream"),
             new Row(Requests.describeConfigs(TOPIC, "retention.ms"), 4, "kinesis:ListShards"),

@@ -3,6 +3,7 @@ package io.millrace.client.internal.admin;
 import com.google.protobuf.ByteString;
 import io.millrace.client.AccessClient;
 import io.millrace.client.AclBinding;
+import io.millrace.client.ClientIdQuota;
 import io.millrace.client.HashedPassword;
 import io.millrace.client.IdentityDescription;
 import io.millrace.client.NewAccessKey;
@@ -17,8 +18,10 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.proto.api.v1.AccessServiceGrpc;
 import io.millrace.proto.api.v1.AccessServiceGrpc.AccessServiceStub;
+import io.millrace.proto.api.v1.AlterClientQuotaRequest;
 import io.millrace.proto.api.v1.AlterPasswordsRequest;
 import io.millrace.proto.api.v1.AlterQuotaRequest;
+import io.millrace.proto.api.v1.ClientQuota;
 import io.millrace.proto.api.v1.CreateAclsRequest;
 import io.millrace.proto.api.v1.DeleteAclsRequest;
 import io.millrace.proto.api.v1.DeleteIdentityRequest;
@@ -198,6 +201,33 @@ public final class GrpcAccessClient extends ServiceCalls<AccessServiceStub> impl
         change.maxStreams().ifPresent(quota::setMaxStreams);
         change.maxGroups().ifPresent(quota::setMaxGroups);
         call(AlterQuotaRequest.newBuilder().setQuota(quota).build(), AccessServiceStub::alterQuota);
+    }
+
+    @Override
+    public List<ClientIdQuota> clientIdQuotas() {
+        return call(DescribeQuotasRequest.getDefaultInstance(), AccessServiceStub::describeQuotas)
+                .getClientQuotasList()
+                .stream()
+                .map(it -> new ClientIdQuota(
+                        it.hasUser() ? Optional.of(it.getUser()) : Optional.empty(),
+                        it.getDefaultUser(),
+                        it.hasClientId() ? Optional.of(it.getClientId()) : Optional.empty(),
+                        limit(it.getWriteBytesPerSecond()),
+                        limit(it.getReadBytesPerSecond())))
+                .toList();
+    }
+
+    @Override
+    public void alterClientIdQuota(ClientIdQuota change) {
+        ClientQuota.Builder quota = ClientQuota.newBuilder();
+        change.user().ifPresent(quota::setUser);
+        if (change.defaultUser()) {
+            quota.setDefaultUser(true);
+        }
+        change.clientId().ifPresent(quota::setClientId);
+        change.writeBytesPerSecond().ifPresent(quota::setWriteBytesPerSecond);
+        change.readBytesPerSecond().ifPresent(quota::setReadBytesPerSecond);
+        call(AlterClientQuotaRequest.newBuilder().setQuota(quota).build(), AccessServiceStub::alterClientQuota);
     }
 
     @Override

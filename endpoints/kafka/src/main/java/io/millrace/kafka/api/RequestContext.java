@@ -8,6 +8,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.auth.Callers;
+import io.millrace.common.auth.ClientIds;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
@@ -84,7 +85,7 @@ public final class RequestContext {
 
     /** Returns a channel whose calls are made for the caller. */
     public Channel channel() {
-        return Callers.callFor(caller, backend.channel());
+        return Callers.callFor(caller, ClientIds.callFor(clientId, backend.channel()));
     }
 
     /** Returns whether the caller may make this call. */

@@ -93,6 +93,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
     private @Nullable ScheduledFuture<?> checks;
     private Caller caller = Callers.ANONYMOUS;
     private String userAgent = "";
+
+    /** The client ID of the latest write. */
+    private String writerId = "";
+
     private long authenticatedNanos;
     private long readNanos;
     private long writtenNanos;
@@ -128,7 +132,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
         authentication = new Authentication(shared.mechanisms, () -> new Peer(address, tls(), userAgent));
         memory = new ConnectionMemory(shared, channel, address.getHostAddress(), authentication, frames, this);
         quota = shared.mechanisms.authenticator().connectionQuota();
-        writes = new WriteThrottle(() -> shared.mechanisms.authenticator().writeUsage(caller), shared::nanos);
+        writes = new WriteThrottle(() -> shared.mechanisms.authenticator().writeUsage(caller, writerId), shared::nanos);
         openedNanos = shared.nanos();
         acceptedMicros = shared.acceptedMicros();
         authenticatedNanos = openedNanos;
@@ -293,6 +297,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
         if (next.request.key() == ApiKeys.PRODUCE) {
             // The client cannot prolong a write, so one producer may use all of the port's memory.
             next.frame.ofShare().release();
+            writerId = next.request.clientId();
             writes.started(next.bytes);
         }
         if (response.isDone()) {
@@ -328,6 +333,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
     }
 
     private boolean mayStart(Request request) {
+        if (request.key() == ApiKeys.PRODUCE && !request.clientId().equals(writerId)) {
+            // Another ID has another quota and call, so it could overtake earlier writes or shed their debt.
+            return inProgress.isEmpty() && !isThrottled();
+        }
         return inProgress.isEmpty()
                 || (request.key() == ApiKeys.PRODUCE
                         && inProgress.getLast().request.key() == ApiKeys.PRODUCE

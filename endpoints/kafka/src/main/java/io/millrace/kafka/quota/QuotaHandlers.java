@@ -1,12 +1,15 @@
 package io.millrace.kafka.quota;
 
 import io.millrace.common.error.ErrorCode;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.kafka.admin.AdminRequest;
 import io.millrace.kafka.api.Handlers;
 import io.millrace.kafka.api.RequestContext;
 import io.millrace.proto.api.v1.AccessServiceGrpc;
+import io.millrace.proto.api.v1.AlterClientQuotaRequest;
 import io.millrace.proto.api.v1.AlterQuotaRequest;
+import io.millrace.proto.api.v1.ClientQuota;
 import io.millrace.proto.api.v1.DescribeQuotasRequest;
 import io.millrace.proto.api.v1.Quota;
 import java.util.HashSet;
@@ -15,6 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
@@ -30,12 +35,14 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.DescribeClientQuotasRequest;
+import org.jspecify.annotations.Nullable;
 
-/** Serves AlterClientQuotas and DescribeClientQuotas for the byte rates of users. Kafka has no names for the other quotas. */
+/** Serves AlterClientQuotas and DescribeClientQuotas for the byte rates of users and client IDs. Kafka has no names for the other quotas. */
 public final class QuotaHandlers {
 
     private static final String WRITE_RATE = "producer_byte_rate";
     private static final String READ_RATE = "consumer_byte_rate";
+    private static final Set<String> TYPES = Set.of(ClientQuotaEntity.USER, ClientQuotaEntity.CLIENT_ID);
     private static final Set<String> UNSUPPORTED_KEYS = Set.of("request_percentage", "controller_mutation_rate");
 
     private static final Map<ErrorCode, Errors> ERRORS = Map.of(
@@ -59,26 +66,61 @@ public final class QuotaHandlers {
         AdminRequest request = new AdminRequest(context);
         return request.each(
                         data.entries(),
-                        entry -> request.call(
-                                        AccessServiceGrpc.getAlterQuotaMethod(),
-                                        AlterQuotaRequest.newBuilder()
-                                                .setQuota(change(entry))
-                                                .setValidateOnly(data.validateOnly())
-                                                .build())
+                        entry -> alter(context, request, entry, data.validateOnly())
                                 .thenApply(done -> result(entry, ApiError.NONE)),
                         (entry, failure) -> result(entry, AdminRequest.error(failure, ERRORS)))
                 .thenApply(results -> new AlterClientQuotasResponseData().setEntries(results));
     }
 
-    private static Quota change(EntryData entry) {
-        List<String> types =
-                entry.entity().stream().map(entity -> entity.entityType()).toList();
-        if (!types.equals(List.of(ClientQuotaEntity.USER))) {
-            throw new InvalidRequestException("Quotas for the entity types " + types
-                    + " are not supported. Set the quota for a user, or the default for all users.");
+    private static CompletableFuture<?> alter(
+            RequestContext context, AdminRequest request, EntryData entry, boolean validateOnly) {
+        Map<String, Optional<String>> entity = entity(entry);
+        Optional<String> user = entity.getOrDefault(ClientQuotaEntity.USER, Optional.empty());
+        Quota.Builder rates = rates(entry);
+        if (!entity.containsKey(ClientQuotaEntity.CLIENT_ID)) {
+            user.ifPresent(rates::setUser);
+            return request.call(
+                    AccessServiceGrpc.getAlterQuotaMethod(),
+                    AlterQuotaRequest.newBuilder()
+                            .setQuota(rates)
+                            .setValidateOnly(validateOnly)
+                            .build());
         }
+        // The leading controller may be of a version that does not know the call.
+        context.backend().image().get().cluster().require(FeatureLevels.CLIENT_QUOTAS, "quotas of client IDs");
+        ClientQuota.Builder quota = ClientQuota.newBuilder();
+        if (entity.containsKey(ClientQuotaEntity.USER)) {
+            user.ifPresentOrElse(quota::setUser, () -> quota.setDefaultUser(true));
+        }
+        entity.getOrDefault(ClientQuotaEntity.CLIENT_ID, Optional.empty()).ifPresent(quota::setClientId);
+        if (rates.hasWriteBytesPerSecond()) {
+            quota.setWriteBytesPerSecond(rates.getWriteBytesPerSecond());
+        }
+        if (rates.hasReadBytesPerSecond()) {
+            quota.setReadBytesPerSecond(rates.getReadBytesPerSecond());
+        }
+        return request.call(
+                AccessServiceGrpc.getAlterClientQuotaMethod(),
+                AlterClientQuotaRequest.newBuilder()
+                        .setQuota(quota)
+                        .setValidateOnly(validateOnly)
+                        .build());
+    }
+
+    /** Returns the name for each type, which is empty for the default. */
+    private static Map<String, Optional<String>> entity(EntryData entry) {
+        List<String> types =
+                entry.entity().stream().map(part -> part.entityType()).toList();
+        if (types.isEmpty() || !TYPES.containsAll(types) || Set.copyOf(types).size() < types.size()) {
+            throw new InvalidRequestException("Quotas for the entity types " + types
+                    + " are not supported. Set the quota for a user, a client-id or both.");
+        }
+        return entry.entity().stream()
+                .collect(Collectors.toMap(part -> part.entityType(), part -> Optional.ofNullable(part.entityName())));
+    }
+
+    private static Quota.Builder rates(EntryData entry) {
         Quota.Builder quota = Quota.newBuilder();
-        Optional.ofNullable(entry.entity().get(0).entityName()).ifPresent(quota::setUser);
         Set<String> keys = new HashSet<>();
         for (OpData change : entry.ops()) {
             if (!keys.add(change.key())) {
@@ -94,7 +136,7 @@ public final class QuotaHandlers {
                         + " and " + READ_RATE + ".");
             }
         }
-        return quota.build();
+        return quota;
     }
 
     private static long rate(OpData change) {
@@ -129,10 +171,10 @@ public final class QuotaHandlers {
                         query -> new AdminRequest(context).call(AccessServiceGrpc.getDescribeQuotasMethod(), query))
                 .thenApply(found -> new DescribeClientQuotasResponseData()
                         .setErrorMessage(null)
-                        .setEntries(found.getQuotasList().stream()
-                                .filter(quota -> quota.hasWriteBytesPerSecond() || quota.hasReadBytesPerSecond())
-                                .filter(quota -> selects(data, quota))
-                                .map(QuotaHandlers::entry)
+                        .setEntries(Stream.concat(
+                                        found.getQuotasList().stream().map(QuotaHandlers::entry),
+                                        found.getClientQuotasList().stream().map(QuotaHandlers::entry))
+                                .filter(entry -> !entry.values().isEmpty() && selects(data, entry))
                                 .toList()))
                 .exceptionally(failure -> {
                     ApiError error = AdminRequest.error(GrpcErrors.unwrap(failure), ERRORS);
@@ -149,7 +191,8 @@ public final class QuotaHandlers {
         for (ComponentData component : components) {
             String type = component.entityType();
             if (!ClientQuotaEntity.isValidEntityType(type)) {
-                throw new UnsupportedVersionException("'" + type + "' is not a type of quota entity. Use user.");
+                throw new UnsupportedVersionException(
+                        "'" + type + "' is not a type of quota entity. Use user or client-id.");
             }
             boolean exact = component.matchType() == DescribeClientQuotasRequest.MATCH_TYPE_EXACT;
             boolean known = exact
@@ -163,29 +206,60 @@ public final class QuotaHandlers {
                 query.setUser(component.match());
             }
         }
+        if (types.contains(ClientQuotaEntity.IP) && types.size() > 1) {
+            throw new InvalidRequestException("A filter for ip cannot have other types. Describe them separately.");
+        }
         return query.build();
     }
 
-    /** A strict filter must name every type of an entity, and each quota has exactly the type user. */
-    private static boolean selects(DescribeClientQuotasRequestData filter, Quota quota) {
-        return !(filter.strict() && filter.components().isEmpty())
+    /** A strict filter must name every type of an entity. */
+    private static boolean selects(
+            DescribeClientQuotasRequestData filter, DescribeClientQuotasResponseData.EntryData entry) {
+        return (!filter.strict() || filter.components().size() == entry.entity().size())
                 && filter.components().stream()
-                        .allMatch(component -> component.entityType().equals(ClientQuotaEntity.USER)
-                                && (component.matchType() != DescribeClientQuotasRequest.MATCH_TYPE_DEFAULT
-                                        || !quota.hasUser()));
+                        .allMatch(component -> entry.entity().stream().anyMatch(part -> matches(component, part)));
+    }
+
+    private static boolean matches(ComponentData component, DescribeClientQuotasResponseData.EntityData part) {
+        return component.entityType().equals(part.entityType())
+                && switch (component.matchType()) {
+                    case DescribeClientQuotasRequest.MATCH_TYPE_DEFAULT -> part.entityName() == null;
+                    // The query has selected the user, whose name may be spelled in several ways.
+                    case DescribeClientQuotasRequest.MATCH_TYPE_EXACT ->
+                        part.entityType().equals(ClientQuotaEntity.USER)
+                                || component.match().equals(part.entityName());
+                    default -> true;
+                };
     }
 
     private static DescribeClientQuotasResponseData.EntryData entry(Quota quota) {
-        var entry = new DescribeClientQuotasResponseData.EntryData();
-        entry.entity()
-                .add(new DescribeClientQuotasResponseData.EntityData()
-                        .setEntityType(ClientQuotaEntity.USER)
-                        .setEntityName(quota.hasUser() ? quota.getUser() : null));
-        if (quota.hasWriteBytesPerSecond()) {
-            entry.values().add(new ValueData().setKey(WRITE_RATE).setValue((double) quota.getWriteBytesPerSecond()));
+        var entry = entry(quota.getWriteBytesPerSecond(), quota.getReadBytesPerSecond());
+        entry.entity().add(part(ClientQuotaEntity.USER, quota.hasUser() ? quota.getUser() : null));
+        return entry;
+    }
+
+    private static DescribeClientQuotasResponseData.EntryData entry(ClientQuota quota) {
+        var entry = entry(quota.getWriteBytesPerSecond(), quota.getReadBytesPerSecond());
+        if (quota.hasUser() || quota.getDefaultUser()) {
+            entry.entity().add(part(ClientQuotaEntity.USER, quota.hasUser() ? quota.getUser() : null));
         }
-        if (quota.hasReadBytesPerSecond()) {
-            entry.values().add(new ValueData().setKey(READ_RATE).setValue((double) quota.getReadBytesPerSecond()));
+        entry.entity().add(part(ClientQuotaEntity.CLIENT_ID, quota.hasClientId() ? quota.getClientId() : null));
+        return entry;
+    }
+
+    private static DescribeClientQuotasResponseData.EntityData part(String type, @Nullable String name) {
+        return new DescribeClientQuotasResponseData.EntityData()
+                .setEntityType(type)
+                .setEntityName(name);
+    }
+
+    private static DescribeClientQuotasResponseData.EntryData entry(long write, long read) {
+        var entry = new DescribeClientQuotasResponseData.EntryData();
+        if (write > 0) {
+            entry.values().add(new ValueData().setKey(WRITE_RATE).setValue((double) write));
+        }
+        if (read > 0) {
+            entry.values().add(new ValueData().setKey(READ_RATE).setValue((double) read));
         }
         return entry;
     }

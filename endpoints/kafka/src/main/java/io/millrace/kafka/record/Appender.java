@@ -65,7 +65,7 @@ final class Appender implements AutoCloseable {
             response.complete(AppendBatchesResponse.getDefaultInstance());
             return;
         }
-        if (call != null && !call.caller.equals(context.caller())) {
+        if (call != null && !(call.caller.equals(context.caller()) && call.clientId.equals(context.clientId()))) {
             end();
         }
         if (call == null || call.failed) {
@@ -90,12 +90,14 @@ final class Appender implements AutoCloseable {
     private final class Call implements StreamObserver<AppendBatchesResponse> {
 
         private final Caller caller;
+        private final String clientId;
         private final Deque<CompletableFuture<AppendBatchesResponse>> unanswered = new ArrayDeque<>();
         private final StreamObserver<AppendBatchesRequest> requests;
         private boolean failed;
 
         Call(RequestContext context) {
             caller = context.caller();
+            clientId = context.clientId();
             requests = PartitionServiceGrpc.newStub(context.channel())
                     .withExecutor(thread)
                     .appendBatches(this);

@@ -49,8 +49,8 @@ public interface Authenticator {
         return ConnectionQuota.UNLIMITED;
     }
 
-    /** Returns the caller's use of its write quota. */
-    default RateUsage writeUsage(Caller caller) {
+    /** Returns the use of the write quota that applies to the caller's client with this ID. */
+    default RateUsage writeUsage(Caller caller, String clientId) {
         return RateUsage.UNLIMITED;
     }
 }

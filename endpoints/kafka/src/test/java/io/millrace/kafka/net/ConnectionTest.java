@@ -115,6 +115,21 @@ class ConnectionTest {
     }
 
     @Test
+    void aWriteWithAnotherClientIdWaitsForEarlierWritesAndTheirDebt() {
+        port.writeUsage = new RateUsage(1_000_000, Duration.ZERO);
+        send(channel, frame(produce(1, 10), 9, 0));
+        send(channel, frame(produce(1, 10), 9, 1, "unlimited"));
+        assertThat(port.started).hasSize(1);
+
+        port.writeUsage = new RateUsage(1_000_000, Duration.ofSeconds(60));
+        complete(0);
+        port.pass(Duration.ofSeconds(59), channel);
+        assertThat(port.started).hasSize(1);
+        port.pass(Duration.ofSeconds(1), channel);
+        assertThat(port.started).hasSize(2);
+    }
+
+    @Test
     void largeRequestsWaitForMemoryButSmallOnesOfOtherClientsDoNot() {
         for (int i = 0; i < 3; i++) {
             send(channel, frame(produce(1, 900_000), 9, i));

@@ -136,8 +136,12 @@ final class TestPort implements Authenticator, AutoCloseable {
     }
 
     static byte[] frame(ApiMessage request, int version, int correlationId) {
+        return frame(request, version, correlationId, "test");
+    }
+
+    static byte[] frame(ApiMessage request, int version, int correlationId, String clientId) {
         RequestHeader header =
-                new RequestHeader(ApiKeys.forId(request.apiKey()), (short) version, "test", correlationId);
+                new RequestHeader(ApiKeys.forId(request.apiKey()), (short) version, clientId, correlationId);
         ByteBuffer body = RequestUtils.serialize(header.data(), header.headerVersion(), request, (short) version);
         return ByteBuffer.allocate(4 + body.remaining())
                 .putInt(body.remaining())
@@ -214,7 +218,7 @@ final class TestPort implements Authenticator, AutoCloseable {
     }
 
     @Override
-    public RateUsage writeUsage(Caller caller) {
-        return writeUsage;
+    public RateUsage writeUsage(Caller caller, String clientId) {
+        return clientId.equals("unlimited") ? RateUsage.UNLIMITED : writeUsage;
     }
 }

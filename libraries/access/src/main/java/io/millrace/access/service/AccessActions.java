@@ -38,6 +38,7 @@ final class AccessActions {
             rule("DescribeAcls", "millrace:DescribeAcls", (request, names) -> names.cluster()),
             rule("DeleteAcls", "millrace:DeleteAcls", (request, names) -> names.cluster()),
             rule("AlterQuota", "millrace:AlterQuota", (request, names) -> names.cluster()),
+            rule("AlterClientQuota", "millrace:AlterQuota", (request, names) -> names.cluster()),
             rule("DescribeQuotas", "millrace:DescribeQuotas", (request, names) -> names.cluster()),
             user("AlterPasswords", SET_PASSWORD, AccessActions::passwordOwner)
                     .choosing(List.of(SET_PASSWORD, REMOVE_PASSWORD), AccessActions::passwordActions),

@@ -149,7 +149,7 @@ final class MethodEffects {
                     methods(
                             AccessServiceGrpc.SERVICE_NAME,
                             "GetCaller ListIdentities ListPolicies SimulatePolicy EndSession DescribeAcls AlterQuota"
-                                    + " DescribeQuotas ListPasswords"),
+                                    + " AlterClientQuota DescribeQuotas ListPasswords"),
                     methods(
                             AccountServiceGrpc.SERVICE_NAME,
                             "ListAccessKeys DeleteAccessKey DescribeAccount UpdateAccount"),

@@ -230,6 +230,9 @@ public final class FeatureLevels {
     /** The metadata log holds share groups and group configs, and replica groups hold the progress of share groups. */
     public static final int SHARE_GROUPS = 8;
 
+    /** Kafka's client IDs can have quotas. */
+    public static final int CLIENT_QUOTAS = 9;
+
     /** Roles can have trust policies. */
     public static final int TRUST_POLICIES = 9;
 

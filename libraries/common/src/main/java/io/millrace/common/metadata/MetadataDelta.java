@@ -132,6 +132,7 @@ public final class MetadataDelta {
             case ACL -> access = access.with(access.acls().plus(change.getAcl()));
             case ACL_GONE -> access = access.with(access.acls().minus(change.getAclGone()));
             case QUOTA -> access = access.with(access.quotas().with(change.getQuota()));
+            case CLIENT_QUOTA -> access = access.with(access.quotas().with(change.getClientQuota()));
             case STREAM_CREATOR -> access = access.with(access.quotas().with(change.getStreamCreator()));
             case ACCOUNT -> account = OptionCodec.account(change.getAccount());
             case DEFINITION -> definitions = definitions.plus(change.getDefinition());

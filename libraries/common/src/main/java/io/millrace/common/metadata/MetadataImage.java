@@ -178,6 +178,7 @@ public record MetadataImage(
         access.endedSessions().values().forEach(session -> records.add(MetadataRecords.endedSession(session)));
         access.acls().all().forEach(acl -> records.add(MetadataRecords.acl(acl)));
         access.quotas().byIdentity().values().forEach(quota -> records.add(MetadataRecords.quota(quota)));
+        access.quotas().clients().byKey().values().forEach(quota -> records.add(MetadataRecords.clientQuota(quota)));
         access.quotas().streamCreators().forEach((uid, user) -> records.add(MetadataRecords.streamCreator(uid, user)));
         if (!account.equals(AccountInfo.NONE)) {
             records.add(MetadataRecords.account(account));

@@ -10,6 +10,7 @@ import io.millrace.common.id.ShardId;
 import io.millrace.proto.api.v1.Acl;
 import io.millrace.proto.storage.v1.AccessKeyGone;
 import io.millrace.proto.storage.v1.AclState;
+import io.millrace.proto.storage.v1.ClientQuotaState;
 import io.millrace.proto.storage.v1.ClusterState;
 import io.millrace.proto.storage.v1.ConsumerGone;
 import io.millrace.proto.storage.v1.ConsumerState;
@@ -181,6 +182,11 @@ public final class MetadataRecords {
     /** A quota without limits is removed. */
     public static MetadataRecord quota(QuotaState quota) {
         return record().setQuota(quota).build();
+    }
+
+    /** The quota of a client ID. One without rates removes it. */
+    public static MetadataRecord clientQuota(ClientQuotaState quota) {
+        return record().setClientQuota(quota).build();
     }
 
     public static MetadataRecord streamCreator(long streamUid, String identity) {

@@ -3,6 +3,7 @@ package io.millrace.common.metadata;
 import io.millrace.common.auth.Callers;
 import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.api.v1.Quota;
+import io.millrace.proto.storage.v1.ClientQuotaState;
 import io.millrace.proto.storage.v1.QuotaState;
 import io.millrace.proto.storage.v1.StreamCreatorState;
 import java.util.Optional;
@@ -14,16 +15,23 @@ import org.pcollections.TreePMap;
  *
  * @param byIdentity by names such as {@code user/alice}, and {@link #DEFAULT}
  * @param streamCreators the identity toward whose quota a stream counts, by the stream's UID
+ * @param clients the quotas that depend on a Kafka client's ID
  */
-public record UserQuotas(TreePMap<String, QuotaState> byIdentity, TreePMap<Long, String> streamCreators) {
+public record UserQuotas(
+        TreePMap<String, QuotaState> byIdentity, TreePMap<Long, String> streamCreators, ClientQuotas clients) {
 
     /** The identity of the default quota. */
     public static final String DEFAULT = "*";
 
-    public static final UserQuotas NONE = new UserQuotas(TreePMap.empty(), TreePMap.empty());
+    public static final UserQuotas NONE = new UserQuotas(TreePMap.empty(), TreePMap.empty(), ClientQuotas.NONE);
 
     public boolean isEmpty() {
-        return byIdentity.isEmpty();
+        return byIdentity.isEmpty() && clients.byKey().isEmpty();
+    }
+
+    /** Returns the number of quotas, including those of client IDs. */
+    public int size() {
+        return byIdentity.size() + clients.byKey().size();
     }
 
     public Optional<Quota> of(String identity) {
@@ -74,14 +82,19 @@ public record UserQuotas(TreePMap<String, QuotaState> byIdentity, TreePMap<Long,
                 hasLimits(state.getQuota())
                         ? byIdentity.plus(state.getIdentity(), state)
                         : byIdentity.minus(state.getIdentity()),
-                streamCreators);
+                streamCreators,
+                clients);
+    }
+
+    UserQuotas with(ClientQuotaState state) {
+        return new UserQuotas(byIdentity, streamCreators, clients.with(state));
     }
 
     UserQuotas with(StreamCreatorState creator) {
-        return new UserQuotas(byIdentity, streamCreators.plus(creator.getStreamUid(), creator.getIdentity()));
+        return new UserQuotas(byIdentity, streamCreators.plus(creator.getStreamUid(), creator.getIdentity()), clients);
     }
 
     UserQuotas withoutStream(long uid) {
-        return new UserQuotas(byIdentity, streamCreators.minus(uid));
+        return new UserQuotas(byIdentity, streamCreators.minus(uid), clients);
     }
 }

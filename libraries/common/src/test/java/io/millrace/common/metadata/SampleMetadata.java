@@ -12,9 +12,11 @@ import io.millrace.common.metadata.ProcessInfo.DroppedShard;
 import io.millrace.common.metadata.ProcessInfo.ReshardPhase;
 import io.millrace.common.metadata.ProcessInfo.ReshardStep;
 import io.millrace.proto.api.v1.Acl;
+import io.millrace.proto.api.v1.ClientQuota;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.Quota;
 import io.millrace.proto.storage.v1.AclState;
+import io.millrace.proto.storage.v1.ClientQuotaState;
 import io.millrace.proto.storage.v1.DataKeyState;
 import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.DefinitionState;
@@ -167,6 +169,13 @@ public final class SampleMetadata {
                 MetadataRecords.quota(QuotaState.newBuilder()
                         .setIdentity("user/alice")
                         .setQuota(Quota.newBuilder().setUser("alice").setReadBytesPerSecond(9))
+                        .build()),
+                MetadataRecords.clientQuota(ClientQuotaState.newBuilder()
+                        .setIdentity("user/alice")
+                        .setQuota(ClientQuota.newBuilder()
+                                .setUser("alice")
+                                .setClientId("app")
+                                .setWriteBytesPerSecond(8))
                         .build()),
                 MetadataRecords.policy("own", "{}"),
                 MetadataRecords.identity(IdentityState.newBuilder()
