@@ -27,6 +27,7 @@ import io.millrace.node.replica.read.ReplicaRecords;
 import io.millrace.node.replica.read.StoredRun;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** The boundaries between modules, and between logic and the outside world, enforced on the compiled main classes of all modules. */
 @AnalyzeClasses(
@@ -95,6 +96,11 @@ class ArchitectureTest {
             "java.util.concurrent.ThreadLocalRandom.current",
             "java.lang.Math.random",
             "java.lang.Thread.sleep");
+
+    private static final Pattern RAW_READERS = Pattern.compile(
+            "java.nio.file.Files.(readString|readAllLines|lines|newBufferedReader|readAllBytes|newInputStream)\\("
+                    + "|java.io.File(Reader|InputStream).<init>|java.util.Scanner.<init>|java.util.Properties.load\\(java.io.InputStream"
+                    + "|com.fasterxml.jackson.*\\.(read|createParser)\\w*\\(java.io.File");
 
     @ArchTest
     static final ArchRule onlyRaftImportsRatis = noClasses()
@@ -437,6 +443,36 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(
                     resideInAnyPackage("java.nio.file..", "java.nio.channels..").and(not(type(Path.class))));
+
+    /** Java's own readers take a byte-order mark for text, and UTF-16 for garbage. */
+    @ArchTest
+    static final ArchRule filesThatUsersWriteGoThroughTextFile = noClasses()
+            .that()
+            // These read only what Millrace or the kernel has written.
+            .resideOutsideOfPackages(
+                    "io.millrace.raft..",
+                    "io.millrace.node..",
+                    "io.millrace.controller..",
+                    "io.millrace.backup..",
+                    "io.millrace.bench..",
+                    "io.millrace.examples..",
+                    "io.millrace.local..",
+                    "io.millrace.testkit..",
+                    "io.millrace.server.data..",
+                    "io.millrace.server.tier..")
+            .and()
+            .haveNameNotMatching("io.millrace.agent.(FlowMonitor|disk.DiskJournal|mqtt.SessionFile)")
+            .and()
+            // These pass the bytes on to TextFile, except that Jackson finds the encoding of an export of leases.
+            .haveNameNotMatching(
+                    "io.millrace.(common.(file.TextFile|tls.Contents)|cli.(input.DocumentFile|access.UserImport|record.PutCommand|group.GroupCommand))")
+            .should()
+            .accessTargetWhere(DescribedPredicate.describe(
+                    "a file is read",
+                    access -> RAW_READERS
+                            .matcher(access.getTarget().getFullName())
+                            .lookingAt()))
+            .because("a file that a user writes must be read with TextFile");
 
     @ArchTest
     static final ArchRule namesSayWhatThingsAre = noClasses()

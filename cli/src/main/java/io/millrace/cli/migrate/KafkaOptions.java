@@ -4,12 +4,13 @@ import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.client.MillraceClient;
 import io.millrace.common.batch.BatchCompression;
 import io.millrace.common.env.DaemonThreads;
+import io.millrace.common.file.TextFile;
+import io.millrace.common.file.UnreadableTextException;
 import io.millrace.formats.registry.RestRegistry;
 import io.millrace.mirror.kafka.KafkaMigration;
 import io.millrace.mirror.migration.Migration;
 import io.millrace.mirror.schemas.RestSource;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -111,14 +112,24 @@ final class KafkaOptions implements SourceOptions {
         }
     }
 
+    private static Properties read(Path file) throws IOException {
+        if (!Files.exists(file) || Files.isDirectory(file)) {
+            throw CommandFailure.usage(
+                    "--kafka-config " + file + " is not a file. Give the path of a properties file.");
+        }
+        try {
+            return TextFile.properties(file);
+        } catch (UnreadableTextException e) {
+            throw CommandFailure.usage(file + ": " + e.getMessage());
+        } catch (IllegalArgumentException malformedEscape) {
+            throw CommandFailure.usage(file
+                    + " has a backslash and a u without four hexadecimal digits. Double each backslash in a path.");
+        }
+    }
+
     @Override
     public Migration open(String address, MillraceClient destination, Consumer<String> notices) throws IOException {
-        Properties properties = new Properties();
-        if (config != null) {
-            try (InputStream in = Files.newInputStream(config)) {
-                properties.load(in);
-            }
-        }
+        Properties properties = config == null ? new Properties() : read(config);
         Map<String, String> settings = new HashMap<>();
         properties.stringPropertyNames().forEach(name -> settings.put(name, properties.getProperty(name)));
         String login = settings.getOrDefault("basic.auth.user.info", "");

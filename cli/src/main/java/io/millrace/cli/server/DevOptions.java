@@ -97,7 +97,7 @@ final class DevOptions {
             Files.createDirectories(file.resolve("..").normalize());
             DurableFiles.replace(file, HexFormat.of().formatHex(random).getBytes(StandardCharsets.UTF_8));
         }
-        return Files.readString(file);
+        return TextFile.read(file);
     }
 
     private static Map<String, String> awaitSettings(Path file, Environment environment) {

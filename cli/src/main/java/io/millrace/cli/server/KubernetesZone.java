@@ -2,6 +2,7 @@ package io.millrace.cli.server;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.common.env.SystemEnvironment;
+import io.millrace.common.file.TextFile;
 import io.millrace.common.tls.TlsFiles;
 import java.io.IOException;
 import java.net.URI;
@@ -58,8 +59,7 @@ public final class KubernetesZone {
         HttpRequest request = HttpRequest.newBuilder(machine)
                 .header(
                         "Authorization",
-                        "Bearer "
-                                + Files.readString(credentials.resolve("token")).strip())
+                        "Bearer " + TextFile.read(credentials.resolve("token")).strip())
                 .timeout(TIMEOUT)
                 .build();
         HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());

@@ -10,13 +10,13 @@ import io.millrace.common.encryption.KeyService;
 import io.millrace.common.encryption.KeyService.Wrapped;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.file.TextFile;
 import io.millrace.server.config.VaultConfig;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
@@ -154,7 +154,7 @@ final class VaultTransit implements KeyService {
         String token = config.token().value();
         if (config.tokenFile().isPresent()) {
             try {
-                token = new String(Files.readAllBytes(config.tokenFile().get()), UTF_8).replace("\uFEFF", "");
+                token = TextFile.read(config.tokenFile().get());
             } catch (IOException e) {
                 throw new MillraceException(
                         ErrorCode.KEY_ACCESS_DENIED, "encryption.vault.token-file cannot be read: " + e, e);

@@ -3,6 +3,7 @@ package io.millrace.common.file;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -12,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Properties;
 
 /**
  * Text files as people save them: in UTF-8 or UTF-16, which is what PowerShell's {@code >} writes, with or without a byte-order mark.
@@ -53,6 +55,22 @@ public final class TextFile {
             throw new UnreadableTextException(text.substring(0, zero), "contains a zero byte, so it is not text");
         }
         return text;
+    }
+
+    /**
+     * Reads a properties file. Unless its first bytes show another encoding, it is in ISO 8859-1, as Java and Kafka's tools read it, so
+     * that a password means the same to all of them.
+     *
+     * @throws UnreadableTextException when it is not valid in the encoding that it shows
+     * @throws IllegalArgumentException when it has a malformed Unicode escape
+     */
+    public static Properties properties(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        BufferedInputStream in = input(bytes);
+        boolean plain = encoding(in, Optional.empty()).equals(StandardCharsets.UTF_8) && in.available() == bytes.length;
+        Properties properties = new Properties();
+        properties.load(new StringReader(plain ? new String(bytes, StandardCharsets.ISO_8859_1) : decode(bytes)));
+        return properties;
     }
 
     /** The encoding of a whole file, by its first bytes. */

@@ -11,6 +11,8 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,5 +97,18 @@ class TextFileTest {
     /** Each character is a byte. */
     private static byte[] latin1(String text) {
         return text.getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    @Test
+    void propertiesKeepTheirFirstSettingAndTheMeaningThatJavaGivesThem(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("client.properties");
+        for (byte[] saved : List.of(
+                "\ufeffa=\u00f6\r\n".getBytes(StandardCharsets.UTF_8),
+                "\ufeffa=\u00f6\r\n".getBytes(StandardCharsets.UTF_16LE),
+                "a=\u00f6".getBytes(StandardCharsets.UTF_16BE),
+                latin1("a=\u00f6"))) {
+            assertThat(TextFile.properties(Files.write(file, saved))).isEqualTo(Map.of("a", "\u00f6"));
+        }
+        assertThat(TextFile.properties(Files.writeString(file, "a=\u00f6"))).isEqualTo(Map.of("a", "\u00c3\u00b6"));
     }
 }
