@@ -102,6 +102,9 @@ final class KafkaOptions implements SourceOptions {
     @Option(names = "--skip-acls", description = "Do not copy Kafka's ACLs.")
     private boolean skipAcls;
 
+    @Option(names = "--skip-quotas", description = "Do not copy Kafka's quotas.")
+    private boolean skipQuotas;
+
     private static RestSource registry(String url, String login) {
         int colon = login.indexOf(':');
         try {
@@ -136,6 +139,7 @@ final class KafkaOptions implements SourceOptions {
         KafkaMigration.Scope scope = new KafkaMigration.Scope(
                 this::isSelected,
                 !skipAcls,
+                !skipQuotas,
                 Optional.ofNullable(registry).map(url -> registry(url, login)),
                 topic -> matches(keepDeleted, topic),
                 visibleGroupsOnly,

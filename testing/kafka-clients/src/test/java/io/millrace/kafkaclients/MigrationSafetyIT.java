@@ -14,6 +14,7 @@ import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpServer;
 import io.millrace.cli.Commands;
 import io.millrace.mirror.ClusterCalls;
+import io.millrace.mirror.ClusterGroupConfigs;
 import io.millrace.mirror.Imports;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
 import io.millrace.testkit.Await;
@@ -43,6 +44,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -56,7 +59,14 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -164,14 +174,14 @@ class MigrationSafetyIT {
         create("jobs", Map.of());
         write("jobs", 10);
         ShareRequests.setConfigs(
-                kafka.port(), "workers", "share.record.lock.duration.ms=50000", "consumer.session.timeout.ms=50000");
+                kafka.port(), "workers", "share.record.lock.duration.ms=50000", "streams.num.standby.replicas=1");
         source.alterShareGroupOffsets("workers", Map.of(new TopicPartition("jobs", 0), 7L))
                 .all()
                 .get();
 
         assertThat(promote("jobs"))
                 .startsWith("0:")
-                .contains("even those that they have acknowledged: workers", "consumer.session.timeout.ms");
+                .contains("even those that they have acknowledged: workers", "streams.num.standby.replicas");
 
         try (var consumer = cluster.kafka().shareConsumer("workers", List.of("jobs"), Map.of())) {
             assertThat(ShareGroupsIT.poll(consumer, 3))
@@ -180,7 +190,190 @@ class MigrationSafetyIT {
             assertThat(consumer.acquisitionLockTimeoutMs()).hasValue(50_000);
         } finally {
             source.deleteShareGroups(List.of("workers")).all().get();
+            removeConfigs("workers");
         }
+    }
+
+    @Test
+    void groupsWithoutOffsetsKeepTheirConfigs() throws Exception {
+        create("tasks", Map.of());
+        write("tasks", 20);
+        ShareRequests.setConfigs(kafka.port(), "future", "share.auto.offset.reset=earliest");
+        ShareRequests.setConfigs(kafka.port(), "settled", "share.delivery.count.limit=3");
+        cluster.streams().create("settled");
+        commit(copy, "settled", new TopicPartition("settled", 0), 0);
+        try {
+            assertThat(migrate("tasks", "--check")).contains("with configs to copy: future.");
+            assertThat(configs("future")).isEmpty();
+
+            assertThat(promote("tasks"))
+                    .startsWith("0:")
+                    .contains("whose configs were copied: future.", "group settled are not copied", "Apart from that")
+                    .doesNotContain("Verified");
+            assertThat(configs("future")).isEqualTo(Map.of("share.auto.offset.reset", "earliest"));
+            assertThat(configs("settled")).isEmpty();
+            try (var consumer = cluster.kafka().shareConsumer("future", List.of("tasks"), Map.of())) {
+                assertThat(ShareGroupsIT.poll(consumer, 20)).hasSize(20);
+            }
+        } finally {
+            removeConfigs("future");
+            removeConfigs("settled");
+        }
+    }
+
+    @Test
+    void aConfigThatIsLeftBehindQualifiesTheVerdict() throws Exception {
+        create("strict", Map.of("min.insync.replicas", "3"));
+
+        assertThat(promote("strict"))
+                .startsWith("0:")
+                .contains("min.insync.replicas of topic strict is not copied", "Apart from that")
+                .doesNotContain("Verified");
+    }
+
+    @Test
+    void aStreamsGroupIsNamed() throws Exception {
+        create("streamed", Map.of());
+        // This waits until the group has a coordinator.
+        source.listConsumerGroupOffsets("topology").all().get();
+        var heartbeat =
+                new StreamsGroupHeartbeatRequestData().setGroupId("topology").setMemberId("member");
+        try (RawClient member = new RawClient(kafka.port())) {
+            var join = heartbeat
+                    .duplicate()
+                    .setProcessId("process")
+                    .setRebalanceTimeoutMs(60_000)
+                    .setActiveTasks(List.of())
+                    .setStandbyTasks(List.of())
+                    .setWarmupTasks(List.of())
+                    .setTopology(new StreamsGroupHeartbeatRequestData.Topology()
+                            .setSubtopologies(List.of(new StreamsGroupHeartbeatRequestData.Subtopology()
+                                    .setSubtopologyId("0")
+                                    .setSourceTopics(List.of("streamed")))));
+            assertThat(member.call(join, 0, StreamsGroupHeartbeatResponseData.class)
+                            .errorCode())
+                    .isZero();
+            member.send(heartbeat.setMemberEpoch(-1), 0);
+        }
+        try {
+            commit(source, "topology", new TopicPartition("streamed", 0), 0);
+            String warning = "group.protocol=streams, which Millrace does not support: topology.";
+
+            assertThat(migrate("streamed", "--check")).startsWith("0:").contains(warning);
+            assertThat(promote("streamed"))
+                    .startsWith("0:")
+                    .contains("Apart from that")
+                    .doesNotContain("Verified");
+        } finally {
+            source.deleteStreamsGroups(List.of("topology")).all().get();
+        }
+    }
+
+    @Test
+    void quotasAreCopiedAtThePromotion() throws Exception {
+        create("limited", Map.of());
+        create("unlimited", Map.of());
+        ClientQuotaEntity user = new ClientQuotaEntity(Map.of("user", "reports"));
+        ClientQuotaEntity client = new ClientQuotaEntity(Map.of("user", "reports", "client-id", "export"));
+        var quotas = Map.of(
+                user,
+                Map.of("producer_byte_rate", 7.0, "request_percentage", 50.0),
+                client,
+                Map.of("consumer_byte_rate", 8.0));
+        alterQuotas(quotas, true);
+        try {
+            assertThat(migrate("limited", "--once")).contains("Quotas to copy at the promotion: 2.");
+            assertThat(promote("unlimited", "--skip-quotas")).startsWith("0:").contains("Verified");
+            assertThat(quotas(copy)).isEmpty();
+
+            assertThat(promote("limited"))
+                    .startsWith("0:")
+                    .contains("request_percentage of user reports is not copied", "Apart from that");
+            assertThat(quotas(copy))
+                    .isEqualTo(
+                            Map.of(user, Map.of("producer_byte_rate", 7.0), client, Map.of("consumer_byte_rate", 8.0)));
+        } finally {
+            alterQuotas(quotas, false);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theCheckNamesWhatTheBrokersOfferAndMillraceLacks(@TempDir Path home) throws Exception {
+        try (RealKafka other = RealKafka.startWithKerberos(home);
+                Admin admin = cluster.kafka().admin(Map.of("bootstrap.servers", other.bootstrap()))) {
+            admin.createTopics(List.of(new NewTopic("office", 1, (short) 1)))
+                    .all()
+                    .get();
+            admin.incrementalAlterConfigs(Map.of(
+                            new ConfigResource(ConfigResource.Type.CLIENT_METRICS, "latencies"),
+                            List.of(new AlterConfigOp(new ConfigEntry("metrics", "*"), AlterConfigOp.OpType.SET))))
+                    .all()
+                    .get();
+            ShareRequests.setConfigs(other.port(), "clerks", "share.auto.offset.reset=earliest");
+            String command =
+                    "migrate --topics office --from kafka://" + other.bootstrap() + " --endpoint " + cluster.endpoint();
+
+            assertThat(Commands.run((command + " --check").split(" ", -1)))
+                    .startsWith("0:")
+                    .contains(
+                            "listener OFFICE accepts Kerberos",
+                            "delegation tokens, which",
+                            "has the setting allow.everyone.if.no.acl.found",
+                            "kafka.consumer-session-timeout",
+                            "not copied: latencies");
+            assertThat(Commands.run((command + " --once").split(" ", -1))).startsWith("0:");
+            assertThat(configs("clerks"))
+                    .isEqualTo(Map.of("share.auto.offset.reset", "earliest", "share.delivery.count.limit", "7"));
+        }
+    }
+
+    private Map<String, String> configs(String group) {
+        return ClusterGroupConfigs.read(ClusterCalls.of(cluster.client()), group);
+    }
+
+    /** They outlast their group, and would be named in the results of other tests. */
+    private void removeConfigs(String group) {
+        try (RawClient client = new RawClient(kafka.port())) {
+            AlterConfigsRequestData reset = Requests.resetConfigs(group);
+            reset.resources().forEach(resource -> resource.setResourceType(ConfigResource.Type.GROUP.id()));
+            client.send(reset, 2);
+        }
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.GROUP, group);
+        Await.until(
+                "the configs are gone",
+                () -> source
+                        .describeConfigs(List.of(resource))
+                        .all()
+                        .toCompletionStage()
+                        .toCompletableFuture()
+                        .join()
+                        .get(resource)
+                        .entries()
+                        .stream()
+                        .noneMatch(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_GROUP_CONFIG));
+    }
+
+    private void alterQuotas(Map<ClientQuotaEntity, Map<String, Double>> quotas, boolean set) throws Exception {
+        source.alterClientQuotas(quotas.entrySet().stream()
+                        .map(quota -> new ClientQuotaAlteration(
+                                quota.getKey(),
+                                quota.getValue().entrySet().stream()
+                                        .map(rate -> new ClientQuotaAlteration.Op(
+                                                rate.getKey(), set ? rate.getValue() : null))
+                                        .toList()))
+                        .toList())
+                .all()
+                .get();
+        Await.until("the broker has the quotas", () -> quotas(source).equals(set ? quotas : Map.of()));
+    }
+
+    private static Map<ClientQuotaEntity, Map<String, Double>> quotas(Admin side) {
+        return side.describeClientQuotas(ClientQuotaFilter.all())
+                .entities()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join();
     }
 
     @Test
@@ -462,7 +655,14 @@ class MigrationSafetyIT {
         allow(ResourceType.CLUSTER, "kafka-cluster", AclOperation.DESCRIBE);
         assertThat(run.apply("")).startsWith("1:").containsPattern("may not read.*secret");
         allow(ResourceType.GROUP, "*", AclOperation.DESCRIBE);
-        assertThat(run.apply("")).startsWith("0:").contains("Groups to copy: secret");
+        assertThat(run.apply(""))
+                .startsWith("0:")
+                .contains(
+                        "Groups to copy: secret",
+                        "does not show the configs of these groups",
+                        "do not exist yet are not copied",
+                        "does not show its quotas",
+                        "brokers were not checked");
     }
 
     @Test
@@ -511,7 +711,9 @@ class MigrationSafetyIT {
 
     private String login(String properties) throws IOException {
         Path file = Files.writeString(
-                directory.resolve("client.properties"), "security.protocol=SASL_PLAINTEXT\n" + properties);
+                directory.resolve("client.properties"),
+                // Notepad and PowerShell begin with a byte-order mark.
+                "\ufeffsecurity.protocol=SASL_PLAINTEXT\n" + properties);
         return "migrate --check --from kafka://127.0.0.1:" + kafka.saslPort() + " --kafka-config " + file
                 + " --timeout 2m --endpoint " + cluster.endpoint();
     }

@@ -9,6 +9,7 @@ import io.millrace.client.ConsumerGroup;
 import io.millrace.client.ReaderOptions;
 import io.millrace.client.StartPosition;
 import io.millrace.mirror.ClusterCalls;
+import io.millrace.mirror.ClusterGroupConfigs;
 import io.millrace.mirror.Imports;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestSettings;
@@ -164,6 +165,33 @@ class MirrorIT {
                     .containsExactly("b", "c");
             assertThat(consumer.acquisitionLockTimeoutMs()).hasValue(500_000);
         }
+    }
+
+    @Test
+    void groupsKeepTheirConfigsEvenWithoutOffsets() {
+        east.streams().create("chores");
+        east.streams().create("elsewhere");
+        east.streams().put("chores", "key", "a", "b");
+        int port = east.config(0).kafka().port();
+        for (String group : List.of("unborn", "committed", "foreign")) {
+            ShareRequests.setConfigs(port, group, "share.auto.offset.reset=earliest");
+        }
+        try (RawClient client = new RawClient(port)) {
+            client.send(Requests.commit("committed", "chores", 0, 1, ""), 8);
+            client.send(Requests.commit("foreign", "elsewhere", 0, 0, ""), 8);
+        }
+        ClusterCalls calls = ClusterCalls.of(west.client());
+
+        assertThat(toWest("run", "chores", "--once")).startsWith("0:");
+
+        assertThat(ClusterGroupConfigs.list(calls).getConfiguredNamesList())
+                .contains("unborn", "committed")
+                .doesNotContain("foreign");
+        assertThat(ClusterGroupConfigs.read(calls, "unborn")).isEqualTo(Map.of("share.auto.offset.reset", "earliest"));
+
+        ClusterGroupConfigs.store(ClusterCalls.of(east.client()), "committed", Map.of());
+        assertThat(toWest("run", "chores", "--once")).startsWith("0:");
+        assertThat(ClusterGroupConfigs.read(calls, "committed")).isEmpty();
     }
 
     @Test

@@ -113,6 +113,24 @@ record RealKafka(Program broker, int port) implements AutoCloseable {
                 "-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=file:" + keys);
     }
 
+    /** Starts one with features that Millrace lacks. It only accepts Kerberos logins, so it needs no key distribution center. */
+    static RealKafka startWithKerberos(Path directory) throws IOException {
+        int port = TestPorts.row(3);
+        return start(directory, port, """
+                listeners=PLAINTEXT://127.0.0.1:%d,CONTROLLER://127.0.0.1:%d,OFFICE://127.0.0.1:%d
+                listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,OFFICE:SASL_PLAINTEXT
+                sasl.kerberos.service.name=kafka
+                listener.name.office.gssapi.sasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required \
+                isInitiator=false useKeyTab=true storeKey=true keyTab="%s" principal="kafka/localhost@MILLRACE.TEST";
+                authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+                allow.everyone.if.no.acl.found=true
+                delegation.token.secret.key=secret
+                group.consumer.session.timeout.ms=50000
+                group.share.delivery.count.limit=7
+                """.formatted(
+                        port, port + 1, port + 2, Files.write(directory.resolve("kafka.keytab"), new byte[] {5, 2})));
+    }
+
     private static RealKafka start(Path directory, int port, String moreSettings, String... jvmOptions)
             throws IOException {
         String settings = Files.writeString(

@@ -55,6 +55,7 @@ public final class Mirror {
     final Settings settings;
     final Context context;
     final DeletionDelay delay;
+    private final GroupConfigMirror groupConfigs;
     private final Semaphore auditRoom = UnmatchedKeys.room();
     private final Map<String, TombstoneAudit> audits = new ConcurrentHashMap<>();
 
@@ -63,6 +64,7 @@ public final class Mirror {
         this.destination = new Site(destination);
         this.settings = settings;
         this.context = context;
+        groupConfigs = new GroupConfigMirror(source, destination);
         delay = new DeletionDelay(settings.deletionDelay(), context);
     }
 
@@ -202,8 +204,8 @@ public final class Mirror {
         if (copies.isEmpty()) {
             return Map.of();
         }
-        Map<String, String> problems =
-                new TreeMap<>(new Positions(source, destination, settings.kclStreams(), copies).copy(notices));
+        Map<String, String> problems = new TreeMap<>(
+                new Positions(source, destination, settings.kclStreams(), copies).copy(groupConfigs, notices));
         if (settings.schemas()) {
             ClusterSource registry = new ClusterSource(source.calls());
             List<String> subjects = thorough

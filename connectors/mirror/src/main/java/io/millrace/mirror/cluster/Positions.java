@@ -6,7 +6,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.function.Functions;
 import io.millrace.common.id.ShardId;
 import io.millrace.mirror.ClusterCalls;
-import io.millrace.mirror.ShareGroupConfigs;
+import io.millrace.mirror.ClusterGroupConfigs;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.CreateTableRequest;
 import io.millrace.proto.api.v1.DescribeGroupRequest;
@@ -63,13 +63,16 @@ final class Positions {
     }
 
     /** Returns why positions could not be copied, by stream. A transient failure is thrown. */
-    Map<String, String> copy(Consumer<String> notices) {
-        Set<String> running = groups(destination).stream()
+    Map<String, String> copy(GroupConfigMirror configs, Consumer<String> notices) {
+        List<GroupSummary> own = groups(destination);
+        List<GroupSummary> originals = groups(source);
+        configs.copy(originals, own, copies.keySet(), notices);
+        Set<String> running = own.stream()
                 .filter(group -> group.getWorkerCount() > 0 || group.getHeldLeaseCount() > 0)
                 .map(GroupSummary::getGroupName)
                 .collect(Collectors.toSet());
         Map<String, String> problems = new TreeMap<>();
-        for (GroupSummary group : groups(source)) {
+        for (GroupSummary group : originals) {
             String name = group.getGroupName();
             List<String> streams =
                     kclStreams.containsKey(name) ? List.of(kclStreams.get(name)) : group.getStreamNamesList();
@@ -92,7 +95,7 @@ final class Positions {
             }
             try {
                 if (group.getKafkaProtocol().equals("share")) {
-                    ShareGroupConfigs.store(destination, name, ShareGroupConfigs.read(source, name));
+                    ClusterGroupConfigs.store(destination, name, ClusterGroupConfigs.read(source, name));
                     copyOffsets(name, true, read);
                     notices.accept(
                             "Share group " + name

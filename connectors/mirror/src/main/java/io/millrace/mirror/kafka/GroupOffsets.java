@@ -1,10 +1,9 @@
 package io.millrace.mirror.kafka;
 
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.mirror.ClusterCalls;
+import io.millrace.mirror.ClusterGroupConfigs;
 import io.millrace.mirror.Parallel;
-import io.millrace.mirror.ShareGroupConfigs;
 import io.millrace.mirror.migration.Finding;
 import io.millrace.mirror.migration.Names;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
@@ -13,7 +12,6 @@ import io.millrace.proto.api.v1.FetchOffsetsRequest;
 import io.millrace.proto.api.v1.KafkaGroupResponse;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
 import io.millrace.proto.api.v1.KafkaGroupSummary;
-import io.millrace.proto.api.v1.ListKafkaGroupsRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,15 +22,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** Gives consumer groups and share groups the offsets that they have in Kafka, whether that moves them forward or back. One thread. */
+/** Gives groups the offsets that they have in Kafka, whether that moves them forward or back, and has their configs copied. One thread. */
 final class GroupOffsets {
     private static final String FIX =
             " Allow Describe on Kafka's cluster and on all groups, and DescribeConfigs on share groups, or add --visible-groups-only to leave the others behind.";
+
+    /** As in the controllers, which would reject the offsets only when they are copied. */
+    private static final Pattern VALID_NAME = Pattern.compile("\\P{Cc}{1,255}");
 
     private record Position(long offset, String metadata) {}
 
@@ -41,24 +43,35 @@ final class GroupOffsets {
     private final boolean visibleOnly;
     private final Executor executor;
     private final Map<String, Map<TopicPartition, Position>> written = new ConcurrentHashMap<>();
-    private List<String> summary = List.of();
+    private final GroupConfigCopy configs;
+    private List<Finding> summary = List.of();
 
-    GroupOffsets(KafkaSource source, ClusterCalls calls, boolean visibleOnly, Executor executor) {
+    GroupOffsets(KafkaSource source, ClusterCalls calls, KafkaMigration.Scope scope, Executor executor) {
         this.source = source;
         this.calls = calls;
-        this.visibleOnly = visibleOnly;
         this.executor = executor;
+        visibleOnly = scope.visibleGroupsOnly();
+        configs = new GroupConfigCopy(calls, scope.topics(), executor);
     }
 
     List<Finding> check(Predicate<String> topics) {
-        SourceGroups groups = source.groups(topics);
+        SourceGroups groups = source.groups(topics, true);
         List<Finding> findings = new ArrayList<>(leftBehind(groups));
         findings.add(0, Finding.note("Groups to copy: " + Names.all(groups.withOffsets()) + "."));
+        findings.addAll(report("Groups with configs to copy: ", configs.check(groups)));
         return findings;
     }
 
-    /** Returns what the last complete copy has done. */
-    List<String> summary() {
+    private static List<Finding> report(String heading, GroupConfigCopy.Result result) {
+        List<Finding> findings = new ArrayList<>(result.findings());
+        if (!result.copied().isEmpty()) {
+            findings.add(0, Finding.note(heading + Names.all(result.copied()) + "."));
+        }
+        return findings;
+    }
+
+    /** Returns what the last complete copy has done, with a warning for everything that it has left behind. */
+    List<Finding> summary() {
         return summary;
     }
 
@@ -70,10 +83,15 @@ final class GroupOffsets {
      */
     String copy(Map<TopicPartition, PartitionCopy> copies, boolean thorough) {
         SourceGroups groups = source.groups(
-                copies.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet())::contains);
+                copies.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet())::contains, thorough);
         written.keySet()
                 .retainAll(thorough ? Set.<String>of() : groups.offsets().keySet());
-        List<String> obstacles = new ArrayList<>(
+        // After a promotion, the groups belong to this cluster.
+        GroupConfigCopy.Result ofConfigs = copies.isEmpty()
+                ? new GroupConfigCopy.Result(List.of(), List.of(), "")
+                : configs.copy(groups, thorough);
+        List<String> obstacles = new ArrayList<>(List.of(ofConfigs.obstacle()));
+        obstacles.addAll(
                 Parallel.map(groups.offsets().entrySet(), executor, group -> store(group.getKey(), groups, copies)));
         if (!groups.active().isEmpty()) {
             obstacles.add(0, "Kafka still has members of " + Names.some("group", groups.active()));
@@ -81,13 +99,9 @@ final class GroupOffsets {
         if (thorough) {
             List<Finding> findings = leftBehind(groups);
             Finding.requireNoError(findings);
-            List<String> lines = new ArrayList<>(
-                    List.of("Groups whose offsets were copied: " + Names.all(groups.withOffsets()) + "."));
-            findings.forEach(finding -> lines.add(finding.text()));
-            for (KafkaGroupSummary own : calls.call(
-                            KafkaGroupServiceGrpc.getListKafkaGroupsMethod(),
-                            ListKafkaGroupsRequest.getDefaultInstance())
-                    .getGroupsList()) {
+            findings.add(0, Finding.note("Groups whose offsets were copied: " + Names.all(groups.withOffsets()) + "."));
+            findings.addAll(report("Groups whose configs were copied: ", ofConfigs));
+            for (KafkaGroupSummary own : ClusterGroupConfigs.list(calls).getGroupsList()) {
                 String name = own.getGroupName();
                 if (groups.offsets().containsKey(name)
                         || stored(name, own.getShare(), copies).isEmpty()) {
@@ -95,12 +109,14 @@ final class GroupOffsets {
                 }
                 if (own.getProtocolType().isEmpty() && !visibleOnly) {
                     obstacles.add(store(name, false, Map.of(), copies));
-                    lines.add("Kafka does not have group " + name + ", so its offsets in the copies were removed.");
+                    findings.add(Finding.note(
+                            "Kafka does not have group " + name + ", so its offsets in the copies were removed."));
                 } else {
-                    lines.add("Kafka does not show group " + name + ", which keeps the offsets that it has here.");
+                    findings.add(Finding.note(
+                            "Kafka does not show group " + name + ", which keeps the offsets that it has here."));
                 }
             }
-            summary = lines;
+            summary = findings;
         }
         return obstacles.stream().filter(text -> !text.isEmpty()).findFirst().orElse("");
     }
@@ -122,37 +138,30 @@ final class GroupOffsets {
         if (!groups.shareGroups().isEmpty()) {
             findings.add(Finding.warning(
                     "Kafka shows only the start offsets of share groups, so these get all later records here, even those that they have acknowledged: "
-                            + Names.all(groups.shareGroups().keySet()) + "."));
+                            + Names.all(groups.shareGroups()) + "."));
         }
-        groups.shareGroups()
-                .forEach((name, configs) -> supported(
-                        configs,
-                        reason -> findings.add(
-                                Finding.warning("A config of share group " + name + " is not copied. " + reason))));
+        if (!groups.streamsGroups().isEmpty()) {
+            findings.add(Finding.warning("These groups use group.protocol=streams, which Millrace does not support: "
+                    + Names.all(groups.streamsGroups())
+                    + ". Their offsets are copied, so start their applications here with group.protocol=classic."));
+        }
+        List<String> invalid = groups.withOffsets().stream()
+                .filter(VALID_NAME.asMatchPredicate().negate())
+                .toList();
+        if (!invalid.isEmpty()) {
+            findings.add(Finding.warning(
+                    "These groups prevent the promotion, because their IDs have control characters or more than 255 characters: "
+                            + Names.all(invalid) + ". Replace them in Kafka."));
+        }
         return findings;
     }
 
-    private static Map<String, String> supported(Map<String, String> configs, Consumer<String> rejections) {
-        Map<String, String> supported = new HashMap<>();
-        configs.forEach((name, value) -> {
-            try {
-                supported.put(name, GroupConfigs.checked(name, value));
-            } catch (MillraceException rejected) {
-                rejections.accept(String.valueOf(rejected.getMessage()));
-            }
-        });
-        return supported;
-    }
-
     private String store(String group, SourceGroups groups, Map<TopicPartition, PartitionCopy> copies) {
-        Map<String, String> configs = groups.shareGroups().get(group);
+        boolean share = groups.shareGroups().contains(group);
         try {
-            if (configs != null) {
-                ShareGroupConfigs.store(calls, group, supported(configs, reason -> {}));
-            }
-            return store(group, configs != null, groups.offsets().getOrDefault(group, Map.of()), copies);
+            return store(group, share, groups.offsets().getOrDefault(group, Map.of()), copies);
         } catch (MillraceException e) {
-            if (configs == null || ClusterCalls.isTransient(e)) {
+            if (!share || ClusterCalls.isTransient(e)) {
                 throw e;
             }
             return "Millrace rejects share group " + group + ": " + e.getMessage();

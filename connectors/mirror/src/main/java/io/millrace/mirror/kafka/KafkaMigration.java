@@ -33,8 +33,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
 
-/** Copies Kafka topics with their configs, their committed records at the same offsets, and the offsets of their groups. */
+/** Copies Kafka topics with their configs and their committed records at the same offsets, and groups, ACLs and quotas. */
 public final class KafkaMigration implements Migration {
     private static final Duration IDLE_PAUSE = Duration.ofMillis(300);
     private static final long RETENTION_CHECK_NANOS = Duration.ofMinutes(1).toNanos();
@@ -48,6 +49,7 @@ public final class KafkaMigration implements Migration {
     private final Consumer<String> notices;
     private final TopicCopies copies;
     private final GroupOffsets groups;
+    private final QuotaCopy quotas;
 
     private List<String> schemaProblems = List.of();
     private List<String> skippedSubjects = List.of();
@@ -71,6 +73,7 @@ public final class KafkaMigration implements Migration {
     public record Scope(
             Predicate<String> topics,
             boolean acls,
+            boolean quotas,
             Optional<SourceRegistry> registry,
             Predicate<String> keepDeleted,
             boolean visibleGroupsOnly,
@@ -99,7 +102,8 @@ public final class KafkaMigration implements Migration {
         time = client.environment().time();
         retentionCheckedNanos = time.monotonicNanos();
         source = translated(() -> new KafkaSource(address, properties));
-        groups = new GroupOffsets(source, calls, scope.visibleGroupsOnly(), importers);
+        groups = new GroupOffsets(source, calls, scope, importers);
+        quotas = new QuotaCopy(source, calls, importers);
         PartitionCopy.Context context = new PartitionCopy.Context(
                 scope.compression(), scope.skipLargeRecords(), UnmatchedKeys.room(), time, notices);
         try {
@@ -132,11 +136,35 @@ public final class KafkaMigration implements Migration {
         }
         findings.addAll(groups.check(topics::containsKey));
         findings.addAll(acls().findings());
+        findings.addAll(scope.quotas() ? quotas.check() : List.of());
         findings.add(scope.registry()
                 .map(this::check)
                 .orElseGet(() -> Finding.note("Schemas are copied only with --registry URL.")));
         contexts().map(Finding::warning).ifPresent(findings::add);
-        findings.add(Finding.warning("Users and quotas are not copied. `millrace user import` copies SCRAM users."));
+        findings.addAll(checkBrokers());
+        findings.add(Finding.warning("Users are not copied. `millrace user import` copies SCRAM users."));
+        return findings;
+    }
+
+    private List<Finding> checkBrokers() {
+        List<Finding> findings = new ArrayList<>();
+        try {
+            source.brokerSettings().stream()
+                    .flatMap(broker -> BrokerFindings.of(broker.entries()).stream())
+                    .distinct()
+                    .forEach(findings::add);
+        } catch (MigrationException | MillraceException e) {
+            findings.add(Finding.warning(
+                    "The settings of Kafka's brokers were not checked for what Millrace lacks, such as Kerberos,"
+                            + " delegation tokens and allow.everyone.if.no.acl.found. That needs DescribeConfigs on the cluster."
+                            + (e.getCause() instanceof AuthorizationException ? "" : " " + e.getMessage())));
+        }
+        List<String> subscriptions = source.metricsSubscriptions();
+        if (!subscriptions.isEmpty()) {
+            findings.add(Finding.warning(
+                    "Millrace does not collect the telemetry of clients, so these subscriptions are not copied: "
+                            + Names.all(subscriptions) + ". Export those metrics from the applications."));
+        }
         return findings;
     }
 
@@ -169,7 +197,7 @@ public final class KafkaMigration implements Migration {
     }
 
     /** ACLs are copied last, so that one that is revoked during the migration never arrives. */
-    private void copyAcls() {
+    private List<Finding> copyAcls() {
         AclPlan plan = acls();
         plan.findings().stream()
                 .filter(finding -> finding.kind() == Finding.Kind.ERROR)
@@ -185,6 +213,9 @@ public final class KafkaMigration implements Migration {
                                     .subList(from, Math.min(plan.acls().size(), from + Acls.MAX_PER_CALL)))
                             .build());
         }
+        return plan.findings().stream()
+                .filter(finding -> finding.kind() == Finding.Kind.WARNING)
+                .toList();
     }
 
     private void copySchemas() {
@@ -237,7 +268,7 @@ public final class KafkaMigration implements Migration {
             String ofGroups = groups.copy(copies.running(), last);
             if (last) {
                 (ofGroups.isEmpty()
-                                ? groups.summary()
+                                ? groups.summary().stream().map(Finding::text).toList()
                                 : List.of("The offsets of groups are not final, because " + ofGroups + "."))
                         .forEach(notices);
             }
@@ -295,12 +326,14 @@ public final class KafkaMigration implements Migration {
                     || !problems().isEmpty()) {
                 return Optional.empty();
             }
-            List<String> summary = summary();
+            List<Finding> findings = new ArrayList<>(copies.running().isEmpty() ? List.of() : groups.summary());
             List<TopicCopy> mirrors =
                     copies.topics().stream().filter(TopicCopy::isMirror).toList();
             if (!mirrors.isEmpty()) {
-                copyAcls();
+                findings.addAll(copyAcls());
+                findings.addAll(scope.quotas() ? quotas.copy() : List.of());
             }
+            List<String> summary = summary(findings);
             Parallel.each(mirrors, importers, TopicCopy::promote);
             Parallel.each(copies.topics(), importers, TopicCopy::awaitWritable);
             requireNoLateRecords();
@@ -323,7 +356,8 @@ public final class KafkaMigration implements Migration {
         }
     }
 
-    private List<String> summary() {
+    /** Everything that the copy lacks precedes the verdict, and qualifies it. */
+    private List<String> summary(List<Finding> findings) {
         List<String> lines = new ArrayList<>();
         List<String> earlier = new ArrayList<>();
         for (TopicCopy topic : copies.topics()) {
@@ -339,11 +373,14 @@ public final class KafkaMigration implements Migration {
                                 + " was promoted as it was, without a verification or a retention limit. A new topic of that name is not copied.");
             } else if (!topic.isMirror()) {
                 earlier.add(topic.name());
+            } else {
+                lines.addAll(topic.droppedConfigs());
             }
         }
         contexts().ifPresent(lines::add);
         retention.forEach(finding -> lines.add(finding.text()));
         Set<TopicPartition> partitions = copies.running().keySet();
+        lines.addAll(texts(findings, Finding.Kind.WARNING));
         if (!partitions.isEmpty()) {
             lines.add(
                     verifiesAll
@@ -351,12 +388,19 @@ public final class KafkaMigration implements Migration {
                                     + " the first and end offsets, and the offset, key, value, headers and timestamp of the records in "
                                     + topicsOf(partitions) + "."
                             : "The first and end offsets are equal to Kafka's. The records were not compared.");
-            lines.addAll(groups.summary());
+            lines.addAll(texts(findings, Finding.Kind.NOTE));
         }
         if (!earlier.isEmpty()) {
             lines.add("Topics that were promoted earlier: " + Names.all(earlier) + ".");
         }
         return lines;
+    }
+
+    private static List<String> texts(List<Finding> findings, Finding.Kind kind) {
+        return findings.stream()
+                .filter(finding -> finding.kind() == kind)
+                .map(Finding::text)
+                .toList();
     }
 
     @Override

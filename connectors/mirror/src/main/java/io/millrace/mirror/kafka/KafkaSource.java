@@ -19,6 +19,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
@@ -39,6 +41,8 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.serialization.Deserializer;
 
 /** Reads from the Kafka cluster. It changes nothing there, and joins no group. One thread. */
@@ -202,12 +206,40 @@ final class KafkaSource implements AutoCloseable {
         }
     }
 
-    SourceGroups groups(Predicate<String> topics) {
-        return SourceGroups.read(admin, get(admin.listGroups().all()), topics);
+    /** @param thorough as in {@link SourceGroupConfigs#read} */
+    SourceGroups groups(Predicate<String> topics, boolean thorough) {
+        return SourceGroups.read(admin, get(admin.listGroups().all()), topics, thorough);
     }
 
     Optional<Boolean> listsAllGroups() {
         return SourceGroups.areAllListed(admin);
+    }
+
+    Map<ClientQuotaEntity, Map<String, Double>> quotas() {
+        return get(admin.describeClientQuotas(ClientQuotaFilter.all()).entities());
+    }
+
+    /** Returns the settings of each broker that is running. */
+    Collection<Config> brokerSettings() {
+        return get(admin.describeConfigs(get(admin.describeCluster().nodes()).stream()
+                                .map(node -> new ConfigResource(ConfigResource.Type.BROKER, node.idString()))
+                                .toList())
+                        .all())
+                .values();
+    }
+
+    /** Returns the subscriptions to the metrics of clients, as far as Kafka tells this user. */
+    List<String> metricsSubscriptions() {
+        try {
+            return get(admin.listConfigResources(
+                                    Set.of(ConfigResource.Type.CLIENT_METRICS), new ListConfigResourcesOptions())
+                            .all())
+                    .stream()
+                    .map(ConfigResource::name)
+                    .toList();
+        } catch (MigrationException notTold) {
+            return List.of();
+        }
     }
 
     /** Returns all ACLs. A cluster without an authorizer has none. */

@@ -1,6 +1,5 @@
 package io.millrace.mirror.kafka;
 
-import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.mirror.migration.MigrationException;
 import java.util.Collection;
 import java.util.HashMap;
@@ -14,7 +13,6 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
@@ -27,7 +25,6 @@ import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -38,13 +35,16 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
  * @param offsets the committed offsets or start offsets of each readable group in the selected topics, which may be none
  * @param active the groups whose members use those topics
  * @param denied the groups that the user may list but not read
- * @param shareGroups the configs that are set for each share group that has used those topics
+ * @param shareGroups the share groups that have used those topics
+ * @param streamsGroups the groups of the streams protocol, except those that have used only other topics
  */
 record SourceGroups(
         Map<String, Map<TopicPartition, OffsetAndMetadata>> offsets,
         Set<String> active,
         Set<String> denied,
-        Map<String, Map<String, String>> shareGroups) {
+        Set<String> shareGroups,
+        Set<String> streamsGroups,
+        SourceGroupConfigs configs) {
 
     /** Returns whether Kafka lists all groups for this user, or empty if it does not say. */
     static Optional<Boolean> areAllListed(Admin admin) {
@@ -62,8 +62,19 @@ record SourceGroups(
     }
 
     /** Reads the members before the offsets, so that the last commit of a group without members is included. */
-    static SourceGroups read(Admin admin, Collection<GroupListing> listed, Predicate<String> topics) {
-        SourceGroups groups = new SourceGroups(new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), new TreeMap<>());
+    static SourceGroups read(Admin admin, Collection<GroupListing> listed, Predicate<String> topics, boolean thorough) {
+        SourceGroupConfigs configs = SourceGroupConfigs.read(
+                admin,
+                names(listed, group -> true),
+                names(listed, group -> group.protocol().equals("share")),
+                thorough);
+        SourceGroups groups = new SourceGroups(
+                new TreeMap<>(),
+                new TreeSet<>(),
+                new TreeSet<>(),
+                new TreeSet<>(),
+                names(listed, group -> group.protocol().equals("streams")),
+                configs);
         Map<String, ListConsumerGroupOffsetsSpec> wanted = new HashMap<>();
         Set<String> withMembers = new HashSet<>();
         Set<String> uncertain = new HashSet<>();
@@ -107,17 +118,28 @@ record SourceGroups(
             groups.await(name, result.partitionsToOffsetAndMetadata(name))
                     .map(HashMap::new)
                     .ifPresent(committed -> {
+                        boolean hasAny = !committed.isEmpty();
                         committed
                                 .entrySet()
                                 .removeIf(offset -> offset.getValue() == null
                                         || !topics.test(offset.getKey().topic()));
                         groups.offsets.put(name, committed);
+                        if (hasAny && committed.isEmpty()) {
+                            groups.streamsGroups.remove(name);
+                        }
                         if (!committed.isEmpty() && withMembers.contains(name)) {
                             groups.active.add(name);
                         }
                     });
         }
         return groups;
+    }
+
+    private static Set<String> names(Collection<GroupListing> listed, Predicate<GroupListing> selected) {
+        return listed.stream()
+                .filter(selected)
+                .map(GroupListing::groupId)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private void readShareGroup(Admin admin, GroupListing group, Predicate<String> topics) {
@@ -134,33 +156,18 @@ record SourceGroups(
         if (group.groupState().orElse(GroupState.UNKNOWN) != GroupState.EMPTY) {
             active.add(name);
         }
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.GROUP, name);
-        await(name, admin.describeConfigs(List.of(resource)).all())
-                .map(all -> all.get(resource))
-                .ifPresent(configs -> {
-                    shareGroups.put(
-                            name,
-                            configs.entries().stream()
-                                    .filter(SourceGroups::isChosen)
-                                    .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value)));
-                    offsets.put(
-                            name,
-                            used.entrySet().stream()
-                                    .filter(start -> start.getValue() != null)
-                                    .collect(Collectors.toMap(
-                                            Map.Entry::getKey,
-                                            start -> new OffsetAndMetadata(
-                                                    start.getValue().startOffset()))));
-                });
-    }
-
-    /** The settings of Kafka's brokers can change the defaults, which the group must then keep. */
-    private static boolean isChosen(ConfigEntry entry) {
-        return entry.value() != null
-                && (entry.source() == ConfigEntry.ConfigSource.DYNAMIC_GROUP_CONFIG
-                        || GroupConfigs.all().stream()
-                                .anyMatch(config -> config.name().equals(entry.name())
-                                        && !config.defaultValue().equals(entry.value())));
+        if (configs.unreadable().contains(name)) {
+            denied.add(name);
+            return;
+        }
+        shareGroups.add(name);
+        offsets.put(
+                name,
+                used.entrySet().stream()
+                        .filter(start -> start.getValue() != null)
+                        .collect(Collectors.toMap(
+                                Map.Entry::getKey,
+                                start -> new OffsetAndMetadata(start.getValue().startOffset()))));
     }
 
     List<String> withOffsets() {

@@ -19,30 +19,36 @@ import org.apache.kafka.clients.admin.TopicDescription;
  *
  * @param origin changes if the topic is created again
  * @param configs the configs that Millrace accepts
- * @param warnings a sentence for everything that does not carry over
+ * @param dropped a sentence for each other config
  */
-record SourceTopic(String name, String origin, int partitions, Map<String, String> configs, List<String> warnings) {
+record SourceTopic(String name, String origin, int partitions, Map<String, String> configs, List<String> dropped) {
     /** Takes the configs that are set on the topic or its brokers, and the retention in any case. */
     static SourceTopic of(TopicDescription topic, Collection<ConfigEntry> entries) {
         Map<String, String> configs = new TreeMap<>();
-        List<String> warnings = new ArrayList<>();
+        List<String> dropped = new ArrayList<>();
         for (ConfigEntry entry : entries) {
             if (entry.value() != null && (!entry.isDefault() || entry.name().equals(TopicConfigs.RETENTION_MS))) {
                 try {
                     configs.putAll(TopicConfigs.checked(Map.of(entry.name(), entry.value())));
                 } catch (MillraceException rejected) {
-                    warnings.add("The config " + entry.name() + " of topic " + topic.name() + " is not copied: "
+                    dropped.add("The config " + entry.name() + " of topic " + topic.name() + " is not copied: "
                             + rejected.getMessage());
                 }
             }
         }
+        return new SourceTopic(topic.name(), origin(topic), topic.partitions().size(), configs, dropped);
+    }
+
+    /** Returns a sentence for everything that does not carry over, or may not. */
+    List<String> warnings() {
+        List<String> warnings = new ArrayList<>(dropped);
         long largest = Long.parseLong(configs.getOrDefault(TopicConfigs.MAX_MESSAGE_BYTES, "0"));
         if (largest > Fetched.MAX_RECORD_BYTES) {
             warnings.add(
-                    "Topic " + topic.name() + " allows records of " + largest
+                    "Topic " + name + " allows records of " + largest
                             + " bytes. One of more than 11 MiB stops the copy of its partition, unless you add --skip-large-records.");
         }
-        return new SourceTopic(topic.name(), origin(topic), topic.partitions().size(), configs, warnings);
+        return warnings;
     }
 
     static String origin(TopicDescription topic) {

@@ -16,6 +16,7 @@ import io.millrace.proto.api.v1.PromoteStreamRequest;
 import io.millrace.proto.api.v1.StreamLayout;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -199,5 +200,10 @@ final class TopicCopy {
         }
         throw new MillraceException(
                 ErrorCode.UNAVAILABLE, "Stream " + name + " is not ready. See 'millrace cluster status'.");
+    }
+
+    /** Returns a sentence for each of the topic's configs that the copy lacks. */
+    List<String> droppedConfigs() {
+        return followed.map(SourceTopic::dropped).orElse(List.of());
     }
 }
