@@ -1,6 +1,5 @@
 package io.millrace.server.quota;
 
-import io.millrace.common.auth.Callers;
 import io.millrace.common.metadata.ClientQuotas;
 import io.millrace.common.metadata.UserQuotas;
 import io.millrace.proto.api.v1.Caller;
@@ -53,14 +52,13 @@ record Account(String identity, @Nullable String clientId, Source source, Direct
      */
     static @Nullable Account of(UserQuotas quotas, Caller caller, Optional<String> clientId, Direction direction) {
         String principal = caller.getPrincipal();
-        // An anonymous caller may name a key without having proved it.
-        String key = caller.getAccessKeyId().isEmpty() || !Callers.isKnown(caller)
-                ? principal
-                : Callers.USER + caller.getAccessKeyId();
+        List<String> owners = UserQuotas.owners(caller);
+ owners.add(UserQuotas.DEFAULT);
+ owners.add(ClientQuotas.ALL_USERS);
         String id = quotas.clients().byKey().isEmpty()
                 ? null
                 : clientId.map(Account::shortened).orElse(null);
-        for (String owner : List.of(key, principal, UserQuotas.DEFAULT, ClientQuotas.ALL_USERS)) {
+        for (String owner : owners) {
             List<Source> sources = id == null
                     ? List.of(new Source(owner, null))
                     : List.of(new Source(owner, id), new Source(owner, ClientQuotas.DEFAULT), new Source(owner, null));

@@ -9,6 +9,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
+import io.millrace.access.acl.KafkaUsers;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.auth.ClientIds;
 import io.millrace.common.error.ErrorCode;
@@ -87,6 +88,15 @@ class QuotaInterceptorTest {
         quota("user/KEY", 30_000, 0);
         assertThat(storedInTenSeconds(ALICE)).isBetween(300, 334);
         assertThat(put(BOB, 1)).as("a debt outlasts the removal of idle meters").isFalse();
+    }
+
+    @Test
+    void aUserWhoseNameCouldBeAUriHasTheQuotaOfThatName() {
+        quota(KafkaUsers.identity("shop:orders").orElseThrow(), 10_000, 0);
+        Caller user = Caller.newBuilder().setPrincipal("user/shop:orders").build();
+
+        assertThat(put(user, 1_000_000)).isTrue();
+        assertThat(put(user, 1)).isFalse();
     }
 
     @Test

@@ -55,7 +55,7 @@ public final class AclPolicies {
         this.account = account;
         acls = rules.acls();
         // A token or certificate that is named admin gets no Allow until somebody has created that user.
-        boolean hasKafkaAdmin = rules.identity(KafkaUsers.ADMIN).isPresent();
+        boolean hasKafkaAdmin = rules.identity(Callers.KAFKA_ADMIN).isPresent();
         Map<String, PolicyDocument> documents = new HashMap<>();
         for (AclState state : acls.all()) {
             Acl acl = state.getAcl();
@@ -70,7 +70,7 @@ public final class AclPolicies {
             boolean denies = acl.getEffect() == Acl.Effect.DENY;
             subject.map(Callers.CERTIFICATE::concat).ifPresent(identities::add);
             AclValidation.secondUser(state)
-                    .filter(user -> denies || hasKafkaAdmin || !user.equals(KafkaUsers.ADMIN))
+                    .filter(user -> denies || hasKafkaAdmin || !user.equals(Callers.KAFKA_ADMIN))
                     .ifPresent(user -> {
                         identities.add(user);
                         add(arn(user), entry);

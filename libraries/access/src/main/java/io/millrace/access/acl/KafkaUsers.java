@@ -27,13 +27,10 @@ public final class KafkaUsers {
                     + " ANONYMOUS, kafka/admin, CN=NAME, a URL, a URN, an ARN, nor a name that begins with user/, role/, group/,"
                     + " certificate/ or oidc/";
 
-    /** The user whose name in Kafka is {@code admin}. Unlike {@link Callers#ADMIN}, it starts without permissions. */
-    public static final String ADMIN = Callers.USER + "kafka/admin";
-
     private static final String ADMIN_NAME = "admin";
     private static final Pattern USER_NAME = Pattern.compile("(?![\\p{Z}])[^\\p{C}*?]{1,255}(?<!\\p{Z})");
     private static final Pattern AWS_NAME = Pattern.compile("[\\w+=,.@-]{1,128}");
-    private static final Pattern URI = Pattern.compile("[a-zA-Z][\\w+.-]*:\\S+");
+    
     private static final Pattern CERTAIN_URI = Pattern.compile("(?i)[a-z][\\w+.-]*:/.*|(urn|arn):.*");
 
     private KafkaUsers() {}
@@ -46,7 +43,7 @@ public final class KafkaUsers {
         if (name.equals("ANONYMOUS")) {
             return Optional.of(Callers.ANONYMOUS.getPrincipal());
         }
-        if (URI.matcher(name).matches()) {
+        if (Callers.mayBeUri(name)) {
             return Optional.of(Callers.CERTIFICATE + name);
         }
         return commonName(name)
@@ -57,27 +54,22 @@ public final class KafkaUsers {
     /** Returns the user for whom a name from outside the cluster stands, or empty if it is invalid or reserved. */
     public static Optional<String> user(String name) {
         if (name.equals(ADMIN_NAME)) {
-            return Optional.of(ADMIN);
+            return Optional.of(Callers.KAFKA_ADMIN);
         }
         String user = Callers.USER + name;
         boolean valid = USER_NAME.matcher(name).matches()
-                && !user.equals(ADMIN)
+                && !user.equals(Callers.KAFKA_ADMIN)
                 && !CERTAIN_URI.matcher(name).matches()
-                && (URI.matcher(name).matches() || identity(name).equals(Optional.of(user)));
+                && (Callers.mayBeUri(name) || identity(name).equals(Optional.of(user)));
         return valid ? Optional.of(user) : Optional.empty();
     }
 
     /** Returns the name by which Kafka's clients and tools know a user, which is given as {@code user/NAME}. */
     public static String nameOf(String user) {
-        return user.equals(ADMIN) ? ADMIN_NAME : user.substring(Callers.USER.length());
+        return user.equals(Callers.KAFKA_ADMIN) ? ADMIN_NAME : user.substring(Callers.USER.length());
     }
 
-    /** Returns the other identity that has a user's name in ACLs and quotas, if there is one. */
-    public static Optional<String> namesake(String identity) {
-        return isWide(identity)
-                ? identity(nameOf(identity)).filter(other -> !other.equals(identity))
-                : Optional.empty();
-    }
+    
 
     /** Returns whether an identity is a user whose name AWS would not accept. These need {@code FeatureLevels.WIDE_USER_NAMES}. */
     public static boolean isWide(String identity) {

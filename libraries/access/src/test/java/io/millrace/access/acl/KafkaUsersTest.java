@@ -44,15 +44,15 @@ class KafkaUsersTest {
     @Test
     void kafkasAdminIsNotTheAdministrator() {
         assertThat(KafkaUsers.user("admin")).hasValue("user/kafka/admin");
-        assertThat(KafkaUsers.nameOf(KafkaUsers.ADMIN)).isEqualTo("admin");
-        assertThat(KafkaUsers.namesake(KafkaUsers.ADMIN)).hasValue(Callers.ADMIN);
-        assertThat(KafkaUsers.namesake(Callers.ADMIN)).isEmpty();
+        assertThat(KafkaUsers.nameOf(Callers.KAFKA_ADMIN)).isEqualTo("admin");
+        assertThat(Callers.namesake(Callers.KAFKA_ADMIN)).hasValue(Callers.ADMIN);
+        assertThat(Callers.namesake(Callers.ADMIN)).isEmpty();
     }
 
     @Test
     void aNameWithAColonStillMeansACertificateInAcls() {
         assertThat(KafkaUsers.identity("shop:orders")).hasValue("certificate/shop:orders");
-        assertThat(KafkaUsers.namesake("user/shop:orders")).hasValue("certificate/shop:orders");
-        assertThat(KafkaUsers.namesake("user/team/app")).isEmpty();
+        assertThat(Callers.namesake("user/shop:orders")).hasValue("certificate/shop:orders");
+        assertThat(Callers.namesake("user/team/app")).isEmpty();
     }
 }

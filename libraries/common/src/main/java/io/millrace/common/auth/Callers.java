@@ -11,6 +11,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.MetadataUtils;
 import io.millrace.proto.api.v1.Caller;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
@@ -39,6 +40,9 @@ public final class Callers {
     /** Whose the access keys are that name no user: it may do everything, unless it is given policies of its own. */
     public static final String ADMIN = USER + "admin";
 
+    /** The user whose name in Kafka is {@code admin}. Unlike {@link #ADMIN}, it starts without permissions. */
+    public static final String KAFKA_ADMIN = USER + "kafka/admin";
+
     /** Principal of servers of the cluster. */
     public static final String SERVER = "server";
 
@@ -61,7 +65,23 @@ public final class Callers {
 
     private static final Pattern WITH_KIND = Pattern.compile("(user|role|group|certificate|oidc)/.+");
 
+    private static final Pattern URI = Pattern.compile("[a-zA-Z][\\w+.-]*:\\S+");
+
     private Callers() {}
+
+    /** Returns whether ACLs and quotas take a name for the URI of a certificate. */
+    public static boolean mayBeUri(String name) {
+        return name.indexOf(':') >= 0 && URI.matcher(name).matches();
+    }
+
+    /** Returns the other identity under which a user's quota is stored if it is set by the user's name in Kafka. */
+    public static Optional<String> namesake(String principal) {
+        if (principal.equals(KAFKA_ADMIN)) {
+            return Optional.of(ADMIN);
+        }
+        String name = principal.startsWith(USER) ? principal.substring(USER.length()) : "";
+        return mayBeUri(name) ? Optional.of(CERTIFICATE + name) : Optional.empty();
+    }
 
     /** Returns whether a name begins with the kind of an identity, as {@code role/reader} does. Any other is a user's. */
     public static boolean hasKind(String name) {

@@ -6,6 +6,8 @@ import io.millrace.proto.api.v1.Quota;
 import io.millrace.proto.storage.v1.ClientQuotaState;
 import io.millrace.proto.storage.v1.QuotaState;
 import io.millrace.proto.storage.v1.StreamCreatorState;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 import org.pcollections.TreePMap;
@@ -38,14 +40,24 @@ public record UserQuotas(
         return Optional.ofNullable(byIdentity.get(identity)).map(QuotaState::getQuota);
     }
 
-    /** Returns whose limit applies to a caller: its access key's if that has the limit, and otherwise its own. */
+    /** Returns whose limit applies to a caller: the first of its access key, itself and its namesake that has the limit, or else itself. */
     public String account(Caller caller, ToLongFunction<Quota> limit) {
+        return owners(caller).stream()
+                .filter(owner -> hasOwn(owner, limit))
+                .findFirst()
+                .orElse(caller.getPrincipal());
+    }
+
+    /** Returns the identities whose quotas can apply to a caller, with the most specific first. The caller may change the list. */
+    public static List<String> owners(Caller caller) {
+        List<String> owners = new ArrayList<>();
         // An anonymous caller may name a key without having proved it.
-        if (caller.getAccessKeyId().isEmpty() || !Callers.isKnown(caller)) {
-            return caller.getPrincipal();
+        if (!caller.getAccessKeyId().isEmpty() && Callers.isKnown(caller)) {
+            owners.add(Callers.USER + caller.getAccessKeyId());
         }
-        String key = Callers.USER + caller.getAccessKeyId();
-        return hasOwn(key, limit) ? key : caller.getPrincipal();
+        owners.add(caller.getPrincipal());
+        Callers.namesake(caller.getPrincipal()).ifPresent(owners::add);
+        return owners;
     }
 
     /** Returns whether the identity has a limit that is not the default. */
