@@ -54,9 +54,12 @@ final class AccessHandlers {
             return CommandRefusals.inUse(name + " has access keys; delete them first.");
         }
         // An Allow would outlive the identity, and removing a Deny with it could widen the access of a certificate.
+        // The ACLs of User:admin belong to the administrator, and allow nothing to Kafka's admin while it does not
+        // exist.
         Optional<String> principal = image.access().acls().all().stream()
                 .filter(acl -> acl.getIdentity().equals(name)
-                        || AclValidation.secondUser(acl).equals(Optional.of(name)))
+                        || (!name.equals(Callers.KAFKA_ADMIN)
+                                && AclValidation.secondUser(acl).equals(Optional.of(name))))
                 .map(acl -> acl.getAcl().getPrincipal())
                 .findFirst();
         if (principal.isPresent()) {

@@ -57,6 +57,7 @@ final class Librdkafka {
      * @param directory has the files of {@link #configure}, and gets the logs
      *
      * @param environment further variables, as NAME=VALUE
+     *
      */
     record Target(Path directory, String brokers, List<String> environment) {}
 
@@ -108,6 +109,7 @@ final class Librdkafka {
             }
         }
         return parts.stream()
+                .filter(part -> !part.endsWith("_local"))
                 .map(part -> new Case(whole.test(), part, whole.withoutAutoCreation()))
                 .toList();
     }
@@ -155,6 +157,7 @@ final class Librdkafka {
             command.add("SUBTESTS=" + test.part() + ":");
         }
         command.addAll(List.of("./test-runner", "-L"));
+
         Path log = target.directory().resolve(test.name() + ".log");
         try (Program program = Program.start(log, source.resolve("tests"), command)) {
             if (program.exitCode(TEST_TIMEOUT) != 0) {

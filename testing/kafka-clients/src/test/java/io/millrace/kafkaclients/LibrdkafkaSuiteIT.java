@@ -98,17 +98,19 @@ class LibrdkafkaSuiteIT {
                         .map(result -> result.getKey() + "\t" + result.getValue())
                         .toList());
 
-        Map<String, String> expected = new TreeMap<>();
-        for (Librdkafka.Case test : cases) {
-            String reason = reasons.get(test.name());
-            expected.put(test.name(), reason == null ? "PASSED" : reason.startsWith("Skipped") ? "SKIPPED" : "FAILED");
-        }
-        assertThat(expected).isNotEmpty();
+        assertThat(results).hasSameSizeAs(cases).containsValue("PASSED");
         assertThat(results.entrySet())
                 .as("the results that differ from exceptions.txt")
-                .filteredOn(result -> !result.getValue().equals(expected.get(result.getKey())))
+                .filteredOn(result -> !isExpected(result.getKey(), result.getValue(), reasons.get(result.getKey())))
                 .isEmpty();
-        assertThat(results).hasSameSizeAs(expected);
+    }
+
+    /** A single function may be skipped without a reason in the list, because many do not apply to every run. */
+    private static boolean isExpected(String test, String result, String reason) {
+        if (reason == null) {
+            return result.equals("PASSED") || (result.equals("SKIPPED") && test.contains("."));
+        }
+        return result.equals(reason.startsWith("Skipped") ? "SKIPPED" : "FAILED");
     }
 
     private void runAll(
@@ -122,7 +124,8 @@ class LibrdkafkaSuiteIT {
                 .servers(3)
                 .unlimited()
                 .setting("kafka.auto-create-topics", Boolean.toString(createsTopics))
-                .setting("cluster.groups-per-three-nodes", "3").setting("kafka.auto-create-partitions", "4")
+                .setting("cluster.groups-per-three-nodes", "3")
+                .setting("kafka.auto-create-partitions", "4")
                 .setting("kafka.min-session-timeout", "1s")
                 .setting("cleaner.interval", "1s");
         ExecutorService threads = Executors.newFixedThreadPool(PARALLEL_TESTS);

@@ -97,7 +97,7 @@ class PasswordsIT {
                     .all()
                     .get();
             alter(team, upsertion("team", "mine"));
-            for (String other : List.of("boss", "admin", "new", bossKey)) {
+            for (String other : List.of("boss", "admin", "new", "x:user/team", bossKey)) {
                 assertThatThrownBy(() -> alter(team, upsertion(other, "mine")))
                         .hasCauseInstanceOf(ClusterAuthorizationException.class);
             }
@@ -109,6 +109,19 @@ class PasswordsIT {
                     .hasCauseInstanceOf(UnacceptableCredentialException.class);
         }
         assertThatThrownBy(() -> access.setPassword(bossKey, "mine")).hasMessageContaining("ID of an access key");
+    }
+
+    @Test
+    void aPatternForAllUsersDoesNotGiveAwayKafkasAdmin() throws Exception {
+        cluster.client().access().putPolicy("all-keys", """
+                {"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Action": "millrace:CreateAccessKey",
+                 "Resource": "arn:aws:millrace:*:*:user/*"}}""");
+        NewAccessKey key = cluster.key("helpdesk", "all-keys");
+        try (Admin helpdesk = admin(key.key().id(), key.secret())) {
+            alter(helpdesk, upsertion("customer", "mine"));
+            assertThatThrownBy(() -> alter(helpdesk, upsertion("admin", "mine")))
+                    .hasCauseInstanceOf(ClusterAuthorizationException.class);
+        }
     }
 
     @ParameterizedTest
@@ -130,8 +143,10 @@ class PasswordsIT {
                         .hasCauseInstanceOf(TopicAuthorizationException.class);
             }
             String identity = KafkaUsers.user(name).orElseThrow();
-            assertThatThrownBy(() -> cluster.client().access().deleteIdentity(identity))
-                    .hasMessageContaining("has ACLs");
+            if (!name.equals("admin")) {
+                assertThatThrownBy(() -> cluster.client().access().deleteIdentity(identity))
+                        .hasMessageContaining("has ACLs");
+            }
             operator.deleteAcls(List.of(acl.toFilter())).all().get();
             cluster.client().access().deleteIdentity(identity);
         }

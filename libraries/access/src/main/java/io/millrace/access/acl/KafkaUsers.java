@@ -5,6 +5,7 @@ import io.millrace.common.error.QuotedText;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.Acls;
 import io.millrace.common.metadata.ClusterInfo;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.naming.InvalidNameException;
@@ -23,14 +24,15 @@ public final class KafkaUsers {
 
     /** The end of an error message about a name that no {@linkplain #user user} can have. */
     public static final String USER_NAMES =
-            "use 1 to 255 characters without *, ?, control characters or outer spaces, and neither"
-                    + " ANONYMOUS, kafka/admin, CN=NAME, a URL, a URN, an ARN, nor a name that begins with user/, role/, group/,"
+            "use 1 to 255 bytes without *, ?, control characters or outer spaces, and neither"
+                    + " ANONYMOUS, kafka/admin (write admin), CN=NAME, a URL, a URN, an ARN, nor a name that begins with user/, role/, group/,"
                     + " certificate/ or oidc/";
 
+    private static final int MAX_NAME_BYTES = 255;
     private static final String ADMIN_NAME = "admin";
     private static final Pattern USER_NAME = Pattern.compile("(?![\\p{Z}])[^\\p{C}*?]{1,255}(?<!\\p{Z})");
     private static final Pattern AWS_NAME = Pattern.compile("[\\w+=,.@-]{1,128}");
-    
+
     private static final Pattern CERTAIN_URI = Pattern.compile("(?i)[a-z][\\w+.-]*:/.*|(urn|arn):.*");
 
     private KafkaUsers() {}
@@ -58,6 +60,7 @@ public final class KafkaUsers {
         }
         String user = Callers.USER + name;
         boolean valid = USER_NAME.matcher(name).matches()
+                && name.getBytes(StandardCharsets.UTF_8).length <= MAX_NAME_BYTES
                 && !user.equals(Callers.KAFKA_ADMIN)
                 && !CERTAIN_URI.matcher(name).matches()
                 && (Callers.mayBeUri(name) || identity(name).equals(Optional.of(user)));
@@ -68,8 +71,6 @@ public final class KafkaUsers {
     public static String nameOf(String user) {
         return user.equals(Callers.KAFKA_ADMIN) ? ADMIN_NAME : user.substring(Callers.USER.length());
     }
-
-    
 
     /** Returns whether an identity is a user whose name AWS would not accept. These need {@code FeatureLevels.WIDE_USER_NAMES}. */
     public static boolean isWide(String identity) {

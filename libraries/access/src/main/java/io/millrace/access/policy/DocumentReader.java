@@ -6,6 +6,7 @@ import io.millrace.access.policy.Statement.Conditions;
 import io.millrace.access.policy.Statement.Effect;
 import io.millrace.access.policy.Statement.Resources;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -47,6 +48,10 @@ final class DocumentReader {
             "sts:tagsession");
 
     private static final int ARN_PARTS = 6;
+
+    /** The beginning of a pattern that has the account in its place, so that no wildcard stands for several parts. */
+    private static final Pattern ALL_PARTS =
+            Pattern.compile("arn(?::(?:[^:$]|\\$\\{[^}]*+})*+){3}:(?:[\\d*?]|\\$\\{[^}]*+})*+:");
 
     private final PolicyType type;
 
@@ -124,7 +129,7 @@ final class DocumentReader {
                 actions(Choice.of(place, elements, "Action")),
                 type == PolicyType.TRUST
                         ? role(place, elements)
-                        : resources(Choice.of(place, elements, "Resource"), version),
+                        : resources(Choice.of(place, elements, "Resource"), version, effect),
                 new Conditions(
                         condition == null
                                 ? List.of()
@@ -173,10 +178,16 @@ final class DocumentReader {
             throw place.refuse("it names a session, but a session cannot assume a role. To allow or deny the names of"
                     + " this role's sessions, use the condition key sts:RoleSessionName.");
         }
-        return new Resources(true, List.of());
+        return new Resources(true, List.of(), Map.of());
     }
 
-    private static Resources resources(Choice element, PolicyVersion version) {
+    /**
+     * Names can have colons, so the wildcard for the account in {@code arn:aws:millrace:*:*:user/alice} could reach into the name
+     * {@code user/x:user/alice}. A pattern that grants access is therefore compared part by part. One that takes it away is not.
+     */
+    private static Resources resources(Choice element, PolicyVersion version, Effect effect) {
+        boolean grants = (effect == Effect.ALLOW) != element.inverted();
+        Map<Template, ArnTemplate> byParts = new HashMap<>();
         List<Template> patterns = new ArrayList<>();
         for (String resource : Json.texts(element.place(), element.value())) {
             boolean complete = resource.endsWith("*") || resource.split(":", ARN_PARTS).length == ARN_PARTS;
@@ -186,9 +197,13 @@ final class DocumentReader {
                                 Place.quote(resource) + " is not an ARN; write"
                                         + " arn:aws:kinesis:us-east-1:123456789012:stream/orders, with * as a wildcard, or * for all.");
             }
-            patterns.add(Template.read(element.place(), resource, Template.Syntax.PATTERN, version));
+            Template pattern = Template.read(element.place(), resource, Template.Syntax.PATTERN, version);
+            patterns.add(pattern);
+            if (grants && ALL_PARTS.matcher(resource).lookingAt()) {
+                byParts.put(pattern, ArnTemplate.read(element.place(), resource, version));
+            }
         }
-        return new Resources(element.inverted(), patterns);
+        return new Resources(element.inverted(), patterns, byParts);
     }
 
     private @Nullable Principals principals(Place place, Map<String, JsonNode> elements, Effect effect) {

@@ -1,6 +1,7 @@
 package io.millrace.access.policy;
 
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,18 +51,21 @@ record Statement(
     /**
      * Resource or NotResource.
      *
+     * @param byParts for the patterns that must also match part by part, the same as an ARN
      * @param readContext whether a pattern has a variable that differs between requests of a principal
      */
-    record Resources(boolean inverted, List<Template> patterns, boolean readContext) {
+    record Resources(
+            boolean inverted, List<Template> patterns, Map<Template, ArnTemplate> byParts, boolean readContext) {
 
-        Resources(boolean inverted, List<Template> patterns) {
-            this(inverted, patterns, patterns.stream().anyMatch(Template::readsContext));
+        Resources(boolean inverted, List<Template> patterns, Map<Template, ArnTemplate> byParts) {
+            this(inverted, patterns, byParts, patterns.stream().anyMatch(Template::readsContext));
         }
 
         boolean match(AccessRequest request) {
             for (Template pattern : patterns) {
+                ArnTemplate parts = byParts.get(pattern);
                 for (String name : request.resources()) {
-                    if (pattern.matches(name, request)) {
+                    if (pattern.matches(name, request) && (parts == null || parts.matches(name, request))) {
                         return !inverted;
                     }
                 }

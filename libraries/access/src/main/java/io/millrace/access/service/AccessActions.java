@@ -41,7 +41,12 @@ final class AccessActions {
             rule("AlterClientQuota", "millrace:AlterQuota", (request, names) -> names.cluster()),
             rule("DescribeQuotas", "millrace:DescribeQuotas", (request, names) -> names.cluster()),
             user("AlterPasswords", SET_PASSWORD, AccessActions::passwordOwner)
-                    .choosing(List.of(SET_PASSWORD, REMOVE_PASSWORD), AccessActions::passwordActions),
+                    .choosing(List.of(SET_PASSWORD, REMOVE_PASSWORD), AccessActions::passwordActions)
+                    .and(
+                            List.of(IndirectPermissions.CREATE_ADMINISTRATOR_KEY),
+                            (request, names) -> request.getSetCount() == 0
+                                    ? List.of()
+                                    : IndirectPermissions.credentialsOf(passwordOwner(request), names)),
             // Kafka requires Describe on the cluster for both.
             rule("ListPasswords", "millrace:DescribeAcls", (request, names) -> names.cluster()),
             rule("EndSession", "millrace:EndSession", (request, names) -> names.cluster()));

@@ -80,7 +80,12 @@ final class IndirectPermissions {
 
     /** A key without a user is the administrator's, which a pattern such as {@code user/*} must not give away. */
     static List<Permission> createKey(CreateAccessKeyRequest request, ResourceNames names) {
-        return Callers.ofUser(request.getUser()).equals(Callers.ADMIN)
+        return credentialsOf(Callers.ofUser(request.getUser()), names);
+    }
+
+    /** Kafka's admin has the administrator's ACLs, so its credentials are protected alike. */
+    static List<Permission> credentialsOf(String user, ResourceNames names) {
+        return user.equals(Callers.ADMIN) || user.equals(Callers.KAFKA_ADMIN)
                 ? List.of(new Permission(CREATE_ADMINISTRATOR_KEY, names.cluster()))
                 : List.of();
     }

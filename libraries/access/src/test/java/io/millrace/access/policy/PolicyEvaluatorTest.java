@@ -45,6 +45,10 @@ class PolicyEvaluatorTest {
             "Resource":"arn:aws:kinesis:*:*:stream/orders"      | stream/orders/consumer/app:1 | false
             "Resource":"arn:aws:kinesis:*:*:*/app:*"            | stream/orders/consumer/app:1 | true
             "Resource":"arn:aws:kinesis:*"                      | stream/orders | true
+            "Resource":"arn:aws:kinesis:*:*:stream/orders"      | group/x:stream/orders | false
+            "Resource":"arn:aws:kinesis:*:${aws:PrincipalAccount}:stream/*" | stream/orders | true
+            "Resource":"arn:aws:kinesis:*:group/x:y"            | group/x:y | true
+            "NotResource":"arn:aws:kinesis:*:*:stream/orders"   | group/x:stream/orders | false
             "Resource":"arn:aws:kinesis:*:*:stream/${aws:username}-*" | stream/alice-1 | true
             "Resource":"arn:aws:kinesis:*:*:stream/${aws:username}-*" | stream/bob-1 | false
             "Resource":"arn:aws:kinesis:*:*:stream/${aws:PrincipalTag/team}*" | stream/orders | false

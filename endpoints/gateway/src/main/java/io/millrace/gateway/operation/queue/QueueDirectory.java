@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
@@ -26,6 +27,9 @@ import java.util.function.Function;
 public final class QueueDirectory {
 
     private static final Remembered.Ages AGES = new Remembered.Ages(Duration.ofMillis(500), Duration.ofSeconds(1));
+    /** Calls wait this long for the controllers before they continue with what is known. */
+    private static final Duration RENEWAL_TIMEOUT = Duration.ofSeconds(1);
+
     private static final int MAX_ENTRIES = 10_000;
 
     /** For this long after its creation, a queue may be unknown to a server. */
@@ -107,7 +111,10 @@ public final class QueueDirectory {
     private CompletableFuture<Queue> renew(DescribeQueueRequest key, RequestContext context) {
         Context previous = Context.ROOT.attach();
         try {
-            return fetch(key, context);
+            CompletableFuture<Queue> renewal = fetch(key, context).copy();
+            Timers.Timer timeout =
+                    timers.after(RENEWAL_TIMEOUT, () -> renewal.completeExceptionally(new TimeoutException()));
+            return renewal.whenComplete((queue, failure) -> timeout.cancel());
         } finally {
             Context.ROOT.detach(previous);
         }
