@@ -69,8 +69,8 @@ public final class TableRows implements PayloadFormat.OfTrees {
      * @param schema the columns that payloads fill
      * @param typeInTable adds the table's field IDs and constraints to the type of a file
      */
-    public TableRows(Schema schema, boolean hasMetadata, ChangeRule rule, UnaryOperator<MessageType> typeInTable) {
-        data = new JsonRows(schema, rule, Conversions.EXACT);
+    public TableRows(Schema schema, boolean hasMetadata, ChangeRule rule, Conversions conversions, UnaryOperator<MessageType> typeInTable) {
+        data = new JsonRows(schema, rule, conversions);
         this.hasMetadata = hasMetadata;
         columns = new ObjectCell(
                 Stream.concat(hasMetadata ? Stream.of(METADATA) : Stream.empty(), schema.columns().stream())

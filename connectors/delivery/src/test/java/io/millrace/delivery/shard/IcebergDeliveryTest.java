@@ -18,6 +18,8 @@ import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +39,8 @@ import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.types.Types;
 import org.apache.parquet.example.data.Group;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** One server delivers to a table in Iceberg's own REST catalog. */
 class IcebergDeliveryTest {
@@ -482,14 +486,29 @@ class IcebergDeliveryTest {
         assertThat(errorMessages()).singleElement().asString().contains("column 'ref'");
     }
 
-    @Test
-    void firehoseTimestampsAreMicroseconds() {
-        lake = new TestLake("");
-        lake.delivery.getSpecBuilder().getDeliveryStreamBuilder().setDirectPut(true);
-        createTable(optional(1, "at", Types.TimestampType.withZone()));
-        start();
-        deliver("{'at': 31536000000000}");
-        assertThat(lake.values("at")).containsExactly("31536000000000");
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            1779012300,          2026-05-17T10:05:00Z,        2026-05-17T10:05:00Z
+            1779012300123,       2026-05-17T10:05:00.123Z,    2026-05-17T10:05:00.123Z
+            1779012300123456,    2026-05-17T10:05:00.123456Z, 2026-05-17T10:05:00.123456Z
+            1779012300123456000, 2026-05-17T10:05:00.123456Z, 2026-05-17T10:05:00.123456Z
+            -315619200000,       1960-01-01T00:00:00Z,        1960-01-01T00:00:00Z
+            31536000000000,      1971-01-01T00:00:00Z,        1971-01-01T00:00:00Z
+            253402300799999999,  9999-12-31T23:59:59.999999Z, 9999-12-31T23:59:59.999999Z
+            1728000000000,       2024-10-04T00:00:00Z,        1970-01-21T00:00:00Z
+            32503680000000,      3000-01-01T00:00:00Z,        1971-01-12T04:48:00Z
+            """)
+    void firehoseTimestampsHaveTheirLikelyUnit(long number, Instant beforeLevel8, Instant later) {
+        for (boolean isTyped : List.of(false, true)) {
+            lake = new TestLake("");
+            lake.delivery.getSpecBuilder().setTypedTables(isTyped).getDeliveryStreamBuilder().setDirectPut(true);
+            createTable(optional(1, "at", Types.TimestampType.withZone()));
+            start();
+            deliver("{'at': " + number + "}");
+            writer.close();
+            assertThat(lake.values("at").stream().map(it -> Instant.EPOCH.plus(Long.parseLong(it), ChronoUnit.MICROS)))
+                    .containsExactly(isTyped ? later : beforeLevel8);
+        }
     }
 
     @Test

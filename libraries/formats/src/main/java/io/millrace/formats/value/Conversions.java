@@ -34,6 +34,10 @@ public enum Conversions {
     FINITE,
     /** Also rejects the integers and decimals that floating-point columns would round, because a table has prescribed its types. */
     EXACT,
+    /** The same as {@link #EXACT}, but a numeric timestamp has another unit than microseconds if that is more likely. */
+    FIREHOSE,
+    /** The same for deliveries from before feature level 8, for which the size of a number decides in case of doubt. */
+    LEGACY_FIREHOSE,
     /** Gives an {@link Infinity} for infinite dates and timestamps. */
     WITH_INFINITY;
 
@@ -65,10 +69,18 @@ public enum Conversions {
             case INT -> narrow(Integer.SIZE);
             case SMALLINT -> narrow(Short.SIZE);
             case TINYINT -> narrow(Byte.SIZE);
-            case DOUBLE -> optional((value, budget) -> Numbers.toDouble(value, this == EXACT));
-            case FLOAT -> optional((value, budget) -> Numbers.toFloat(value, this == EXACT));
+            case DOUBLE -> optional((value, budget) -> Numbers.toDouble(value, isExact()));
+            case FLOAT -> optional((value, budget) -> Numbers.toFloat(value, isExact()));
             case TIMESTAMP, DATE -> time((Plain) type, null);
         };
+    }
+
+    private boolean isExact() {
+        return this == EXACT || isForFirehose();
+    }
+
+    private boolean isForFirehose() {
+        return this == FIREHOSE || this == LEGACY_FIREHOSE;
     }
 
     public RowConversion row(List<Column> columns) {
@@ -106,7 +118,9 @@ public enum Conversions {
             if (type == Plain.DATE) {
                 return TimeConversion.date(value, unit);
             }
-            Instant time = TimeConversion.instant(value, unit);
+            Instant time = isForFirehose()
+                    ? FirehoseTimes.instant(value, this == FIREHOSE)
+                    : TimeConversion.instant(value, unit);
             return Instant.ofEpochSecond(time.getEpochSecond(), time.getNano() - time.getNano() % NANOS_PER_MICRO);
         });
     }

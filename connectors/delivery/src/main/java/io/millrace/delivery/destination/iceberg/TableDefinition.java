@@ -1,6 +1,7 @@
 package io.millrace.delivery.destination.iceberg;
 
 import io.millrace.common.schema.Schema;
+import io.millrace.formats.value.Conversions;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.IcebergTable;
 import java.util.List;
@@ -36,5 +37,12 @@ record TableDefinition(Delivery delivery, Optional<Schema> columns) {
     /** Returns the name of the table within its namespace. */
     String name() {
         return options().getName().substring(options().getName().lastIndexOf('.') + 1);
+    }
+
+    Conversions conversions() {
+        if (!delivery.getSpec().hasDeliveryStream() || columns.isPresent()) {
+            return Conversions.EXACT;
+        }
+        return delivery.getSpec().getTypedTables() ? Conversions.FIREHOSE : Conversions.LEGACY_FIREHOSE;
     }
 }

@@ -4,6 +4,7 @@ import io.millrace.common.schema.Column;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.parquet.TableRows;
+import io.millrace.formats.value.Conversions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ final class TableLayout {
     private final TableRows rows;
 
     /** The table must need none of the evolution's changes. */
-    TableLayout(SchemaEvolution evolution, TableMetadata table) {
+    TableLayout(SchemaEvolution evolution, TableMetadata table, Conversions conversions) {
         columns = evolution.columns();
         renamed = evolution.renamed();
         unwritable = evolution.unwritable();
@@ -45,6 +46,7 @@ final class TableLayout {
                 new Schema(data),
                 data.size() < columns.size(),
                 new TableChanges(columns, unwritable),
+                conversions,
                 plain -> new MessageType(plain.getName(), withFields(plain, fields)));
     }
 

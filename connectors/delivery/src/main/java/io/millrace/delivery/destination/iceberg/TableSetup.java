@@ -88,7 +88,7 @@ final class TableSetup {
                             definition.delivery().getName(),
                             evolution.dropped());
                 }
-                return new TableLayout(evolution, base);
+                return new TableLayout(evolution, base, definition.conversions());
             }
             Draft draft = new Draft(base, files, 0);
             UpdateSchema update = draft.table().updateSchema();

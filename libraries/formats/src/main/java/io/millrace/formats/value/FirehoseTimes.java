@@ -1,0 +1,44 @@
+package io.millrace.formats.value;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.common.schema.EpochUnit;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+
+/**
+ * Reads the numeric timestamps that Firehose delivers to Iceberg. Amazon requires microseconds, but producers also send seconds,
+ * milliseconds and nanoseconds, whose unit follows from their size. Pure.
+ */
+final class FirehoseTimes {
+    private static final Instant FIRST_LIKELY = Instant.parse("1900-01-01T00:00:00Z");
+    private static final Instant END_OF_LIKELY = Instant.parse("2100-01-01T00:00:00Z");
+
+    /** Databases use this day for "never". */
+    private static final Instant LAST_DAY = Instant.parse("9999-12-31T00:00:00Z");
+
+    private FirehoseTimes() {}
+
+    /**
+     * Returns the more likely of a number's two readings.
+     *
+     * @param prefersMicros decides if neither is more likely
+     */
+    static Instant instant(JsonNode value, boolean prefersMicros) throws MisfitException {
+        Instant micros;
+        try {
+            micros = TimeConversion.instant(value, EpochUnit.MICROS);
+        } catch (MisfitException notMicros) {
+            return TimeConversion.instant(value, null);
+        }
+        Instant bySize;
+        try {
+            bySize = TimeConversion.instant(value, null);
+        } catch (MisfitException onlyMicros) {
+            return micros;
+        }
+        boolean isMicrosLikely = micros.equals(micros.truncatedTo(ChronoUnit.DAYS)) || !micros.isBefore(LAST_DAY);
+        boolean isSizeLikely =
+                !bySize.isBefore(FIRST_LIKELY) && bySize.isBefore(END_OF_LIKELY) && micros.isBefore(END_OF_LIKELY);
+        return (isMicrosLikely == isSizeLikely ? prefersMicros : isMicrosLikely) ? micros : bySize;
+    }
+}
