@@ -91,6 +91,11 @@ final class DeliveryDecoding {
                         && delivery.getSpec().getDecoding().getMessage().isEmpty());
     }
 
+    /** See {@link SubjectTable#notice}. */
+    String notice() {
+        return Optional.ofNullable(current).map(SubjectTable::notice).orElse("");
+    }
+
     /** Returns the present revision. Returns empty while that is unknown, and fetches it in the background. */
     Optional<Revision> revision(Executor background) {
         SubjectTable known = current;

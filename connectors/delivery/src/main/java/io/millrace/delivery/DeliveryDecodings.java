@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -55,18 +54,19 @@ final class DeliveryDecodings implements AutoCloseable {
 
     /** See {@link DeliveryDecoding#target}. */
     Target target(Delivery delivery, Function<Delivery, Target> targets) {
-        return target(delivery, targets, message -> {});
+        return prepare(delivery, targets).target();
     }
 
-    /** Returns the same, and passes on the delivery's default message if it has one. */
-    Target target(Delivery delivery, Function<Delivery, Target> targets, Consumer<String> defaultMessage) {
+    /** A target, with the {@linkplain DeliveryDecoding#defaultMessage default message} and the notice of its subject. */
+    record Preparation(Target target, Optional<String> defaultMessage, String notice) {}
+
+    /** Returns the same with what the subject has decided. */
+    Preparation prepare(Delivery delivery, Function<Delivery, Target> targets) {
         if (!delivery.getSpec().hasDecoding()) {
-            return targets.apply(delivery);
+            return new Preparation(targets.apply(delivery), Optional.empty(), "");
         }
         DeliveryDecoding decoding = of(delivery);
-        Target target = decoding.target(targets);
-        decoding.defaultMessage().ifPresent(defaultMessage);
-        return target;
+        return new Preparation(decoding.target(targets), decoding.defaultMessage(), decoding.notice());
     }
 
     /** See {@link DeliveryDecoding#defaultMessage}. The delivery must be active. */

@@ -305,8 +305,10 @@ public final class DeliveryEngine implements AutoCloseable {
                 .setName(delivery.getName())
                 .setId(delivery.getId())
                 .setVersion(delivery.getVersion());
+        Optional<String> defaultMessage = Optional.empty();
         try {
-            Target target = decodings.target(delivery, this::targetWithoutDecoding, message -> pin(delivery, message));
+            DeliveryDecodings.Preparation prepared = decodings.prepare(delivery, this::targetWithoutDecoding);
+            Target target = prepared.target();
             target.output().recipient().ifPresent(recipient -> recipient.check(endpoints));
             if (target.output() instanceof Output.Staged staged) {
                 staged.warehouse()
@@ -321,7 +323,9 @@ public final class DeliveryEngine implements AutoCloseable {
                 sink.delete(object.key());
             }
             parts.table(target, delivery.getSpec().getStreamName()).ifPresent(TableSink::create);
-            report.setStatus(DeliveryStatus.DELIVERY_ACTIVE);
+            report.setStatus(DeliveryStatus.DELIVERY_ACTIVE)
+                    .setReason(QuotedText.shortened(prepared.notice(), LONGEST_REASON));
+            defaultMessage = prepared.defaultMessage();
         } catch (RuntimeException | StackOverflowError | LinkageError e) {
             if (closing) {
                 return; // Another server will check it.
@@ -330,6 +334,8 @@ public final class DeliveryEngine implements AutoCloseable {
         }
         try {
             cluster.reports().accept(report.build());
+            // Only now, because a server that found the message stored would report without the notice.
+            defaultMessage.ifPresent(message -> pin(delivery, message));
         } catch (MillraceException e) {
             LOG.warn(
                     "The check of delivery {} could not be reported; retrying: {}", delivery.getName(), e.getMessage());

@@ -18,41 +18,43 @@ import java.util.Optional;
  * The columns that one version of a subject gives a delivery. Immutable.
  *
  * @param message the full name of the Protobuf message that fills them, or an empty string for another format
+ * @param notice what the user should know about a choice that was made for the delivery, or an empty string
  */
-record SubjectTable(DeliverySpec spec, SchemaLoader.Loaded version, String message, Schema columns) {
+record SubjectTable(DeliverySpec spec, SchemaLoader.Loaded version, String message, Schema columns, String notice) {
 
     /** Marks the deletes in a table to which Debezium's events are only appended. */
     private static final Column OPERATION = new Column("op", ColumnType.Plain.TEXT);
 
     /** @throws IllegalArgumentException with the cause and the fix, if the version gives no columns */
     static SubjectTable of(DeliverySpec spec, SchemaLoader.Loaded version, Registry registry) {
-        String message = message(spec, version.schema(), registry);
+        List<String> messages = messages(spec, version.schema(), registry);
+        String message = messages.isEmpty() ? "" : messages.get(0);
+        String notice = messages.size() < 2
+                ? ""
+                : "The subject has the messages " + String.join(", ", messages)
+                        + ". The first one is delivered, and the others go to the error output; choose another with --message.";
         try {
-            return new SubjectTable(spec, version, message, columns(spec, version.schema(), version.schema(), message));
+            return new SubjectTable(
+                    spec, version, message, columns(spec, version.schema(), version.schema(), message), notice);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     e.getMessage() + ". Use a delivery with --decode and a column list instead", e);
         }
     }
 
-    private static String message(DeliverySpec spec, ParsedSchema schema, Registry registry) {
+    /** Returns the messages that could be the rows, of which the first one is. */
+    private static List<String> messages(DeliverySpec spec, ParsedSchema schema, Registry registry) {
         String named = spec.getDecoding().getMessage();
         if (!named.isEmpty()) {
             if (!(schema instanceof ProtobufSchema protobuf)) {
                 throw new IllegalArgumentException("only Protobuf has messages; leave out --message " + named);
             }
-            return protobuf.message(named)
+            return List.of(protobuf.message(named)
                     .orElseThrow(
                             () -> new IllegalArgumentException("it has no message " + named + "; correct --message"))
-                    .getFullName();
+                    .getFullName());
         }
-        List<String> candidates = SubjectColumns.messages(registry, spec.getSchemaName(), schema);
-        // An earlier delivery has the columns of the first candidate, and keeps them.
-        if (candidates.size() > 1 && spec.getTypedTables()) {
-            throw new IllegalArgumentException(
-                    "it has the messages " + String.join(", ", candidates) + "; choose one with --message");
-        }
-        return candidates.isEmpty() ? "" : candidates.get(0);
+        return SubjectColumns.messages(registry, spec.getSchemaName(), schema);
     }
 
     static SubjectColumns.Rules rules(DeliverySpec spec) {
@@ -80,7 +82,7 @@ record SubjectTable(DeliverySpec spec, SchemaLoader.Loaded version, String messa
                     columns(spec, earlier, version.schema(), message).columns());
             return all.equals(columns.columns())
                     ? Optional.empty()
-                    : Optional.of(new SubjectTable(spec, version, message, new Schema(all)));
+                    : Optional.of(new SubjectTable(spec, version, message, new Schema(all), notice));
         } catch (IllegalArgumentException noTable) {
             return Optional.empty();
         }

@@ -313,7 +313,7 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
                     .findFirst()
                     .map(stall -> stalled(delivery, stall))
                     .orElse(delivery);
-            return active.getStatusReason().isEmpty() && isKnownToLackDeliverers()
+            return active.getStalledSinceMillis() == 0 && isKnownToLackDeliverers()
                     ? active.toBuilder().setStatusReason(STALLED_WITHOUT_SERVER).build()
                     : active;
         }

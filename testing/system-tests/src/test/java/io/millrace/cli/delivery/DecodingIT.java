@@ -289,9 +289,11 @@ class DecodingIT {
             String create =
                     "delivery create %1$s --table %1$s --stream orders --primary-key id --error-prefix other/ --schema %2$s"
                             + toPostgres(postgres);
-            assertThat(run(1, create.formatted("unsure", "two")))
-                    .contains("shop.OrderKey, shop.Order; choose one with --message");
-            run(create.formatted("named", "two --message Order"));
+            assertThat(run(create.formatted("unsure", "two").replace("other/", "unsure/")))
+                    .contains("is ACTIVE", "shop.OrderKey, shop.Order. The first one is delivered", "--message");
+            awaitRows(postgres, "unsure", "SELECT * FROM unsure", "1");
+            run("delivery delete unsure");
+            assertThat(run(create.formatted("named", "two --message Order"))).doesNotContain("--message");
             run(create.formatted("grown", "grown"));
             for (String name : List.of("named", "grown")) {
                 awaitRows(postgres, name, "SELECT * FROM " + name + " ORDER BY id", "1|Ann\n2|Bob");
