@@ -131,8 +131,9 @@
                   <pattern>io.millrace.client</pattern>
                   <shadedPattern>io.millrace.flink.shaded.io.millrace.client</shadedPattern>
                   <excludes>
-                    <!-- It is the type of an option, and part of serialized jobs. -->
+                    <!-- They are the types of options, and part of serialized jobs. -->
                     <exclude>io.millrace.client.KeyFormat</exclude>
+                    <exclude>io.millrace.client.RecordEnvelope</exclude>
                   </excludes>
                 </relocation>
                 <relocation>

@@ -91,6 +91,17 @@ public interface DeliveryClient {
     }
 
     /**
+     * Changes what a delivery to files or a table takes for the row of a record.
+     *
+     * @param name the name of the delivery
+     * @param envelope what surrounds the row
+     * @return the changed delivery
+     */
+    default DeliveryDescription updateEnvelope(String name, RecordEnvelope envelope) {
+        throw new MillraceException(ErrorCode.UNSUPPORTED, getClass().getName() + " does not implement updateEnvelope");
+    }
+
+    /**
      * Pauses a delivery. The delivery keeps its position in the stream.
      *
      * @param name the name of the delivery

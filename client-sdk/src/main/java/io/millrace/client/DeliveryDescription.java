@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param schema the name of the schema that defines the columns for Parquet or ORC files, or for a
  *     PostgreSQL or Iceberg table; otherwise empty
  * @param decoding how records are converted to JSON, in which case the schema may be a subject; empty if they are not
+ * @param envelope what surrounds the row in a record, for files and tables with columns
  */
 public record DeliveryDescription(
         String name,
@@ -35,7 +36,29 @@ public record DeliveryDescription(
         ObjectDestination destination,
         String endpoint,
         String schema,
-        Optional<RecordDecoding> decoding) {
+        Optional<RecordDecoding> decoding,
+        RecordEnvelope envelope) {
+
+    /**
+     * Creates an instance whose envelopes are detected.
+     *
+     * @param name see {@link #name()}
+     * @param id see {@link #id()}
+     * @param version see {@link #version()}
+     * @param created see {@link #created()}
+     * @param status see {@link #status()}
+     * @param reason see {@link #reason()}
+     * @param stream see {@link #stream()}
+     * @param start see {@link #start()}
+     * @param format see {@link #format()}
+     * @param destination see {@link #destination()}
+     * @param endpoint see {@link #endpoint()}
+     * @param schema see {@link #schema()}
+     * @param decoding see {@link #decoding()}
+     */
+    public DeliveryDescription(String name, String id, long version, Instant created, Status status, String reason, String stream, StartPosition start, DeliveryFormat format, ObjectDestination destination, String endpoint, String schema, Optional<RecordDecoding> decoding) {
+        this(name, id, version, created, status, reason, stream, start, format, destination, endpoint, schema, decoding, RecordEnvelope.AUTO);
+    }
 
     /**
      * Creates an instance without decoding.

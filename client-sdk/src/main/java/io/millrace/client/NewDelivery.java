@@ -18,6 +18,7 @@ import java.util.Optional;
  *     rejects; empty if the bucket receives all records
  * @param tags the tags by key
  * @param decoding how records are converted to JSON, in which case the schema may be a subject; empty if they are not
+ * @param envelope what surrounds the row in a record, for files and tables with columns
  */
 public record NewDelivery(
         String name,
@@ -28,7 +29,25 @@ public record NewDelivery(
         ObjectDestination destination,
         Optional<? extends RemoteDestination> remote,
         Map<String, String> tags,
-        Optional<RecordDecoding> decoding) {
+        Optional<RecordDecoding> decoding,
+        RecordEnvelope envelope) {
+
+    /**
+     * Creates an instance whose envelopes are detected.
+     *
+     * @param name see {@link #name()}
+     * @param stream see {@link #stream()}
+     * @param start see {@link #start()}
+     * @param format see {@link #format()}
+     * @param schema see {@link #schema()}
+     * @param destination see {@link #destination()}
+     * @param remote see {@link #remote()}
+     * @param tags see {@link #tags()}
+     * @param decoding see {@link #decoding()}
+     */
+    public NewDelivery(String name, String stream, StartPosition start, DeliveryFormat format, String schema, ObjectDestination destination, Optional<? extends RemoteDestination> remote, Map<String, String> tags, Optional<RecordDecoding> decoding) {
+        this(name, stream, start, format, schema, destination, remote, tags, decoding, RecordEnvelope.AUTO);
+    }
 
     /**
      * Creates an instance without decoding.
@@ -67,6 +86,7 @@ public record NewDelivery(
      * @param remote the system that receives the records, or empty if the bucket receives them
      * @param tags the tags by key
      * @param decoding how records are converted to JSON, or empty if they are not
+     * @param envelope what surrounds the row in a record
      */
     public NewDelivery {
         tags = Map.copyOf(tags);
@@ -103,6 +123,15 @@ public record NewDelivery(
      * @param value the registry that has the schemas of the records
      */
     public NewDelivery withDecoding(RecordDecoding value) {
-        return new NewDelivery(name, stream, start, format, schema, destination, remote, tags, Optional.of(value));
+        return new NewDelivery(name, stream, start, format, schema, destination, remote, tags, Optional.of(value), envelope);
+    }
+
+    /**
+     * {@return the same definition, but with a known envelope}
+     *
+     * @param value what surrounds the row in a record
+     */
+    public NewDelivery withEnvelope(RecordEnvelope value) {
+        return new NewDelivery(name, stream, start, format, schema, destination, remote, tags, decoding, value);
     }
 }

@@ -35,7 +35,7 @@ class SchemaApiTest {
             cluster.madeAtLevel(FeatureLevels.FIREHOSE_LAYOUT - 1).ready();
             assertThat(put(cluster, "a int, b [float]")).isEqualTo("a integer, b [double]");
             for (String columns :
-                    new String[] {"a {b binary}", "a [map<text,text>]", "a [date(days)]", "a text from key"}) {
+                    new String[] {"a {b binary}", "a [map<text,text>]", "a [date(days)]", "a text from key", "t int, T int"}) {
                 assertThat(GrpcErrors.fromStatus(catchThrowable(() -> put(cluster, columns))))
                         .returns(ErrorCode.RESOURCE_IN_USE, MillraceException::code)
                         .hasMessageContaining("millrace cluster finalize-upgrade");
@@ -45,6 +45,7 @@ class SchemaApiTest {
             assertThat(put(cluster, "a int, b [float], c map<string,binary>"))
                     .isEqualTo("a int, b [float], c map<text,binary>");
             assertThat(put(cluster, "a [date(days)], b text from key")).isEqualTo("a [date(days)], b text from key");
+            assertThat(put(cluster, "t int, T int")).isEqualTo("t int, T int");
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.flink;
 
 import io.millrace.client.KeyFormat;
+import io.millrace.client.RecordEnvelope;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -47,6 +48,9 @@ public final class MillraceOptions {
             ConfigOptions.key("time-units").mapType().defaultValue(Map.of());
     /** How the keys of tombstones are encoded. Only tables have this option. */
     public static final ConfigOption<KeyFormat> KEY_FORMAT = choice("scan.key-format", KeyFormat.AUTO);
+
+    /** What surrounds the row in a record that is read. Only tables have this option. */
+    public static final ConfigOption<RecordEnvelope> ENVELOPE = choice("scan.envelope", RecordEnvelope.AUTO);
 
     /** The subject of a table whose records are Avro, Protobuf or JSON Schema. */
     public static final ConfigOption<String> SUBJECT = text("subject");

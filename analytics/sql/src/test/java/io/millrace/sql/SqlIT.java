@@ -14,6 +14,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -443,5 +444,25 @@ class SqlIT {
         Sql keyed = ok("SELECT id, total FROM steps /*+ OPTIONS('format' = 'upsert-json') */", "-o", "json");
         assertThat(keyed.out()).singleElement().asString().endsWith("\"total\":9}");
         assertThat(keyed.err()).contains("without the field 'total'");
+    }
+
+    @Test
+    void anAuditRecordKeepsItsOwnFields() {
+        server.streams().create("audit", 1);
+        String schema = "{'properties':{'actor':{'type':'string'},'op':{'type':'string'},'source':{'type':'string'},"
+                + "'before':{'properties':{'n':{'type':'integer'}}},'after':{'properties':{'n':{'type':'integer'}}}}}";
+        var unused = server.client()
+                .registry()
+                .register("audit", new SchemaSource(SchemaFormat.JSON, schema.replace('\'', '"')));
+        try (Producer producer = server.client().producer("audit")) {
+            String record = "{'actor':'ann','op':'u','source':'web','before':{'n':1},'after':{'n':2}}";
+            producer.send("k", record.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+        }
+
+        assertThat(ok("SELECT actor, a.`after`.n FROM audit a", "-o", "json").out())
+                .containsExactly("{\"actor\":\"ann\",\"n\":2}");
+        assertThat(ok("CREATE TABLE later (n INT) WITH ('stream' = 'audit', 'scan.envelope' = 'debezium'); SELECT n FROM later", "-o", "json")
+                        .out())
+                .containsExactly("{\"n\":2}");
     }
 }

@@ -18,6 +18,7 @@ import io.millrace.client.NewDelivery;
 import io.millrace.client.ObjectCompression;
 import io.millrace.client.ObjectDestination;
 import io.millrace.client.RecordDecoding;
+import io.millrace.client.RecordEnvelope;
 import io.millrace.client.RemoteDestination;
 import io.millrace.client.RetriedErrors;
 import io.millrace.client.StartPosition;
@@ -48,6 +49,8 @@ import picocli.CommandLine.TypeConversionException;
                 "Deliver the records of streams to buckets, Iceberg tables, search indexes, Splunk, PostgreSQL and Redshift.",
         synopsisSubcommandLabel = "COMMAND")
 public final class DeliveryCommand {
+    private static final String ENVELOPE = "What surrounds the row of a file or table in a record: none, connect, debezium, or"
+            + " auto, which detects the envelopes of Kafka Connect and Debezium";
 
     /** What is delivered, and where to. */
     static final class Wanted {
@@ -123,6 +126,9 @@ public final class DeliveryCommand {
                 description = "Prefix for records that cannot be delivered (default: kinesis-channel-errors/NAME).")
         private String errorPrefix = "";
 
+        @Option(names = "--envelope", paramLabel = "KIND", description = ENVELOPE + " (default: auto).")
+        private RecordEnvelope envelope = RecordEnvelope.AUTO;
+
         @Option(names = "--tag", paramLabel = "KEY=VALUE", description = "Tag to add. Can be repeated.")
         private Map<String, String> tags = Map.of();
 
@@ -165,7 +171,8 @@ public final class DeliveryCommand {
                     remote.destination(stream, format.orElse(remote.defaultFormat()), in),
                     Optional.ofNullable(tags).orElse(Map.of()),
                     decoding.change(in)
-                            .apply(Optional.of(RecordDecoding.BUILT_IN).filter(it -> remote.decodesKeys())));
+                            .apply(Optional.of(RecordDecoding.BUILT_IN).filter(it -> remote.decodesKeys())),
+                    envelope);
         }
     }
 
@@ -312,6 +319,9 @@ public final class DeliveryCommand {
                 description = "Prefix for records that cannot be delivered.")
         private Optional<String> errorPrefix = Optional.empty();
 
+        @Option(names = "--envelope", paramLabel = "KIND", description = ENVELOPE + ".")
+        private Optional<RecordEnvelope> envelope = Optional.empty();
+
         @Mixin
         private final RemoteOptions remote = new RemoteOptions();
 
@@ -336,10 +346,13 @@ public final class DeliveryCommand {
             if (changesDestination() && decoding.isGiven()) {
                 throw CommandFailure.usage("change the decoding and the destination in separate commands");
             }
-            if (!changesDestination() && !decoding.isGiven()) {
+            if (envelope.isPresent() && (changesDestination() || decoding.isGiven())) {
+                throw CommandFailure.usage("change --envelope in a command of its own");
+            }
+            if (!changesDestination() && !decoding.isGiven() && envelope.isEmpty()) {
                 throw CommandFailure.usage(
                         "there is nothing to change; specify --bucket, --compression, --freshness, --key,"
-                                + " --error-prefix, --decode, or an option of the remote destination");
+                                + " --error-prefix, --decode, --envelope, or an option of the remote destination");
             }
             if (freshness.filter(it -> it.toSeconds() < 1).isPresent()) {
                 throw CommandFailure.usage("--freshness must be between 1s and 15m");
@@ -359,6 +372,11 @@ public final class DeliveryCommand {
             @Mixin Changes changes)
             throws IOException {
         changes.check();
+        if (changes.envelope.isPresent()) {
+            RecordEnvelope envelope = changes.envelope.get();
+            return connection.run(cluster -> settled(
+                    connection, output, wait, cluster, cluster.deliveries().updateEnvelope(named.name, envelope)));
+        }
         if (changes.decoding.isGiven()) {
             UnaryOperator<Optional<RecordDecoding>> change =
                     changes.decoding.change(connection.terminal().in());
@@ -527,6 +545,9 @@ public final class DeliveryCommand {
             json.put("schema", it.schema());
         }
         it.decoding().ifPresent(decoding -> json.put("decoding", decoding.toString()));
+        if (it.envelope() != RecordEnvelope.AUTO) {
+            json.put("envelope", it.envelope().name());
+        }
         json.put("compression", it.destination().compression().name());
         json.put("freshnessSeconds", it.destination().freshness().toSeconds());
         json.put("created", it.created().toString());

@@ -40,12 +40,11 @@ final class SchemaGuess {
         LIST
     }
 
-    /** A member of an object, under the name that it had first. */
-    private record Member(String name, SchemaGuess values) {}
-
     private final int level;
     private final Set<Kind> kinds = EnumSet.noneOf(Kind.class);
-    private final Map<String, Member> members = new LinkedHashMap<>();
+
+    /** By the name that each had first. */
+    private final Map<String, SchemaGuess> members = new LinkedHashMap<>();
     private @Nullable SchemaGuess elements;
 
     private SchemaGuess(int level) {
@@ -87,18 +86,22 @@ final class SchemaGuess {
         }
         kinds.add(kind(value));
         if (level < MAX_LEVELS) {
-            value.properties()
-                    .forEach(member -> members.computeIfAbsent(
-                                    Column.key(member.getKey()),
-                                    key -> new Member(member.getKey(), new SchemaGuess(level + 1)))
-                            .values()
-                            .add(member.getValue()));
+            addMembers(value);
             if (value.isArray()) {
                 SchemaGuess inside = elements == null ? new SchemaGuess(level + 1) : elements;
                 value.forEach(inside::add);
                 elements = inside;
             }
         }
+    }
+
+    /** Names that differ only in case are one member, unless an object has both. */
+    private void addMembers(JsonNode object) {
+        Map<String, String> known = Column.match(
+                object.propertyStream().map(Map.Entry::getKey).toList(), members.keySet());
+        object.forEachEntry((name, value) -> members.computeIfAbsent(
+                        known.getOrDefault(name, name), unused -> new SchemaGuess(level + 1))
+                .add(value));
     }
 
     private static Kind kind(JsonNode value) {
@@ -143,8 +146,8 @@ final class SchemaGuess {
     }
 
     private List<Column> columns() {
-        return members.values().stream()
-                .map(member -> new Column(member.name(), member.values().type()))
+        return members.entrySet().stream()
+                .map(member -> new Column(member.getKey(), member.getValue().type()))
                 .toList();
     }
 }

@@ -93,6 +93,8 @@ class SchemaCommandsTest {
                         "customer {name text}",
                         "empty text");
         assertThat(cli.run("schema", "guess", file("[{\"a\":1},{\"a\":2}]"))).isZero();
+        assertThat(cli.run("schema", "guess", file("{\"t\":1,\"T\":\"x\"}"))).isZero();
+        assertThat(cli.out).contains("t  integer", "T  text");
         assertThat(cli.run("schema", "guess", file("{\"a\":1}\nb"))).isEqualTo(ExitCode.USAGE);
         assertThat(cli.err).contains("record 2 is not JSON");
         assertThat(cli.run("schema", "guess", file("{}"))).isEqualTo(ExitCode.USAGE);

@@ -23,8 +23,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +51,7 @@ final class DeliveryDecoding {
     private final Delivery delivery;
     private final WatchedRegistry registry;
     private final TimeSource time;
-    private final BooleanSupplier allowsWideFiles;
+    private final IntPredicate allowsLevel;
     private final AtomicBoolean fetching = new AtomicBoolean();
 
     private volatile @Nullable SubjectTable current;
@@ -59,8 +59,8 @@ final class DeliveryDecoding {
     /** Why the subject gives no columns. */
     private volatile @Nullable Stall unusable;
 
-    DeliveryDecoding(Delivery delivery, WatchedRegistry registry, TimeSource time, BooleanSupplier allowsWideFiles) {
-        this.allowsWideFiles = allowsWideFiles;
+    DeliveryDecoding(Delivery delivery, WatchedRegistry registry, TimeSource time, IntPredicate allowsLevel) {
+        this.allowsLevel = allowsLevel;
         this.delivery = delivery;
         this.registry = registry;
         this.time = time;
@@ -200,10 +200,16 @@ final class DeliveryDecoding {
     }
 
     private void adopt(SubjectTable table) {
-        if (delivery.getSpec().hasObject() && table.columns().isOversized() && !allowsWideFiles.getAsBoolean()) {
+        if (delivery.getSpec().hasObject() && table.columns().isOversized() && !allowsLevel.test(FeatureLevels.TYPED_TABLES)) {
             throw failed("Parquet files with the " + table.columns().columns().size()
                     + " columns of the subject need feature level " + FeatureLevels.TYPED_TABLES
                     + "; finalize the upgrade");
+        }
+        if (delivery.getSpec().hasObject()
+                && table.columns().hasSimilarNames()
+                && !allowsLevel.test(FeatureLevels.EXACT_COLUMNS)) {
+            throw failed("files with fields whose names differ only in case need feature level "
+                    + FeatureLevels.EXACT_COLUMNS + "; finalize the upgrade");
         }
         current = table;
     }

@@ -15,6 +15,7 @@ import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.destination.TableSink;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.RecordStep;
+import io.millrace.delivery.format.RowOptions;
 import io.millrace.delivery.function.FunctionCalls;
 import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.delivery.shard.DeliveryMemory;
@@ -132,6 +133,7 @@ public final class DeliveryEngine implements AutoCloseable {
     private final EndpointCaller functionCaller;
     private final FunctionCalls functions;
     private final DeliveryDecodings decodings;
+    private final LossReports losses;
     private final ExecutorService writers;
     private final ExecutorService callers;
     private final DeliveryWorker.Parts parts;
@@ -173,12 +175,13 @@ public final class DeliveryEngine implements AutoCloseable {
                 CALLERS);
         functions = new FunctionCalls(settings.functions(), functionCaller);
         decodings = new DeliveryDecodings(
-                settings, client, environment, () -> cluster.allows().test(FeatureLevels.TYPED_TABLES));
+                settings, client, environment, cluster.allows());
         writers = WorkerThreads.pool("millrace-delivery-writer-", WRITERS);
         callers = WorkerThreads.pool("millrace-delivery-caller-", CALLERS);
         DeliveryMemory memory = new DeliveryMemory(settings.memory(), writers);
         DeliveryMetrics series = new DeliveryMetrics(metrics);
         series.memory(memory::held);
+        losses = new LossReports(cluster.reports(), series);
         parts = new DeliveryWorker.Parts(
                 client,
                 places,
@@ -200,9 +203,11 @@ public final class DeliveryEngine implements AutoCloseable {
                 environment.timers(),
                 INTERVAL,
                 failure,
-                () -> stalls.update(
-                        cluster.deliveries().get(),
-                        name -> decodings.stall(name).or(() -> workers.stall(name))));
+                () -> {
+                    List<Delivery> deliveries = cluster.deliveries().get();
+                    stalls.update(deliveries, name -> decodings.stall(name).or(() -> workers.stall(name)));
+                    losses.update(deliveries);
+                });
         reconciler = new PeriodicTask("millrace-delivery-", environment.timers(), INTERVAL, failure, this::reconcile);
     }
 
@@ -280,7 +285,9 @@ public final class DeliveryEngine implements AutoCloseable {
         if (SealedUrls.isSealed(delivery.getSpec())) {
             throw new IllegalArgumentException(SealedUrls.UNKNOWN_KEY);
         }
-        return DeliveryTargets.of(delivery, settings.arn(), settings.accessKey());
+        return DeliveryTargets.of(delivery, settings.arn(), settings.accessKey())
+                .with(new RowOptions(
+                        RowOptions.envelope(delivery.getSpec()), delivery.getColumnsFromSubject(), losses.of(delivery)));
     }
 
     private static String reason(Throwable e) {

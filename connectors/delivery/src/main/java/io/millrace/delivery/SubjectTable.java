@@ -3,6 +3,7 @@ package io.millrace.delivery;
 import io.millrace.common.schema.Column;
 import io.millrace.common.schema.ColumnType;
 import io.millrace.common.schema.Schema;
+import io.millrace.delivery.format.RowOptions;
 import io.millrace.formats.column.SubjectColumns;
 import io.millrace.formats.registry.Registry;
 import io.millrace.formats.registry.SchemaLoader;
@@ -58,6 +59,9 @@ record SubjectTable(DeliverySpec spec, SchemaLoader.Loaded version, String messa
     }
 
     static SubjectColumns.Rules rules(DeliverySpec spec) {
+        if (spec.getExactColumns()) {
+            return SubjectColumns.Rules.EXACT;
+        }
         return spec.getTypedTables() ? SubjectColumns.Rules.TYPED : SubjectColumns.Rules.LEGACY;
     }
 
@@ -67,7 +71,7 @@ record SubjectTable(DeliverySpec spec, SchemaLoader.Loaded version, String messa
 
     private static Schema columns(DeliverySpec spec, ParsedSchema schema, ParsedSchema reader, String message) {
         List<Column> fields = SubjectColumns.of(schema, reader, message, rules(spec));
-        Optional<List<Column>> row = SubjectColumns.rowOfEvent(fields);
+        Optional<List<Column>> row = SubjectColumns.rowOfEvent(fields, RowOptions.envelope(spec), rules(spec));
         List<Column> columns = row.isPresent() && !isKeyed(spec)
                 ? SubjectColumns.merged(row.get(), List.of(OPERATION))
                 : row.orElse(fields);

@@ -24,6 +24,7 @@ import io.millrace.proto.api.v1.CreateStreamRequest;
 import io.millrace.proto.api.v1.Decoding;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.DeliveryStatus;
+import io.millrace.proto.api.v1.EnvelopeKind;
 import io.millrace.proto.api.v1.ObjectCompression;
 import io.millrace.proto.api.v1.RecordFormat;
 import io.millrace.proto.api.v1.RecordProcessor;
@@ -81,6 +82,7 @@ final class DeliveryRequests {
                         && (request.getSpec().hasDecoding()
                                 || request.getSpec().getHttp().hasIceberg()
                                 || request.getSpec().getHttp().hasPostgres()))
+                .setExactColumns(cluster.allows(FeatureLevels.EXACT_COLUMNS) && request.getSpec().hasDecoding())
                 .build();
         DeliverySpec spec = keys.sealed(id, checked(request.getName(), given, cluster), Optional.empty());
         checkQueries(spec, DeliverySpec.getDefaultInstance());
@@ -152,6 +154,7 @@ final class DeliveryRequests {
                 storable(EndpointUrls.restored(request.getSpec(), before), cluster)
                         .setFirehoseLayout(before.getFirehoseLayout())
                         .setTypedTables(before.getTypedTables())
+                        .setExactColumns(before.getExactColumns())
                         .build(),
                 cluster);
         checkQueries(spec, before);
@@ -283,6 +286,7 @@ final class DeliveryRequests {
         }
         checkSchema(spec, destination);
         checkDecoding(spec, cluster);
+        checkEnvelope(spec, cluster);
         checkProcessors(spec.getProcessorsList());
         checkProcessors(spec.getDeliveryStream().getIdleProcessorsList());
         checkLogMessages(spec, cluster);
@@ -317,6 +321,20 @@ final class DeliveryRequests {
         Decodings.check(spec.getDecoding(), cluster);
         if (spec.getProcessorsList().stream().anyMatch(it -> it.getStep() == RecordStep.DECOMPRESS_GZIP)) {
             throw invalid("processors", RecordStep.DECOMPRESS_GZIP, "not decompress records that are decoded to JSON");
+        }
+    }
+
+    private static void checkEnvelope(DeliverySpec spec, ClusterInfo cluster) {
+        if (spec.getEnvelope() == EnvelopeKind.ENVELOPE_AUTO) {
+            return;
+        }
+        cluster.require(FeatureLevels.EXACT_COLUMNS, "the choice of an envelope");
+        if (spec.getEnvelope() == EnvelopeKind.UNRECOGNIZED) {
+            throw invalid("envelope", spec.getEnvelopeValue(), "be a value that this version supports");
+        }
+        if (spec.getSchemaName().isEmpty() && !spec.getHttp().hasIceberg()) {
+            throw invalid(
+                    "envelope", spec.getEnvelope(), "be set only for FORMAT_PARQUET, FORMAT_ORC, PostgreSQL and Iceberg");
         }
     }
 

@@ -89,6 +89,9 @@ public final class SchemaApi extends SchemaServiceGrpc.SchemaServiceImplBase {
         if (schema.hasUnitsOrMetadata()) {
             cluster.require(FeatureLevels.SCHEMA_UNITS_AND_METADATA, "time units and metadata columns in schemas");
         }
+        if (schema.hasSimilarNames()) {
+            cluster.require(FeatureLevels.EXACT_COLUMNS, "column names that differ only in case, dots or underscores");
+        }
         return (cluster.allows(FeatureLevels.FIREHOSE_LAYOUT) ? schema : schema.widened()).toString();
     }
 

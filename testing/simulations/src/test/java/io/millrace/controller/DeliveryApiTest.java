@@ -32,6 +32,7 @@ import io.millrace.proto.api.v1.DescribeDeliveryRequest;
 import io.millrace.proto.api.v1.DescribeLimitsRequest;
 import io.millrace.proto.api.v1.DescribeLimitsResponse;
 import io.millrace.proto.api.v1.DescribeStreamSummaryRequest;
+import io.millrace.proto.api.v1.EnvelopeKind;
 import io.millrace.proto.api.v1.FinalizeUpgradeRequest;
 import io.millrace.proto.api.v1.FirehoseNames;
 import io.millrace.proto.api.v1.GroupServiceGrpc;
@@ -839,6 +840,26 @@ class DeliveryApiTest {
         assertThat(replace("old", decoded).getSpec().getTypedTables()).isFalse();
         assertThat(create("named", named).getSpec().getTypedTables()).isTrue();
         assertThat(create("keyed", keyed).getSpec().getTypedTables()).isTrue();
+    }
+
+    @Test
+    void exactColumnsAndEnvelopesWaitForTheirFeatureLevel() {
+        cluster.madeAtLevel(FeatureLevels.EXACT_COLUMNS - 1);
+        ready();
+        DeliverySpec.Builder decoded = spec().setFormat(RecordFormat.FORMAT_PARQUET)
+                .setSchemaName("s")
+                .setDecoding(Decoding.getDefaultInstance())
+                .setExactColumns(true);
+        DeliverySpec.Builder whole = decoded.clone().setEnvelope(EnvelopeKind.ENVELOPE_NONE);
+        assertThat(create("old", decoded).getSpec().getExactColumns()).isFalse();
+        refused(ErrorCode.RESOURCE_IN_USE, "envelope", () -> create("whole", whole));
+
+        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
+        cluster.env.runFor(Duration.ofSeconds(5));
+        assertThat(replace("old", whole).getSpec())
+                .returns(false, DeliverySpec::getExactColumns)
+                .returns(EnvelopeKind.ENVELOPE_NONE, DeliverySpec::getEnvelope);
+        assertThat(create("whole", whole).getSpec().getExactColumns()).isTrue();
     }
 
     @Test

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.client.RecordEnvelope;
 import io.millrace.common.error.QuotedText;
 import io.millrace.formats.value.Change;
 import io.millrace.formats.value.Envelopes;
@@ -30,6 +31,7 @@ public final class JsonRowReader {
     private final RowType type;
     private final RowConversion columns;
     private final Envelopes envelopes;
+    private final boolean allowsPlainRows;
     private final int arity;
 
     /**
@@ -39,10 +41,16 @@ public final class JsonRowReader {
      * @throws IllegalArgumentException if JSON cannot represent a column's type
      */
     public JsonRowReader(RowType type, int extraFields, JsonTimes times) {
+        this(type, extraFields, times, RecordEnvelope.AUTO);
+    }
+
+    /** Creates a reader that does not detect envelopes, unless that is the choice. */
+    public JsonRowReader(RowType type, int extraFields, JsonTimes times, RecordEnvelope envelope) {
         this.type = type;
+        allowsPlainRows = envelope != RecordEnvelope.DEBEZIUM;
         arity = type.getFieldCount() + extraFields;
         columns = ColumnConversions.of(type, times);
-        envelopes = new Envelopes(type.getFieldNames());
+        envelopes = new Envelopes(type.getFieldNames(), envelope);
     }
 
     /**
@@ -54,7 +62,7 @@ public final class JsonRowReader {
         List<RowChange> changes = new ArrayList<>(1);
         ValueBudget budget = new ValueBudget();
         try {
-            JsonNode[] plain = plainMembers(payload);
+            JsonNode[] plain = allowsPlainRows ? plainMembers(payload) : null;
             if (plain != null && fillsColumn(plain)) {
                 return List.of(RowChange.plain(ColumnConversions.row(type, columns.convert(plain, budget), arity)));
             }

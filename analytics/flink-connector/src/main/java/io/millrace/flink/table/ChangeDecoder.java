@@ -59,7 +59,7 @@ final class ChangeDecoder implements RecordDecoder<RowData> {
         var units = new HashMap<>(payload.times().units());
         units.keySet().retainAll(key.getFieldNames());
         return new Converters(
-                new JsonRowReader(payload.columns(), metadata.size() + 1, payload.times()),
+                new JsonRowReader(payload.columns(), metadata.size() + 1, payload.times(), payload.envelope()),
                 new JsonRowReader(key, 0, new JsonTimes(payload.times().zone(), units)),
                 new JsonRowWriter(key, payload.times().zone()),
                 new TombstoneKeys(payload.keyFormat(), true, "'" + MillraceOptions.KEY_FORMAT.key() + "'"));

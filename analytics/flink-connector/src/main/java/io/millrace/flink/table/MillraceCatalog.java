@@ -1,6 +1,7 @@
 package io.millrace.flink.table;
 
 import io.millrace.client.MillraceClient;
+import io.millrace.client.RecordEnvelope;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.schema.Column;
@@ -140,7 +141,7 @@ public final class MillraceCatalog extends GenericInMemoryCatalog {
     static Optional<List<Column>> columns(ParsedSchema schema) {
         try {
             List<Column> fields = SubjectColumns.of(schema, schema, "", SubjectColumns.Rules.SQL);
-            return SubjectColumns.rowOfEvent(fields).or(() -> Optional.of(fields));
+            return SubjectColumns.rowOfEvent(fields, RecordEnvelope.AUTO, SubjectColumns.Rules.SQL).or(() -> Optional.of(fields));
         } catch (IllegalArgumentException noTable) {
             return Optional.empty();
         }

@@ -2,6 +2,7 @@ package io.millrace.flink.table;
 
 import io.grpc.Context;
 import io.millrace.client.KeyFormat;
+import io.millrace.client.RecordEnvelope;
 import io.millrace.common.schema.EpochUnit;
 import io.millrace.common.schema.RecordMetadata;
 import io.millrace.flink.MillraceOptions;
@@ -10,6 +11,7 @@ import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -67,6 +69,7 @@ public final class MillraceTableFactory implements DynamicTableSourceFactory, Dy
         options.add(FactoryUtil.FORMAT);
         options.add(MillraceOptions.TIME_UNITS);
         options.add(MillraceOptions.KEY_FORMAT);
+        options.add(MillraceOptions.ENVELOPE);
         options.addAll(SUBJECT);
         options.addAll(MillraceOptions.REGISTRY);
         options.removeAll(requiredOptions());
@@ -187,7 +190,20 @@ public final class MillraceTableFactory implements DynamicTableSourceFactory, Dy
                                 ? ZoneId.systemDefault()
                                 : ZoneId.of(zone),
                         units),
-                keyFormat(options, format));
+                keyFormat(options, format),
+                envelope(options, format));
+    }
+
+    private static RecordEnvelope envelope(ReadableConfig options, Format format) {
+        RecordEnvelope envelope = options.get(MillraceOptions.ENVELOPE);
+        boolean isPossible = format == Format.JSON
+                || format == Format.UPSERT
+                || (format == Format.DEBEZIUM && envelope == RecordEnvelope.DEBEZIUM);
+        if (envelope != RecordEnvelope.AUTO && !isPossible) {
+            throw new ValidationException("'scan.envelope' = '" + envelope.name().toLowerCase(Locale.ROOT)
+                    + "' applies only to the formats 'millrace-json' and 'upsert-json'; remove it");
+        }
+        return envelope;
     }
 
     private static KeyFormat keyFormat(ReadableConfig options, Format format) {

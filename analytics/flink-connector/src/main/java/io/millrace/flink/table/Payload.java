@@ -1,6 +1,7 @@
 package io.millrace.flink.table;
 
 import io.millrace.client.KeyFormat;
+import io.millrace.client.RecordEnvelope;
 import io.millrace.flink.json.JsonTimes;
 import java.io.Serializable;
 import java.util.List;
@@ -12,7 +13,7 @@ import org.apache.flink.table.types.logical.RowType;
  *
  * @param primaryKey the indexes of the key's columns; empty if the table declares none
  */
-record Payload(Format format, RowType columns, List<Integer> primaryKey, JsonTimes times, KeyFormat keyFormat)
+record Payload(Format format, RowType columns, List<Integer> primaryKey, JsonTimes times, KeyFormat keyFormat, RecordEnvelope envelope)
         implements Serializable {
     RowType keyType() {
         return new RowType(primaryKey.stream().map(columns.getFields()::get).toList());

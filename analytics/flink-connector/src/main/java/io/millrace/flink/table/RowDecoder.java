@@ -46,7 +46,7 @@ final class RowDecoder implements RecordDecoder<RowData> {
 
     private @Nullable JsonRowReader newJsonReader() {
         return payload.format() == Format.JSON
-                ? new JsonRowReader(payload.columns(), metadata.size(), payload.times())
+                ? new JsonRowReader(payload.columns(), metadata.size(), payload.times(), payload.envelope())
                 : null;
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.client.KeyFormat;
+import io.millrace.client.RecordEnvelope;
 import io.millrace.common.schema.EpochUnit;
 import io.millrace.flink.json.RowChange.Kind;
 import io.millrace.formats.value.MisfitException;
@@ -97,6 +98,19 @@ class EnvelopesTest {
                 .isEqualTo("{'payload':{'id':1}}");
         assertThat(row("op STRING, `after` ROW<id INT>", "{'op':'c','after':{'id':1}}"))
                 .isEqualTo("{'op':'c','after':{'id':1}}");
+    }
+
+    @Test
+    void aTableCanOverruleTheDetection() throws IOException {
+        byte[] event = bytes("{'op':'d','before':{'id':1}}");
+        assertThat(new JsonRowReader(type("op STRING"), 0, JsonTimes.UTC, RecordEnvelope.NONE)
+                        .read(event)
+                        .get(0)
+                        .kind())
+                .isEqualTo(Kind.PLAIN);
+        JsonRowReader events = new JsonRowReader(type("id INT"), 0, JsonTimes.UTC, RecordEnvelope.DEBEZIUM);
+        assertThat(events.read(event).get(0).kind()).isEqualTo(Kind.DELETE);
+        assertThatThrownBy(() -> events.read(bytes("{'id':1}"))).hasMessageContaining("not a Debezium event");
     }
 
     @Test

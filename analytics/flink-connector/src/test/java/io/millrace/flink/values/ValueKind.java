@@ -62,7 +62,8 @@ enum ValueKind {
         String text = isExtreme ? "a\0b" : TEXTS.get(random.nextInt(TEXTS.size()));
         return switch (this) {
             case INT -> isExtreme ? random.nextInt() : random.nextInt(-2, 5);
-            case LONG -> isExtreme ? random.nextLong() : (long) random.nextInt();
+            // An ordinary long fits a float, to which a later version may promote it.
+            case LONG -> isExtreme ? random.nextLong() : (long) random.nextInt() & ~0xff;
             case FLOAT -> isExtreme ? Float.NaN : random.nextFloat() * 1000;
             case DOUBLE ->
                 isExtreme ? Double.NEGATIVE_INFINITY : Math.scalb(random.nextGaussian(), random.nextInt(-90, 90));

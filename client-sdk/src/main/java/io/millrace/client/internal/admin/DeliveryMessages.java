@@ -7,6 +7,7 @@ import io.millrace.client.NewDelivery;
 import io.millrace.client.ObjectCompression;
 import io.millrace.client.ObjectDestination;
 import io.millrace.client.RecordDecoding;
+import io.millrace.client.RecordEnvelope;
 import io.millrace.client.RemoteDestination;
 import io.millrace.client.SearchDestination;
 import io.millrace.client.StartPosition;
@@ -17,6 +18,7 @@ import io.millrace.proto.api.v1.CreateDeliveryRequest;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.DeliveryStatus;
+import io.millrace.proto.api.v1.EnvelopeKind;
 import io.millrace.proto.api.v1.FirehoseNames;
 import io.millrace.proto.api.v1.HttpDestination;
 import io.millrace.proto.api.v1.RecordFormat;
@@ -44,7 +46,8 @@ final class DeliveryMessages {
                             case ORC -> RecordFormat.FORMAT_ORC;
                             case PARQUET -> RecordFormat.FORMAT_PARQUET;
                         })
-                .setSchemaName(delivery.schema());
+                .setSchemaName(delivery.schema())
+                .setEnvelope(envelope(delivery.envelope()));
         delivery.decoding().map(DecodingMessages::message).ifPresent(spec::setDecoding);
         io.millrace.proto.api.v1.ObjectDestination object = object(delivery.destination());
         delivery.remote().ifPresentOrElse(remote -> spec.setHttp(remote(remote, object)), () -> spec.setObject(object));
@@ -164,6 +167,31 @@ final class DeliveryMessages {
         return update.build();
     }
 
+    static UpdateDeliveryRequest updateEnvelope(Delivery present, RecordEnvelope envelope) {
+        UpdateDeliveryRequest.Builder update = update(present, UnaryOperator.identity()).toBuilder();
+        update.getSpecBuilder().setEnvelope(envelope(envelope));
+        return update.build();
+    }
+
+    private static EnvelopeKind envelope(RecordEnvelope envelope) {
+        return switch (envelope) {
+            case AUTO -> EnvelopeKind.ENVELOPE_AUTO;
+            case NONE -> EnvelopeKind.ENVELOPE_NONE;
+            case CONNECT -> EnvelopeKind.ENVELOPE_CONNECT;
+            case DEBEZIUM -> EnvelopeKind.ENVELOPE_DEBEZIUM;
+        };
+    }
+
+    private static RecordEnvelope envelope(EnvelopeKind envelope) {
+        return switch (envelope) {
+            case ENVELOPE_AUTO -> RecordEnvelope.AUTO;
+            case ENVELOPE_NONE -> RecordEnvelope.NONE;
+            case ENVELOPE_CONNECT -> RecordEnvelope.CONNECT;
+            case ENVELOPE_DEBEZIUM -> RecordEnvelope.DEBEZIUM;
+            case UNRECOGNIZED -> throw NewerCluster.delivery("envelope " + envelope);
+        };
+    }
+
     static DeliveryDescription description(Delivery delivery) {
         DeliverySpec spec = delivery.getSpec();
         return new DeliveryDescription(
@@ -179,7 +207,8 @@ final class DeliveryMessages {
                 destination(spec),
                 endpoint(spec.getHttp()),
                 spec.getSchemaName(),
-                DecodingMessages.of(spec.hasDecoding(), spec.getDecoding()));
+                DecodingMessages.of(spec.hasDecoding(), spec.getDecoding()),
+                envelope(spec.getEnvelope()));
     }
 
     private static String endpoint(HttpDestination http) {

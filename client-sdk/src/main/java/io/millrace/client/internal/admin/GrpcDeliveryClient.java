@@ -5,6 +5,7 @@ import io.millrace.client.DeliveryDescription;
 import io.millrace.client.NewDelivery;
 import io.millrace.client.ObjectDestination;
 import io.millrace.client.RecordDecoding;
+import io.millrace.client.RecordEnvelope;
 import io.millrace.client.RemoteDestination;
 import io.millrace.client.RetriedErrors;
 import io.millrace.client.SearchDestination;
@@ -109,6 +110,14 @@ public final class GrpcDeliveryClient extends ServiceCalls<DeliveryServiceStub> 
                 call(DescribeDeliveryRequest.newBuilder().setName(name).build(), DeliveryServiceStub::describeDelivery);
         return DeliveryMessages.description(
                 call(DeliveryMessages.updateDecoding(present, change), DeliveryServiceStub::updateDelivery));
+    }
+
+    @Override
+    public DeliveryDescription updateEnvelope(String name, RecordEnvelope envelope) {
+        Delivery present =
+                call(DescribeDeliveryRequest.newBuilder().setName(name).build(), DeliveryServiceStub::describeDelivery);
+        return DeliveryMessages.description(
+                call(DeliveryMessages.updateEnvelope(present, envelope), DeliveryServiceStub::updateDelivery));
     }
 
     @Override

@@ -16,6 +16,11 @@ public interface PayloadFormat {
      */
     List<byte[]> pieces(byte[] payload, ConsumerRecord record, int number) throws UnprocessableException;
 
+    /** Returns the same format with other options, which matter only if it makes rows. */
+    default PayloadFormat with(RowOptions options) {
+        return this;
+    }
+
     /** Whether a record with a null value has a meaning, so that steps must not split or decompress it. */
     default boolean readsTombstones() {
         return false;

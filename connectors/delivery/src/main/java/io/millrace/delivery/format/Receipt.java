@@ -1,5 +1,7 @@
 package io.millrace.delivery.format;
 
+import java.util.Map;
+
 /**
  * What became of the records of a request.
  *
@@ -7,5 +9,12 @@ package io.millrace.delivery.format;
  * @param refused lines for the bucket, with what is never taken
  * @param refusedCount how many those are
  * @param problem why records are left, as a sentence for the user; empty if none are
+ * @param losses how many values were stored with each {@linkplain Losses loss}
  */
-public record Receipt(ObjectBytes left, ObjectBytes refused, long refusedCount, String problem) {}
+public record Receipt(
+        ObjectBytes left, ObjectBytes refused, long refusedCount, String problem, Map<String, Integer> losses) {
+    /** Creates a receipt without losses. */
+    public Receipt(ObjectBytes left, ObjectBytes refused, long refusedCount, String problem) {
+        this(left, refused, refusedCount, problem, Map.of());
+    }
+}

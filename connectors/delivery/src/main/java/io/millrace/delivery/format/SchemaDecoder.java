@@ -100,7 +100,7 @@ public final class SchemaDecoder implements Decoder {
 
     @Override
     public byte[] jsonForColumns(JsonNode value) throws BadRecordException {
-        return reader.rules() == SubjectColumns.Rules.TYPED ? PlainJson.bytesWithUnits(value) : PlainJson.bytes(value);
+        return reader.rules().hasTypedTimes() ? PlainJson.bytesWithUnits(value) : PlainJson.bytes(value);
     }
 
     static UnprocessableException undecodable(BadRecordException e) {

@@ -16,6 +16,7 @@ public final class DeliveryMetrics {
     private final Counter failedRecords;
     private final Counter droppedRecords;
     private final Counter expiredRecords;
+    private final Counter inexactValues;
     private final Counter retries;
     private final Gauge freshness;
     private final Gauge stalled;
@@ -40,6 +41,10 @@ public final class DeliveryMetrics {
         expiredRecords = counter(
                 "millrace_delivery_expired_records_total",
                 "Records of interrupted writes that expired before they could be written again.",
+                registry);
+        inexactValues = counter(
+                "millrace_delivery_inexact_values_total",
+                "Values that were rounded, cut or left out when their records became rows.",
                 registry);
         retries = counter("millrace_delivery_retries_total", "Writes that failed and are retried.", registry);
         freshness = Gauge.build(
@@ -128,6 +133,10 @@ public final class DeliveryMetrics {
 
         public void expired(long count) {
             expiredRecords.labels(labels).inc(count);
+        }
+
+        public void inexact(long count) {
+            inexactValues.labels(labels).inc(count);
         }
 
         public void retried() {

@@ -5,6 +5,7 @@ import io.millrace.client.ConsumerRecord;
 import io.millrace.common.schema.ColumnType;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.format.PayloadFormat;
+import io.millrace.delivery.format.RowOptions;
 import io.millrace.delivery.format.UnprocessableException;
 import io.millrace.delivery.row.ChangeRule;
 import io.millrace.delivery.row.RowMapper;
@@ -29,6 +30,9 @@ public final class JsonRows implements PayloadFormat.OfTrees {
     /** Of one payload. An empty object takes a byte for each column, so rows can be hundreds of times as large as their JSON. */
     static final int MAX_ROW_BYTES = 32 << 20;
 
+    private final Schema schema;
+    private final Conversions conversions;
+    private final RowOptions options;
     private final ObjectCell columns;
     private final Envelopes envelopes;
     private final RowMapper mapper;
@@ -42,21 +46,29 @@ public final class JsonRows implements PayloadFormat.OfTrees {
     }
 
     JsonRows(Schema schema, ChangeRule rule, Conversions conversions) {
-        this(schema, rule, conversions, false);
+        this(schema, rule, conversions, false, RowOptions.DEFAULT);
     }
 
     /** Returns a format that also rejects the values which ORC files cannot hold. */
     public static JsonRows forOrc(Schema schema) {
-        return new JsonRows(schema, ChangeRule.NONE, Conversions.FINITE, true);
+        return new JsonRows(schema, ChangeRule.NONE, Conversions.FINITE, true, RowOptions.DEFAULT);
     }
 
-    private JsonRows(Schema schema, ChangeRule rule, Conversions conversions, boolean isForOrc) {
+    private JsonRows(Schema schema, ChangeRule rule, Conversions conversions, boolean isForOrc, RowOptions options) {
+        this.schema = schema;
+        this.conversions = conversions;
+        this.options = options;
         orcType = isForOrc ? new ColumnType.Group(schema.columns()) : null;
         this.rule = rule;
         conversion = conversions.row(schema.columns());
         columns = new ObjectCell(schema.columns());
-        envelopes = new Envelopes(schema);
+        envelopes = new Envelopes(schema, options.envelope());
         mapper = new RowMapper(schema);
+    }
+
+    @Override
+    public JsonRows with(RowOptions other) {
+        return new JsonRows(schema, rule, conversions, orcType != null, other);
     }
 
     @Override
@@ -94,15 +106,17 @@ public final class JsonRows implements PayloadFormat.OfTrees {
     }
 
     private void add(Change change, ConsumerRecord record, RowBuffer buffer, List<byte[]> rows) throws MisfitException {
-        Optional<JsonNode[]> values = mapper.appended(rule.apply(change, record), record);
+        ValueBudget budget = options.newBudget();
+        Optional<JsonNode[]> values = mapper.appended(rule.apply(change, record), record, budget);
         if (values.isEmpty()) {
             return;
         }
-        List<?> row = conversion.convert(values.get(), new ValueBudget());
+        List<?> row = conversion.convert(values.get(), budget);
         if (orcType != null) {
             OrcFile.check(row, orcType);
         }
         columns.take(row, buffer);
         rows.add(buffer.finishRow());
+        options.report(budget);
     }
 }

@@ -9,6 +9,7 @@ import io.millrace.common.schema.ColumnType.Plain;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.PayloadFormat;
+import io.millrace.delivery.format.RowOptions;
 import io.millrace.delivery.format.UnprocessableException;
 import io.millrace.delivery.row.ChangeRule;
 import io.millrace.formats.value.Conversions;
@@ -59,6 +60,7 @@ public final class TableRows implements PayloadFormat.OfTrees {
 
     private final JsonRows data;
     private final boolean hasMetadata;
+    private final boolean omitsColumns;
     private final ObjectCell columns;
     private final MessageType type;
     private final boolean hasRequiredValues;
@@ -67,17 +69,34 @@ public final class TableRows implements PayloadFormat.OfTrees {
      * Creates the format.
      *
      * @param schema the columns that payloads fill
+     * @param omitsColumns whether the user has dropped columns, so that members without one are no loss
      * @param typeInTable adds the table's field IDs and constraints to the type of a file
      */
-    public TableRows(Schema schema, boolean hasMetadata, ChangeRule rule, Conversions conversions, UnaryOperator<MessageType> typeInTable) {
+    public TableRows(Schema schema, boolean hasMetadata, boolean omitsColumns, ChangeRule rule, Conversions conversions, UnaryOperator<MessageType> typeInTable) {
         data = new JsonRows(schema, rule, conversions);
         this.hasMetadata = hasMetadata;
+        this.omitsColumns = omitsColumns;
         columns = new ObjectCell(
                 Stream.concat(hasMetadata ? Stream.of(METADATA) : Stream.empty(), schema.columns().stream())
                         .toList());
         MessageType plain = columns.message();
         type = typeInTable.apply(plain);
         hasRequiredValues = requiredFields(type) > requiredFields(plain);
+    }
+
+    private TableRows(TableRows rows, JsonRows data) {
+        this.data = data;
+        hasMetadata = rows.hasMetadata;
+        omitsColumns = rows.omitsColumns;
+        columns = rows.columns;
+        type = rows.type;
+        hasRequiredValues = rows.hasRequiredValues;
+    }
+
+    @Override
+    public TableRows with(RowOptions options) {
+        return new TableRows(
+                this, data.with(omitsColumns ? new RowOptions(options.envelope(), false, options.losses()) : options));
     }
 
     private static long requiredFields(GroupType group) {

@@ -7,8 +7,10 @@ import io.millrace.common.schema.Column;
 import io.millrace.common.schema.ColumnType;
 import io.millrace.common.schema.Schema;
 import io.millrace.formats.value.Change;
+import io.millrace.formats.value.Envelopes;
 import io.millrace.formats.value.Members;
 import io.millrace.formats.value.MisfitException;
+import io.millrace.formats.value.ValueBudget;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,7 +50,7 @@ public final class RowMapper {
      *
      * @return empty for the tombstone that follows such a delete
      */
-    public Optional<JsonNode[]> appended(Change change, ConsumerRecord record) throws MisfitException {
+    public Optional<JsonNode[]> appended(Change change, ConsumerRecord record, ValueBudget budget) throws MisfitException {
         if (change.kind() != Change.Kind.WRITE
                 && !(hasOperationColumn && !change.row().has("op"))) {
             throw new MisfitException(
@@ -56,7 +58,7 @@ public final class RowMapper {
                             + ", but this delivery only adds rows; add the column 'op text' to the schema to keep a log"
                             + " of Debezium's changes, or use --primary-key to delete rows in PostgreSQL");
         }
-        return change.kind() == Change.Kind.TOMBSTONE ? Optional.empty() : Optional.of(row(change, record));
+        return change.kind() == Change.Kind.TOMBSTONE ? Optional.empty() : Optional.of(row(change, record, budget));
     }
 
     /**
@@ -64,14 +66,14 @@ public final class RowMapper {
      *
      * @throws MisfitException if the record fills no column
      */
-    public JsonNode[] row(Change change, ConsumerRecord record) throws MisfitException {
+    public JsonNode[] row(Change change, ConsumerRecord record, ValueBudget budget) throws MisfitException {
         JsonNode[] values = values(change.row(), record);
         int filled = filled(values);
         if (change.event().isObject()) {
             if (!change.hasEmbeddedSchema()) {
                 requireUnits(values);
             }
-            JsonNode[] ofEvent = members.of(change.event());
+            JsonNode[] ofEvent = members.named(change.event());
             for (int i = 0; i < values.length; i++) {
                 values[i] = values[i].isMissingNode() ? ofEvent[i] : values[i];
             }
@@ -81,7 +83,19 @@ public final class RowMapper {
         if (filled == metadataColumns.length && filled(values) < values.length && !isDelete) {
             throw fillsNoColumn(change.row());
         }
+        if (budget.expectsAllMembers()) {
+            noteMembersWithoutColumns(change, budget);
+        }
         return values;
+    }
+
+    private void noteMembersWithoutColumns(Change change, ValueBudget budget) {
+        if (members.leavesOut(change.row())) {
+            budget.addLoss("members that the subject does not declare are left out");
+        }
+        if (change.event().propertyStream().anyMatch(member -> !Envelopes.isEventMember(member.getKey()))) {
+            budget.addLoss("members beside 'before' and 'after' are left out, unless you set --envelope none");
+        }
     }
 
     /** Returns the members of an object and the metadata of its record. */

@@ -151,7 +151,7 @@ public final class ErrorRetry {
 
     /** The table replaces the object as a part of its commit. */
     private Outcome retry(TableSink into, ObjectStore sink, String stream, String object) {
-        PayloadFormat format = into.open();
+        PayloadFormat format = into.open().with(parts.target().rows());
         AtomicInteger count = new AtomicInteger();
         List<TableSink.Entry> entries = into.redeliver(object, () -> {
             List<FailedRecord> records = read(sink, stream, object).records();

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.client.RecordEnvelope;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.ObjectBytes;
@@ -48,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  * @param finishFailures how often a file of the range could not be finished; stored from feature level 6
  * @param orc present if the file with the columns is an ORC file; stored from feature level 8
  * @param load present once a range for a warehouse has ended; stored from feature level 8
+ * @param envelope present if the user has chosen one for the rows; stored from feature level 9
  */
 record RangePlan(
         String bucket,
@@ -67,7 +69,8 @@ record RangePlan(
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String columns,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int finishFailures,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable OrcLayout orc,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable LoadPlan load) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable LoadPlan load,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable RecordEnvelope envelope) {
 
     /** After this many failures to finish a file, the records of the range go to the error output. */
     static final int MAX_FINISH_FAILURES = 3;
@@ -111,7 +114,8 @@ record RangePlan(
                 text,
                 finishFailures,
                 orc,
-                load);
+                load,
+                envelope);
     }
 
     RangePlan withLoad(LoadPlan planned) {
@@ -149,7 +153,8 @@ record RangePlan(
                 columns,
                 failures,
                 orc,
-                planned);
+                planned,
+                envelope);
     }
 
     /** Whether a second try can put records into other objects than the first. What an endpoint has refused is not asked for again. */

@@ -28,7 +28,8 @@ final class RangeWriter {
                         parts.endpoints(),
                         parts.memory(),
                         parts.environment(),
-                        parts.series()));
+                        parts.series(),
+                        parts.target().rows().losses()));
     }
 
     /** Where the range's objects go. */

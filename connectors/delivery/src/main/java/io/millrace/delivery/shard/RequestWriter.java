@@ -5,6 +5,7 @@ import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.format.Failure;
+import io.millrace.delivery.format.Losses;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.Receipt;
 import io.millrace.delivery.metrics.DeliveryMetrics;
@@ -49,6 +50,7 @@ final class RequestWriter {
     private final Environment environment;
     private final RandomSource random;
     private final DeliveryMetrics.Series series;
+    private final Losses losses;
 
     RequestWriter(
             String delivery,
@@ -57,7 +59,9 @@ final class RequestWriter {
             EndpointCalls calls,
             DeliveryMemory memory,
             Environment environment,
-            DeliveryMetrics.Series series) {
+            DeliveryMetrics.Series series,
+            Losses losses) {
+        this.losses = losses;
         this.delivery = delivery;
         this.recipient = recipient;
         this.retryDuration = retryDuration;
@@ -87,6 +91,7 @@ final class RequestWriter {
         try {
             Receipt receipt = recipient.send(calls, batch, body, environment.time()::wallMillis);
             series.object(body.length());
+            receipt.losses().forEach(losses::add);
             range.taken(receipt);
             if (receipt.left().length() > 0) {
                 throw new EndpointException(Kind.REFUSED, receipt.problem());

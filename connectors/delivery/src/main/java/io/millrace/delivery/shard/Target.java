@@ -1,6 +1,7 @@
 package io.millrace.delivery.shard;
 
 import io.millrace.client.ConsumerRecord;
+import io.millrace.client.RecordEnvelope;
 import io.millrace.common.hash.MessageDigests;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.destination.Output;
@@ -10,12 +11,14 @@ import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.Decoder;
 import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.format.RecordStep;
+import io.millrace.delivery.format.RowOptions;
 import io.millrace.delivery.name.ObjectNames;
 import io.millrace.delivery.parquet.JsonRows;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -29,8 +32,9 @@ import java.util.stream.Stream;
  * @param steps applied to each record first
  * @param route where the results go, as the delivery's destination defines it
  * @param decoder carries out the step that decodes
+ * @param rows how records become rows, if they do
  */
-public record Target(String name, String id, String arn, List<RecordStep> steps, Route route, Decoder decoder) {
+public record Target(String name, String id, String arn, List<RecordStep> steps, Route route, Decoder decoder, RowOptions rows) {
 
     private static final int HASH_BYTES = 4;
 
@@ -43,13 +47,17 @@ public record Target(String name, String id, String arn, List<RecordStep> steps,
 
     /** Creates a target that does not decode. */
     public Target(String name, String id, String arn, List<RecordStep> steps, Route route) {
-        this(name, id, arn, steps, route, Decoder.NONE);
+        this(name, id, arn, steps, route, Decoder.NONE, RowOptions.DEFAULT);
+    }
+
+    public Target with(RowOptions options) {
+        return new Target(name, id, arn, steps, route, decoder, options);
     }
 
     /** Returns the same target with a first step that decodes. */
     public Target decoding(RecordStep first, Decoder by) {
         return new Target(
-                name, id, arn, Stream.concat(Stream.of(first), steps.stream()).toList(), route, by);
+                name, id, arn, Stream.concat(Stream.of(first), steps.stream()).toList(), route, by, rows);
     }
 
     /** The form in which records leave. */
@@ -63,12 +71,18 @@ public record Target(String name, String id, String arn, List<RecordStep> steps,
                 .flatMap(Recipient::payloads)
                 .or(() -> output().schema()
                         .map(it -> output() instanceof Output.Orc ? JsonRows.forOrc(it) : new JsonRows(it)))
-                .orElse(output().format());
+                .orElse(output().format())
+                .with(rows);
     }
 
     /** What is made of the payloads of a range that has its plan already. */
     PayloadFormat payloads(RangePlan plan) {
-        return output().recipient().flatMap(Recipient::payloads).orElseGet(plan::payloads);
+        RowOptions planned = new RowOptions(
+                Objects.requireNonNullElse(plan.envelope(), RecordEnvelope.AUTO), rows.expectsAllMembers(), rows.losses());
+        return output().recipient()
+                .flatMap(Recipient::payloads)
+                .map(format -> format.with(rows))
+                .orElseGet(() -> plan.payloads().with(planned));
     }
 
     /** Gives a stored plan without its columns the present ones. Its file then replaces the interrupted one, with the same records. */
@@ -120,7 +134,7 @@ public record Target(String name, String id, String arn, List<RecordStep> steps,
 
     /** The same, but nobody is asked twice, and nothing is backed up. */
     Target once() {
-        return new Target(name, id, arn, steps.stream().map(RecordStep::once).toList(), route.forRedelivery(), decoder);
+        return new Target(name, id, arn, steps.stream().map(RecordStep::once).toList(), route.forRedelivery(), decoder, rows);
     }
 
     /** What the names of objects with undelivered records begin with, as far as that is always the same. */
@@ -189,7 +203,8 @@ public record Target(String name, String id, String arn, List<RecordStep> steps,
                 output().schema().map(Schema::toString).orElse(null),
                 0,
                 output() instanceof Output.Orc orc ? orc.layout() : null,
-                null);
+                null,
+                output().schema().isEmpty() || rows.envelope() == RecordEnvelope.AUTO ? null : rows.envelope());
     }
 
     /**

@@ -60,6 +60,9 @@ class ParquetEnvelopesTest {
             payload {id int}         | {'schema':null,'payload':{'id':1}}                                  | payload; id: 1
             after {id int}, op text  | {'before':null,'after':{'id':1},'op':'c'}                           | after; id: 1; op: c
             id int, op text          | {'id':2,'after':{'id':1},'op':'u'}                                  | id: 2; op: u
+            id int, by text, op text | {'id':2,'by':'x','after':{'id':1},'op':'u','source':{}}             | id: 2; by: x; op: u
+            n int, by text           | {'by':'x','after':{'n':1},'op':'u','source':{}}                     | n: 1; by: x
+            t int, T int, o {e int, E int} | {'T':2,'t':1,'o':{'E':4}}                                     | t: 1; T: 2; o; E: 4
             id int, name text        | {'id':null}                                                         | ``
             v text                   | {'v':0.0000001}                                                     | v: 0.0000001
             v text                   | {'v':[0.0000001,1e3,1.50]}                                          | v: [0.0000001,1e3,1.50]
@@ -81,6 +84,7 @@ class ParquetEnvelopesTest {
             id int               | {'before':{'id':1},'op':'d'}          | the record is a delete
             id int               | {'schema':null,'payload':null}        | the record has a null value
             id int               | {'before':null,'after':null,'op':'t'} | truncate
+            id int, op text      | {'after':{'id':1},'op':'UPDATE'}      | choose the envelope 'none'
             v [timestamp]        | {'after':{'v':[31536000]},'op':'c'}   | name the unit, as in timestamp(micros)
             v timestamp(seconds) | {'v':1700000000000}                   | check the unit
             v date               | {'v':19000}                           | date(days)
@@ -99,6 +103,7 @@ class ParquetEnvelopesTest {
             text               | io.debezium.time.MicroTime              | 86400000000                 | 24:00:00
             text               | org.apache.kafka.connect.data.Time      | 3723500                     | 01:02:03.5
             text               | io.debezium.time.MicroDuration          | 90000000                    | PT1M30S
+            integer            | io.debezium.data.Bits                   | 'AQI='                      | 513
             decimal(5,2)       | org.apache.kafka.connect.data.Decimal   | 'BOI='                      | 1250
             decimal(5,2)       | org.apache.kafka.connect.data.Decimal   | 12.5                        | 1250
             text               | io.debezium.data.VariableScaleDecimal   | {'scale':7,'value':'AQ=='}  | 0.0000001

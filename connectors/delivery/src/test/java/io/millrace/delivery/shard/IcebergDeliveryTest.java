@@ -512,6 +512,20 @@ class IcebergDeliveryTest {
     }
 
     @Test
+    void namesThatDifferOnlyInCaseGetFieldsThatEveryEngineCanRead() {
+        lake = new TestLake("T int, k {e int, E int}");
+        start();
+        deliver("{'T': 1, 'k': {'E': 3, 'e': 2}}");
+        writer.close();
+        lake.columns("t int, T int, k {E int}");
+        start();
+        deliver("{'t': 4, 'T': 5, 'k': {'E': 6}}");
+        assertThat(lake.values("T")).containsExactlyInAnyOrder("1", "5");
+        assertThat(lake.rows().toString().replaceAll("\\s+", " ")).contains("e: 2 E_: 3", "t_: 4", "k E_: 6");
+        assertThat(lake.table().schema().caseInsensitiveFindField("T_").doc()).isEqualTo("The member 't'");
+    }
+
+    @Test
     void aTombstoneIsADeleteUnlessItFollowsOne() {
         lake = new TestLake("id int, op text");
         start();

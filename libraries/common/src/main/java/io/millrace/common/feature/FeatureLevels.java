@@ -245,6 +245,9 @@ public final class FeatureLevels {
     /** Users can have the names that Kafka accepts. */
     public static final int WIDE_USER_NAMES = 9;
 
+    /** Deliveries get exact columns and can choose their envelope, and the names of columns may differ only in case. */
+    public static final int EXACT_COLUMNS = 9;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 9;
 

@@ -1,7 +1,13 @@
 package io.millrace.common.schema;
 
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A column of a table, or a member of an object.
@@ -28,5 +34,27 @@ public record Column(String name, ColumnType type, Optional<RecordMetadata> meta
      */
     public static String key(String name) {
         return name.toLowerCase(Locale.ROOT).replace('.', '_');
+    }
+
+    /** Returns whether some of these columns have the same {@linkplain #key key}. */
+    public static boolean haveSimilarNames(List<Column> columns) {
+        return columns.stream().map(it -> key(it.name())).distinct().count() < columns.size();
+    }
+
+    /** Gives each name the equal one of some others, or else one with its {@linkplain #key key} that no other name has taken. */
+    public static Map<String, String> match(List<String> names, Collection<String> others) {
+        Set<String> free = new LinkedHashSet<>(others);
+        Map<String, String> matches = new HashMap<>();
+        for (String name : names) {
+            if (free.remove(name)) {
+                matches.put(name, name);
+            }
+        }
+        Map<String, String> byKey = new HashMap<>();
+        free.forEach(other -> byKey.putIfAbsent(key(other), other));
+        for (String name : names) {
+            matches.computeIfAbsent(name, unmatched -> byKey.remove(key(unmatched)));
+        }
+        return matches;
     }
 }

@@ -15,6 +15,9 @@ public final class ConnectTypes {
     /** An object with the members {@code scale} and {@code value}, which is the unscaled value in Base64. */
     public static final String VARIABLE_SCALE_DECIMAL = "io.debezium.data.VariableScaleDecimal";
 
+    /** A string of bits as bytes, of which the lowest comes first. */
+    public static final String BITS = "io.debezium.data.Bits";
+
     /** A JSON document in a string. */
     public static final String JSON = "io.debezium.data.Json";
 

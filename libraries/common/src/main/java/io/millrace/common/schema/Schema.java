@@ -70,6 +70,21 @@ public record Schema(List<Column> columns) {
                 .anyMatch(it -> it.type().namesUnit() || it.metadata().isPresent());
     }
 
+    /** Whether names differ only in case, at any depth, which servers from before feature level 9 cannot read. */
+    public boolean hasSimilarNames() {
+        return hasSimilarNames(new ColumnType.Group(columns));
+    }
+
+    private static boolean hasSimilarNames(ColumnType type) {
+        if (type instanceof ColumnType.Group group) {
+            return Column.haveSimilarNames(group.members())
+                    || group.members().stream().anyMatch(it -> hasSimilarNames(it.type()));
+        } else if (type instanceof ColumnType.Sequence list) {
+            return hasSimilarNames(list.element());
+        }
+        return type instanceof ColumnType.Mapping map && hasSimilarNames(map.value());
+    }
+
     private int compressedBytes() {
         Deflater deflater = new Deflater(Deflater.BEST_COMPRESSION);
         try {

@@ -83,7 +83,7 @@ final class SchemaParser {
 
     private List<Column> columns(char close, int level) {
         List<Column> columns = new ArrayList<>();
-        Set<String> keys = new HashSet<>();
+        Set<String> names = new HashSet<>();
         skip();
         while (peek() != close) {
             if (peek() == END) {
@@ -95,9 +95,8 @@ final class SchemaParser {
                 skip();
             }
             columns.add(column(name, level));
-            if (!keys.add(Column.key(name))) {
-                throw wrong(
-                        "there is another column '" + name + "'; letter case, dots and underscores make no difference");
+            if (!names.add(name)) {
+                throw wrong("there is another column '" + name + "'");
             }
             if (!skip() && peek() != close) {
                 throw wrong("'" + rest() + "' is unexpected after the type of column '" + name

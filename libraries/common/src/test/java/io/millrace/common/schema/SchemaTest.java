@@ -92,7 +92,7 @@ class SchemaTest {
                 "price decimal | such as decimal(18,2)",
                 "price decimal(3,4) | such as decimal(18,2)",
                 "price decimal(40,4) | up to 38",
-                "user_id text\\nUser.ID text | line 2: there is another column 'User.ID'",
+                "user_id text\\nuser_id text | line 2: there is another column 'user_id'",
                 "a {b text | a '}' is missing at the end",
                 "a [text, b text | a ']' is missing",
                 "a map<text> | such as map<text,integer>",
@@ -124,5 +124,11 @@ class SchemaTest {
                 .mapToObj(i -> "measurement_" + i + " double")
                 .collect(Collectors.joining("\n"));
         assertThat(Schema.parse(usual).columns()).hasSize(300);
+    }
+
+    @Test
+    void namesThatDifferOnlyInCaseAreFoundAtAnyDepth() {
+        assertThat(Schema.parse("t int, k {t int}").hasSimilarNames()).isFalse();
+        assertThat(Schema.parse("k map<text,[{t int, T int}]>").hasSimilarNames()).isTrue();
     }
 }

@@ -32,7 +32,7 @@ record AvroColumns(Nesting nesting, SubjectColumns.Rules rules) {
         AvroMeaning meaning = AvroMeaning.of(type);
         return switch (meaning.kind()) {
             case TIME -> time(Objects.requireNonNull(meaning.time()));
-            case ZONED_TIMESTAMP -> rules == SubjectColumns.Rules.TYPED ? Plain.TIMESTAMP : Plain.TEXT;
+            case ZONED_TIMESTAMP -> rules.hasTypedTimes() ? Plain.TIMESTAMP : Plain.TEXT;
             case DECIMAL -> Nesting.decimal(meaning.precision(), meaning.scale());
             case JSON, UUID, VARIABLE_DECIMAL -> Plain.TEXT;
             case PLAIN -> plain(type, reader);
@@ -41,7 +41,7 @@ record AvroColumns(Nesting nesting, SubjectColumns.Rules rules) {
 
     /** The unit of a timestamp's column applies to the numbers of plain JSON records. */
     private ColumnType time(TimeType time) {
-        boolean isTyped = rules == SubjectColumns.Rules.TYPED;
+        boolean isTyped = rules.hasTypedTimes();
         return switch (time.kind()) {
             case DATE -> Plain.DATE;
             case TIME -> Plain.TEXT;

@@ -8,6 +8,7 @@ import io.millrace.common.schema.ConnectTypes;
 import io.millrace.common.schema.EpochUnit;
 import io.millrace.common.schema.TimeType;
 import io.millrace.formats.schema.JsonSchema.Target;
+import io.millrace.formats.value.Members;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -43,9 +44,23 @@ record JsonColumns(Nesting nesting, SubjectColumns.Rules rules) {
                         new Column(name, types.stream().reduce(Nesting::merged).orElseThrow())));
         List<Column> sometimes = new ArrayList<>();
         properties(branches(parts)).forEach((name, types) -> sometimes.add(new Column(name, either(types))));
+        boolean hasProperties = !always.isEmpty() || !sometimes.isEmpty();
+        if (rules == SubjectColumns.Rules.EXACT
+                && hasProperties
+                && Stream.concat(parts.stream(), branches(parts).stream()).anyMatch(JsonColumns::declaresOthers)) {
+            sometimes.removeIf(column -> column.name().equals(Members.OTHERS));
+            sometimes.add(new Column(Members.OTHERS, Plain.TEXT));
+        }
         return always.isEmpty()
                 ? Nesting.group(sometimes)
                 : Nesting.merged(Nesting.group(always), Nesting.group(sometimes));
+    }
+
+    private static boolean declaresOthers(Target part) {
+        return !part.node().path("patternProperties").isEmpty()
+                || Stream.of("additionalProperties", "unevaluatedProperties")
+                        .map(part.node()::path)
+                        .anyMatch(others -> others.isObject() || others.booleanValue());
     }
 
     /** Returns the type that holds a property in each alternative. Objects get the members of all of them. */
@@ -151,22 +166,31 @@ record JsonColumns(Nesting nesting, SubjectColumns.Rules rules) {
         String title = owner(parts, "title").node().path("title").asText();
         return switch (name) {
             case "boolean" -> Plain.BOOLEAN;
-            case "number" -> Plain.DOUBLE;
+            case "number" ->
+                rules == SubjectColumns.Rules.EXACT && title.equals(ConnectTypes.DECIMAL)
+                        ? decimal(owner(parts, "title").node().path("connect.parameters"))
+                        : Plain.DOUBLE;
             case "integer" -> ConnectTypes.time(title).map(this::time).orElse(Plain.INTEGER);
             case "string" ->
                 switch (owner(parts, "format").node().path("format").asText()) {
                     case "date-time" -> Plain.TIMESTAMP;
                     case "date" -> Plain.DATE;
                     default ->
-                        rules == SubjectColumns.Rules.TYPED && title.equals(ConnectTypes.ZONED_TIMESTAMP)
+                        rules.hasTypedTimes() && title.equals(ConnectTypes.ZONED_TIMESTAMP)
                                 ? Plain.TIMESTAMP
                                 : Plain.TEXT;
                 };
             case "array" -> container(parts, "items", ColumnType.Sequence::new);
             case "object" ->
-                container(parts, "additionalProperties", value -> new ColumnType.Mapping(Plain.TEXT, value));
+                rules == SubjectColumns.Rules.EXACT && owner(parts, "patternProperties").node().has("patternProperties")
+                        ? Plain.TEXT
+                        : container(parts, "additionalProperties", value -> new ColumnType.Mapping(Plain.TEXT, value));
             default -> Plain.TEXT;
         };
+    }
+
+    private static ColumnType decimal(JsonNode parameters) {
+        return Nesting.decimal(parameters.path("connect.decimal.precision").asInt(0), parameters.path("scale").asInt(-1));
     }
 
     private ColumnType time(TimeType time) {
@@ -174,7 +198,7 @@ record JsonColumns(Nesting nesting, SubjectColumns.Rules rules) {
             return new ColumnType.NumericTime(
                     time.unit() == EpochUnit.DAYS ? Plain.DATE : Plain.TIMESTAMP, time.unit());
         }
-        return rules == SubjectColumns.Rules.TYPED ? Plain.TEXT : Plain.INTEGER;
+        return rules.hasTypedTimes() ? Plain.TEXT : Plain.INTEGER;
     }
 
     private ColumnType container(List<Target> parts, String keyword, UnaryOperator<ColumnType> wrap) {

@@ -46,11 +46,12 @@ final class Nesting {
     /** Returns a type with the members that only another one has, at any depth. Where they differ otherwise, the first one counts. */
     static ColumnType merged(ColumnType type, ColumnType other) {
         if (type instanceof ColumnType.Group group && other instanceof ColumnType.Group more) {
-            Map<String, Column> added = new LinkedHashMap<>();
-            more.members().forEach(member -> added.put(Column.key(member.name()), member));
             List<Column> members = new ArrayList<>();
+            Map<String, Column> added = new LinkedHashMap<>();
+            more.members().forEach(member -> added.put(member.name(), member));
+            Map<String, String> matches = Column.match(names(group), names(more));
             for (Column member : group.members()) {
-                Column same = added.remove(Column.key(member.name()));
+                Column same = added.remove(matches.get(member.name()));
                 members.add(same == null ? member : new Column(member.name(), merged(member.type(), same.type())));
             }
             members.addAll(added.values());
@@ -61,6 +62,10 @@ final class Nesting {
             return new ColumnType.Mapping(map.key(), merged(map.value(), more.value()));
         }
         return type;
+    }
+
+    private static List<String> names(ColumnType.Group group) {
+        return group.members().stream().map(Column::name).toList();
     }
 
     /** The type that holds each of several alternatives. */

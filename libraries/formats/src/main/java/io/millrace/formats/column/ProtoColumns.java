@@ -7,7 +7,7 @@ import io.millrace.common.schema.Column;
 import io.millrace.common.schema.ColumnType;
 import io.millrace.common.schema.ColumnType.Plain;
 import io.millrace.formats.schema.ProtoMeaning;
-import java.util.Objects;
+import io.millrace.formats.schema.ProtoResolution;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,11 +22,9 @@ record ProtoColumns(Nesting nesting) {
         return nesting.inside(
                 message,
                 () -> Nesting.group(message.getFields().stream()
-                        .map(field -> {
-                            FieldDescriptor later =
-                                    Objects.requireNonNullElse(reader.findFieldByNumber(field.getNumber()), field);
-                            return new Column(later.getName(), type(field, later));
-                        })
+                        .map(field -> new Column(
+                                ProtoResolution.name(field, reader),
+                                type(field, ProtoResolution.successor(field, reader))))
                         .toList()));
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.formats.column;
 
 import com.google.protobuf.Descriptors.Descriptor;
+import io.millrace.client.RecordEnvelope;
 import io.millrace.common.schema.Column;
 import io.millrace.common.schema.ColumnType;
 import io.millrace.formats.registry.Registry;
@@ -9,16 +10,12 @@ import io.millrace.formats.schema.AvroSchema;
 import io.millrace.formats.schema.JsonSchema;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.ProtobufSchema;
-import java.util.HashMap;
+import io.millrace.formats.value.Envelopes;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** The columns that hold the decoded records of a schema. Values that no column type describes are text, which holds their JSON. */
 public final class SubjectColumns {
-
-    private static final Set<String> EVENT_MEMBERS = Set.of("before", "after", "op", "source");
 
     /** Which columns a schema gives. Tables keep the rules with which they began. */
     public enum Rules {
@@ -29,7 +26,14 @@ public final class SubjectColumns {
         SQL,
         /** Those of deliveries from before feature level 8, in which Debezium's durations are integers and its zoned timestamps text. */
         LEGACY,
-        TYPED
+        /** Those of deliveries from before feature level 9, in which a JSON Schema's decimals are doubles. */
+        TYPED,
+        /** They also have a column for the additional properties of a JSON Schema. */
+        EXACT;
+
+        public boolean hasTypedTimes() {
+            return this == TYPED || this == EXACT;
+        }
     }
 
     private SubjectColumns() {}
@@ -67,7 +71,7 @@ public final class SubjectColumns {
      * @throws IllegalArgumentException with a clause that names the cause, if the schema does not describe a table
      */
     public static List<Column> of(ParsedSchema schema) {
-        return of(schema, schema, "", Rules.TYPED);
+        return of(schema, schema, "", Rules.EXACT);
     }
 
     /**
@@ -97,24 +101,39 @@ public final class SubjectColumns {
         if (!(type instanceof ColumnType.Group group)) {
             throw new IllegalArgumentException("its schema is not a single record, message or object with fields");
         }
-        Map<String, String> names = new HashMap<>();
-        for (Column column : group.members()) {
-            String other = names.put(Column.key(column.name()), column.name());
-            if (other != null) {
-                throw new IllegalArgumentException(
-                        "its fields '" + other + "' and '" + column.name() + "' would be the same column");
-            }
+        if (rules == Rules.SQL && Column.haveSimilarNames(group.members())) {
+            throw new IllegalArgumentException("the names of some of its fields differ only in case");
         }
         return group.members();
     }
 
-    /** Returns the columns of the changed row if these are the columns of a Debezium event. */
-    public static Optional<List<Column>> rowOfEvent(List<Column> columns) {
-        if (!columns.stream().map(Column::name).toList().containsAll(EVENT_MEMBERS)) {
-            return Optional.empty();
-        }
+    /**
+     * Returns the columns of the changed row if these are the columns of a Debezium event.
+     *
+     * @throws IllegalArgumentException if they must be, but are not
+     */
+    public static Optional<List<Column>> rowOfEvent(List<Column> columns, RecordEnvelope envelope, Rules rules) {
+        List<String> names = names(columns);
+        Optional<List<Column>> row = members(columns, "after").filter(it -> names.contains("op"));
+        Optional<List<Column>> source = members(columns, "source");
+        // Deliveries have opened such records whatever else they had, so their tables have the columns of the row.
+        boolean wasOpened = source.isPresent() && (rules == Rules.LEGACY || rules == Rules.TYPED);
+        return switch (envelope) {
+            case NONE, CONNECT -> Optional.empty();
+            case DEBEZIUM -> Optional.of(row.orElseThrow(() -> new IllegalArgumentException(
+                    "it is not a Debezium event with 'op' and a row in 'after', as --envelope says")));
+            case AUTO -> row.filter(it -> names.containsAll(List.of("before", "source"))
+                    && (wasOpened || Envelopes.isDebeziums(names, names(source.orElse(List.of())))));
+        };
+    }
+
+    private static List<String> names(List<Column> columns) {
+        return columns.stream().map(Column::name).toList();
+    }
+
+    private static Optional<List<Column>> members(List<Column> columns, String name) {
         return columns.stream()
-                .filter(column -> column.name().equals("after") && column.type() instanceof ColumnType.Group)
+                .filter(column -> column.name().equals(name) && column.type() instanceof ColumnType.Group)
                 .findFirst()
                 .map(column -> ((ColumnType.Group) column.type()).members());
     }

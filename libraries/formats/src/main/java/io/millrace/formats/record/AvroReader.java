@@ -9,10 +9,12 @@ import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.millrace.common.schema.ConnectTypes;
 import io.millrace.common.schema.TimeType;
 import io.millrace.formats.schema.AvroMeaning;
 import io.millrace.formats.schema.AvroResolution;
 import io.millrace.formats.schema.AvroSchema;
+import io.millrace.formats.value.Bits;
 import io.millrace.formats.value.ExactInteger;
 import io.millrace.formats.value.JsonDocument;
 import io.millrace.formats.value.TimeValue;
@@ -113,7 +115,10 @@ final class AvroReader {
                             : PlainJson.of(number);
                 };
             case DOUBLE -> (in, budget, depth) -> PlainJson.of(Double.longBitsToDouble(in.littleEndian(Double.BYTES)));
-            case STRING, BYTES -> text(reader, meaning);
+            case STRING, BYTES ->
+                reader.getType() == Schema.Type.BYTES && ConnectTypes.BITS.equals(writer.getProp("connect.name"))
+                        ? (in, budget, depth) -> new Bits(in.bytes(in.zigzag()))
+                        : text(reader, meaning);
             case FIXED ->
                 meaning.kind() == AvroMeaning.Kind.UUID
                         ? (in, budget, depth) -> TextNode.valueOf(
@@ -260,12 +265,23 @@ final class AvroReader {
 
     private static Step integer(Schema reader, @Nullable TimeType time) {
         return switch (reader.getType()) {
-            case FLOAT -> (in, budget, depth) -> PlainJson.of((float) in.zigzag());
-            case DOUBLE -> (in, budget, depth) -> PlainJson.of((double) in.zigzag());
+            case FLOAT -> (in, budget, depth) -> {
+                long number = in.zigzag();
+                return promoted(number, PlainJson.of((float) number));
+            };
+            case DOUBLE -> (in, budget, depth) -> {
+                long number = in.zigzag();
+                return promoted(number, PlainJson.of((double) number));
+            };
             default ->
                 time == null
                         ? (in, budget, depth) -> LongNode.valueOf(in.zigzag())
                         : (in, budget, depth) -> new TimeValue(time, in.zigzag());
         };
+    }
+
+    /** Avro's own promotion rounds. The largest long is never a fraction, but the cast back would hide that. */
+    private static JsonNode promoted(long number, JsonNode fraction) {
+        return fraction.longValue() == number && number != Long.MAX_VALUE ? fraction : new ExactInteger(number);
     }
 }

@@ -18,6 +18,9 @@ import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.WireFormat;
 import io.millrace.common.schema.Moments;
 import io.millrace.formats.schema.ProtoMeaning;
+import io.millrace.formats.schema.ProtoResolution;
+import io.millrace.formats.value.ExactDecimal;
+import io.millrace.formats.value.ExactInteger;
 import io.millrace.formats.value.Symbol;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -189,16 +192,16 @@ final class ProtoReader {
         Descriptor names = meaning == ProtoMeaning.PLAIN ? reader : writer;
         ObjectNode object = JsonNodeFactory.instance.objectNode();
         for (FieldDescriptor field : writer.getFields()) {
-            FieldDescriptor later = names.findFieldByNumber(field.getNumber());
-            if (later != null) {
-                object.set(later.getName(), value(fields, field, later, depth));
-            } else if (names.findFieldByName(field.getName()) == null) {
-                object.set(field.getName(), value(fields, field, field, depth));
-            }
+            object.set(
+                    ProtoResolution.name(field, names),
+                    value(fields, field, ProtoResolution.successor(field, names), depth));
         }
         for (FieldDescriptor field : names.getFields()) {
-            if (writer.findFieldByNumber(field.getNumber()) == null) {
-                object.set(field.getName(), value(fields, field, field, depth));
+            if (!object.has(field.getName())) {
+                // If the record has a value of this name that the field cannot take, a default would contradict it.
+                FieldDescriptor earlier = writer.findFieldByName(field.getName());
+                boolean isReplaced = earlier != null && names.findFieldByNumber(earlier.getNumber()) == null;
+                object.set(field.getName(), isReplaced ? NullNode.getInstance() : value(fields, field, field, depth));
             }
         }
         try {
@@ -285,6 +288,11 @@ final class ProtoReader {
 
     /** Gives a scalar the reader's type. An integer is never truncated, so a column that is too narrow rejects it. */
     private JsonNode resolved(JsonNode value, FieldDescriptor field, FieldDescriptor later) throws BadRecordException {
+        if (value.isIntegralNumber()
+                && (later.getJavaType() == FieldDescriptor.JavaType.DOUBLE
+                        || later.getJavaType() == FieldDescriptor.JavaType.FLOAT)) {
+            return value.isLong() ? new ExactInteger(value.longValue()) : new ExactDecimal(value.decimalValue());
+        }
         if (value.isNull()
                 || field.getLiteType().getWireType() != later.getLiteType().getWireType()) {
             return value;

@@ -185,8 +185,15 @@ public final class RecordDecoder {
                 return ProtoReader.read(frame.data(), written, later);
             };
         }
-        JsonSchemaTimes times = new JsonSchemaTimes((JsonSchema) writer);
-        return frame -> times.typed(
-                PlainJson.parseAsWritten(frame.data().bytes(frame.data().remaining())));
+        JsonSchemaValues written = new JsonSchemaValues((JsonSchema) writer);
+        if (reader instanceof JsonSchema columns) {
+            JsonSchemaValues wanted = new JsonSchemaValues(columns);
+            return frame -> wanted.withExactIntegers(written.withTimesAndDecimals(json(frame)));
+        }
+        return frame -> written.withTimes(json(frame));
+    }
+
+    private static JsonNode json(Frame frame) throws BadRecordException {
+        return PlainJson.parseAsWritten(frame.data().bytes(frame.data().remaining()));
     }
 }

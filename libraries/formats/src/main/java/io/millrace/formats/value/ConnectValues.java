@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.common.schema.ConnectTypes;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -36,8 +37,18 @@ final class ConnectValues {
                     .orElse(value);
         } else if (value.isTextual() && name.equals(ConnectTypes.JSON)) {
             return new JsonDocument(value.textValue());
+        } else if (value.isTextual() && name.equals(ConnectTypes.BITS)) {
+            return bits(value);
         }
         return value;
+    }
+
+    private static JsonNode bits(JsonNode base64) {
+        try {
+            return new Bits(Base64.getDecoder().decode(base64.textValue()));
+        } catch (IllegalArgumentException notBase64) {
+            return base64;
+        }
     }
 
     private void decodeMembers(ObjectNode object, JsonNode schema) {

@@ -69,8 +69,8 @@ public enum Conversions {
             case INT -> narrow(Integer.SIZE);
             case SMALLINT -> narrow(Short.SIZE);
             case TINYINT -> narrow(Byte.SIZE);
-            case DOUBLE -> optional((value, budget) -> Numbers.toDouble(value, isExact()));
-            case FLOAT -> optional((value, budget) -> Numbers.toFloat(value, isExact()));
+            case DOUBLE -> optional((value, budget) -> Numbers.toDouble(value, isExact(), budget));
+            case FLOAT -> optional((value, budget) -> Numbers.toFloat(value, isExact(), budget));
             case TIMESTAMP, DATE -> time((Plain) type, null);
         };
     }
@@ -116,11 +116,14 @@ public enum Conversions {
                 }
             }
             if (type == Plain.DATE) {
-                return TimeConversion.date(value, unit);
+                return TimeConversion.date(value, unit, budget);
             }
             Instant time = isForFirehose()
-                    ? FirehoseTimes.instant(value, this == FIREHOSE)
+                    ? FirehoseTimes.instant(value, this == FIREHOSE, budget)
                     : TimeConversion.instant(value, unit);
+            if (time.getNano() % NANOS_PER_MICRO != 0) {
+                budget.addColumnLoss("drops nanoseconds");
+            }
             return Instant.ofEpochSecond(time.getEpochSecond(), time.getNano() - time.getNano() % NANOS_PER_MICRO);
         });
     }

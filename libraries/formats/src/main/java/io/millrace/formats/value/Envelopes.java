@@ -2,16 +2,19 @@ package io.millrace.formats.value;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.millrace.client.RecordEnvelope;
 import io.millrace.common.schema.Column;
 import io.millrace.common.schema.Schema;
 import io.millrace.formats.value.Change.Kind;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
  * Opens Kafka Connect's {@code {"schema":…,"payload":…}} and Debezium's {@code {"before":…,"after":…,"op":…}}, unless the
- * schema has columns for the envelope itself. Thread-safe.
+ * schema has columns for the envelope itself, or the user has said what the records are. Thread-safe.
  */
 public final class Envelopes {
 
@@ -30,19 +33,37 @@ public final class Envelopes {
     private static final Set<String> OPERATIONS = Set.of("r", "c", "u", "d", "t");
 
     private final Set<String> columns;
+    private final RecordEnvelope envelope;
     private final boolean keepsConnectEnvelope;
 
-    public Envelopes(Schema schema) {
-        this(schema.columns().stream()
-                .filter(column -> column.metadata().isEmpty())
-                .map(Column::name)
-                .toList());
+    public Envelopes(Schema schema, RecordEnvelope envelope) {
+        this(
+                schema.columns().stream()
+                        .filter(column -> column.metadata().isEmpty())
+                        .map(Column::name)
+                        .toList(),
+                envelope);
     }
 
     /** @param names the columns that payloads fill */
-    public Envelopes(List<String> names) {
+    public Envelopes(List<String> names, RecordEnvelope envelope) {
+        this.envelope = envelope;
         columns = names.stream().map(Column::key).collect(Collectors.toUnmodifiableSet());
-        keepsConnectEnvelope = !columns.isEmpty() && CONNECT_MEMBERS.containsAll(columns);
+        keepsConnectEnvelope = envelope == RecordEnvelope.NONE
+                || (envelope == RecordEnvelope.AUTO && !columns.isEmpty() && CONNECT_MEMBERS.containsAll(columns));
+    }
+
+    /**
+     * The rule that tells Debezium's events, and their schemas, from other records with an operation and two rows. An event has no
+     * member of its own, unless its {@code source} names the connector.
+     */
+    public static boolean isDebeziums(Collection<String> members, Collection<String> membersOfSource) {
+        return membersOfSource.contains("connector") || EVENT_MEMBERS.containsAll(members);
+    }
+
+    /** Returns whether Debezium's events have a member of this name. */
+    public static boolean isEventMember(String name) {
+        return EVENT_MEMBERS.contains(name);
     }
 
     /** Returns a record's key without Kafka Connect's envelope. */
@@ -65,10 +86,18 @@ public final class Envelopes {
         if (!content.isObject()) {
             throw new MisfitException("the payload is not a JSON object, so it cannot be a row");
         }
-        if (!isEvent(content)) {
+        if (envelope == RecordEnvelope.DEBEZIUM && !hasShapeOfEvent(content)) {
+            throw new MisfitException("the record is not a Debezium event, which the envelope 'debezium' requires");
+        }
+        if (envelope != RecordEnvelope.DEBEZIUM && !(envelope == RecordEnvelope.AUTO && isEvent(content))) {
             return new Change(Kind.WRITE, content, NONE, NONE, hasSchema);
         }
-        String operation = content.path("op").textValue();
+        String operation = content.path("op").asText();
+        if (!OPERATIONS.contains(operation)) {
+            throw new MisfitException(
+                    content.path("op"),
+                    "is not an op of Debezium; if the record is not one of its events, choose the envelope 'none'");
+        }
         if (operation.equals("t")) {
             throw new MisfitException(
                     "the record is a Debezium truncate event, which is not applied; truncate the table yourself");
@@ -92,22 +121,46 @@ public final class Envelopes {
         return new ConnectValues().decode(envelope.path("payload"), envelope.path("schema"));
     }
 
+    private static boolean hasShapeOfEvent(JsonNode value) {
+        return value.has("op")
+                && ROW_MEMBERS.stream().anyMatch(value::has)
+                && ROW_MEMBERS.stream().map(value::path).allMatch(row -> row.isObject() || row.isNull() || row.isMissingNode());
+    }
+
     private boolean isEvent(JsonNode value) {
-        if (!value.has("op")
-                || !OPERATIONS.contains(value.path("op").asText())
-                || ROW_MEMBERS.stream().noneMatch(value::has)) {
+        if (!hasShapeOfEvent(value) || ROW_MEMBERS.stream().anyMatch(name -> isOwnColumn(name, value))) {
             return false;
         }
-        for (String name : ROW_MEMBERS) {
-            JsonNode row = value.path(name);
-            boolean isRowOrAbsent = row.isObject() || row.isNull() || row.isMissingNode();
-            boolean isOwnColumn = columns.contains(name)
-                    && ROW_MEMBERS.stream().noneMatch(it -> value.path(it).has(name));
-            if (!isRowOrAbsent || isOwnColumn) {
-                return false;
-            }
+        List<String> members = names(value);
+        if (!OPERATIONS.contains(value.path("op").asText())) {
+            // As a row, such a record would keep nothing but its op.
+            return needsRow(value) && members.stream().noneMatch(name -> !name.equals("op") && hasColumn(name));
         }
+        if (isDebeziums(members, names(value.path("source")))) {
+            return true;
+        }
+        // The record has members of its own, so the columns decide whether they describe it or its row.
         return value.path("source").isObject()
-                || value.properties().stream().allMatch(member -> EVENT_MEMBERS.contains(member.getKey()));
+                && (needsRow(value) || members.stream().noneMatch(name -> !isEventMember(name) && hasColumn(name)));
+    }
+
+    private boolean isOwnColumn(String name, JsonNode value) {
+        return columns.contains(name) && ROW_MEMBERS.stream().noneMatch(it -> value.path(it).has(name));
+    }
+
+    /** Returns whether a column can be filled only from {@code before} or {@code after}. */
+    private boolean needsRow(JsonNode value) {
+        Set<String> outer = names(value).stream().map(Column::key).collect(Collectors.toSet());
+        return ROW_MEMBERS.stream()
+                .flatMap(row -> names(value.path(row)).stream())
+                .anyMatch(name -> hasColumn(name) && !outer.contains(Column.key(name)));
+    }
+
+    private boolean hasColumn(String member) {
+        return columns.contains(Column.key(member));
+    }
+
+    private static List<String> names(JsonNode object) {
+        return object.propertyStream().map(Map.Entry::getKey).toList();
     }
 }

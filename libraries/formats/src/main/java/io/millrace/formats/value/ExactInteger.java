@@ -2,7 +2,7 @@ package io.millrace.formats.value;
 
 import com.fasterxml.jackson.databind.node.LongNode;
 
-/** An integer in a union, which must not be rounded because its column also holds the fractions of another branch. */
+/** An integer that must not be rounded, although a later version or another branch of its schema gives it a floating-point column. */
 public final class ExactInteger extends LongNode {
     private static final long serialVersionUID = 1;
 

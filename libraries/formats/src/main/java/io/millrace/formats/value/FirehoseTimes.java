@@ -23,7 +23,7 @@ final class FirehoseTimes {
      *
      * @param prefersMicros decides if neither is more likely
      */
-    static Instant instant(JsonNode value, boolean prefersMicros) throws MisfitException {
+    static Instant instant(JsonNode value, boolean prefersMicros, ValueBudget budget) throws MisfitException {
         Instant micros;
         try {
             micros = TimeConversion.instant(value, EpochUnit.MICROS);
@@ -39,6 +39,9 @@ final class FirehoseTimes {
         boolean isMicrosLikely = micros.equals(micros.truncatedTo(ChronoUnit.DAYS)) || !micros.isBefore(LAST_DAY);
         boolean isSizeLikely =
                 !bySize.isBefore(FIRST_LIKELY) && bySize.isBefore(END_OF_LIKELY) && micros.isBefore(END_OF_LIKELY);
+        if (isMicrosLikely == isSizeLikely && !micros.equals(bySize)) {
+            budget.addColumnLoss("guesses the unit of numbers");
+        }
         return (isMicrosLikely == isSizeLikely ? prefersMicros : isMicrosLikely) ? micros : bySize;
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.formats.value;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.common.schema.ColumnType;
+import io.millrace.common.schema.ColumnType.Plain;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -17,6 +18,13 @@ final class Numbers {
     private static final MathContext RELIABLE = new MathContext(15, RoundingMode.HALF_EVEN);
 
     private static final int MAX_DIGITS_OF_DOUBLE = 17;
+
+    /** A float keeps every number with this many digits. */
+    private static final int DIGITS_OF_FLOAT = 6;
+
+    // The types hold all integers below these.
+    private static final double EXACT_IN_FLOAT = 0x1p24;
+    private static final double EXACT_IN_DOUBLE = 0x1p53;
     /** JSON has no numbers for these, so Jackson and Protocol Buffers write them as texts. */
     private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
 
@@ -39,22 +47,22 @@ final class Numbers {
                 bits == Long.SIZE ? "is not a 64-bit integer" : "is not a whole number from " + ~max + " to " + max);
     }
 
-    static double toDouble(JsonNode value, boolean isExact) throws MisfitException {
+    static double toDouble(JsonNode value, boolean isExact, ValueBudget budget) throws MisfitException {
         // Widening 0.1f directly would give 0.10000000149011612.
         if (value.isFloat() || isNotFinite(value)) {
             return Double.parseDouble(value.asText());
         }
         double number = value.isNumber() ? value.doubleValue() : read(value).doubleValue();
-        checkFraction(value, number, "double", isExact);
+        checkFraction(value, number, Plain.DOUBLE, isExact, budget);
         return number;
     }
 
-    static float toFloat(JsonNode value, boolean isExact) throws MisfitException {
+    static float toFloat(JsonNode value, boolean isExact, ValueBudget budget) throws MisfitException {
         if (isNotFinite(value)) {
             return Float.parseFloat(value.asText());
         }
         float number = value.isNumber() ? value.floatValue() : read(value).floatValue();
-        checkFraction(value, number, "float", isExact);
+        checkFraction(value, number, Plain.FLOAT, isExact, budget);
         return number;
     }
 
@@ -62,20 +70,45 @@ final class Numbers {
         return value.isTextual() && NOT_FINITE.contains(value.textValue());
     }
 
-    private static void checkFraction(JsonNode value, double number, String type, boolean isExact)
+    private static void checkFraction(JsonNode value, double number, Plain type, boolean isExact, ValueBudget budget)
             throws MisfitException {
         if (Double.isInfinite(number)) {
             throw new MisfitException(value, "is too large for a " + type);
         }
-        if (isExact && losesDigits(value, number)) {
+        if (value.isFloat() || ((value.isInt() || value.isLong()) && Math.abs(number) < EXACT_IN_FLOAT)) {
+            return;
+        }
+        boolean losesDigits = losesDigits(value, number);
+        if (isExact && losesDigits) {
             throw new MisfitException(
                     value,
                     "would be rounded in a " + type + "; give the table an integer, decimal or text column for it");
         }
-        if (value instanceof ExactInteger && new BigDecimal(number).compareTo(value.decimalValue()) != 0) {
+        if (value instanceof ExactInteger ? losesDigits : value instanceof ExactDecimal && !readsBack(read(value), number)) {
             throw new MisfitException(
                     value, "would be rounded in a " + type + "; use a column list with the type text");
         }
+        if (losesDigits || roundsFraction(value, number, type)) {
+            budget.addColumnLoss("rounds numbers");
+        }
+    }
+
+    /** A fraction without a declared type may be a double that was printed with up to 17 digits, of which the last ones are noise. */
+    private static boolean roundsFraction(JsonNode value, double number, Plain type) {
+        if (value.isDouble()) {
+            return number != value.doubleValue()
+                    && Double.parseDouble(Float.toString((float) number)) != value.doubleValue();
+        }
+        Optional<BigDecimal> given = find(value);
+        boolean isKept = given.isEmpty()
+                || (Math.abs(number) >= Float.MIN_NORMAL
+                        && Math.abs(number) < EXACT_IN_DOUBLE
+                        && given.get().precision() <= (type == Plain.FLOAT ? DIGITS_OF_FLOAT : MAX_DIGITS_OF_DOUBLE));
+        return !isKept && !readsBack(given.orElseThrow(), number);
+    }
+
+    private static boolean readsBack(BigDecimal given, double stored) {
+        return new BigDecimal(stored, new MathContext(given.stripTrailingZeros().precision())).compareTo(given) == 0;
     }
 
     /** An integer must stay the same, and a decimal must read back with all its digits. Other fractions are approximate anyway. */
@@ -90,7 +123,7 @@ final class Numbers {
         if (given.scale() == 0 || (isDecimal && digits.scale() <= 0)) {
             return stored.compareTo(given) != 0;
         }
-        return isDecimal && stored.round(new MathContext(digits.precision())).compareTo(given) != 0;
+        return isDecimal && !readsBack(given, number);
     }
 
     static BigDecimal decimal(JsonNode value, ColumnType.Decimal type) throws MisfitException {
@@ -123,6 +156,8 @@ final class Numbers {
             number = value.isFloat() ? new BigDecimal(value.asText()) : value.decimalValue();
         } else if (value instanceof TimeValue time) {
             number = BigDecimal.valueOf(time.count());
+        } else if (value instanceof Bits bits && bits.binaryValue().length <= MAX_TEXT_LENGTH) {
+            number = new BigDecimal(Bits.number(bits.binaryValue()));
         } else if (value instanceof Symbol symbol) {
             number = BigDecimal.valueOf(symbol.number());
         } else if (value.isTextual() && value.textValue().length() <= MAX_TEXT_LENGTH) {

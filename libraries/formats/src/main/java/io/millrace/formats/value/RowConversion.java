@@ -31,14 +31,26 @@ public final class RowConversion implements Conversion {
 
     @Override
     public List<@Nullable Object> convert(JsonNode object, ValueBudget budget) throws MisfitException {
-        return convert(members(object), budget);
+        JsonNode opened = Conversions.object(object);
+        JsonNode[] values = members.of(opened);
+        if (budget.expectsAllMembers() && members.leavesOut(opened)) {
+            budget.addColumnLoss("leaves out members that the subject does not declare");
+        }
+        return convert(values, budget, false);
     }
 
-    /** Converts a value or a missing node for each column. */
+    /** Converts a whole row, which has a value or a missing node for each column. */
     public List<@Nullable Object> convert(JsonNode[] values, ValueBudget budget) throws MisfitException {
+        return convert(values, budget, true);
+    }
+
+    private List<@Nullable Object> convert(JsonNode[] values, ValueBudget budget, boolean isRow) throws MisfitException {
         budget.addMembers(values.length);
         List<@Nullable Object> row = new ArrayList<>(values.length);
         for (int i = 0; i < values.length; i++) {
+            if (isRow) {
+                budget.beginColumn(names.get(i));
+            }
             try {
                 row.add(columns[i].convert(values[i], budget));
             } catch (MisfitException e) {

@@ -9,6 +9,7 @@ import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +56,11 @@ public final class TimeConversion {
         }
     }
 
-    static LocalDate date(JsonNode value, @Nullable EpochUnit unit) throws MisfitException {
+    static LocalDate date(JsonNode value, @Nullable EpochUnit unit, ValueBudget budget) throws MisfitException {
         Instant counted = counted(value, unit);
+        if (counted != null ? !counted.equals(counted.truncatedTo(ChronoUnit.DAYS)) : Moments.isAfterMidnight(value.asText())) {
+            budget.addColumnLoss("drops the time of day");
+        }
         if (counted != null) {
             return LocalDate.ofInstant(counted, ZoneOffset.UTC);
         }

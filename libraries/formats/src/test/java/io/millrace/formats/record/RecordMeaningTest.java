@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.primitives.Bytes;
+import io.millrace.client.RecordEnvelope;
 import io.millrace.common.schema.Schema;
 import io.millrace.formats.column.SubjectColumns;
 import io.millrace.formats.schema.ParsedSchema;
@@ -60,7 +61,7 @@ class RecordMeaningTest {
                 .orElseThrow();
         String json = "{'schema':{'type':'struct','fields':[{'field':'v','name':'io.debezium.time." + name
                 + "'}]},'payload':{'v':" + value + "}}";
-        JsonNode fromJson = new Envelopes(List.of("v"))
+        JsonNode fromJson = new Envelopes(List.of("v"), RecordEnvelope.AUTO)
                 .open(JsonTrees.parseOrKeep(json.replace('\'', '"')))
                 .row();
         JsonNode again = schemas.decoder

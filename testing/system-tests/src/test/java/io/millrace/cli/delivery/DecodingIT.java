@@ -313,6 +313,69 @@ class DecodingIT {
 
     @Test
     @Needs(Tool.POSTGRESQL)
+    void anAuditRecordIsNoEnvelopeUnlessItsUserSaysSo() throws IOException {
+        register(
+                "audit",
+                "{'type':'record','name':'Audit','fields':[{'name':'id','type':'int'},{'name':'op','type':'string'},"
+                        + "{'name':'source','type':{'type':'record','name':'Source','fields':[{'name':'app','type':'string'}]}},"
+                        + "{'name':'before','type':['null',{'type':'record','name':'Row','fields':[{'name':'n','type':'int'}]}]},"
+                        + "{'name':'after','type':['null','Row']}]}");
+        run("stream create audit --shards 1");
+        run("put audit {'id':1,'op':'u','source':{'app':'web'},'before':{'n':2},'after':{'n':3}} --schema audit");
+        try (LocalPostgres postgres = new LocalPostgres()) {
+            String create = "delivery create %1$s --table %1$s --stream audit --schema audit" + toPostgres(postgres);
+            run(create.formatted("whole"));
+            run(create.formatted("opened") + " --envelope debezium");
+            awaitRows(postgres, "whole", "SELECT id, op, before -> 'n', after -> 'n' FROM whole", "1|u|2|3");
+            awaitRows(postgres, "opened", "SELECT * FROM opened", "3|u");
+            awaitNotice("opened", "members beside 'before' and 'after' are left out");
+            assertThat(cluster.metrics(0)).containsPattern("inexact_values_total\\{delivery=\"opened\".*} 1");
+
+            run("delivery update opened --envelope none");
+            assertThat(run("delivery describe opened")).containsPattern("envelope +NONE").doesNotContain("left out");
+            run("put audit {'id':4,'op':'d','source':{'app':'web'},'before':{'n':3},'after':null} --schema audit");
+            awaitRows(postgres, "opened", "SELECT id FROM opened WHERE op = 'd'", "4");
+            assertThat(run("delivery describe whole")).doesNotContain("exactly");
+            run("delivery delete whole");
+            run("delivery delete opened");
+        }
+        assertThat(run(1, "delivery create lines --stream audit --bucket lake --envelope none"))
+                .contains("only for FORMAT_PARQUET");
+    }
+
+    private static void awaitNotice(String delivery, String text) {
+        Await.until(
+                "the status has a notice",
+                () -> run("delivery describe " + delivery).contains(text),
+                () -> run("delivery describe " + delivery));
+    }
+
+    @Test
+    @Needs(Tool.POSTGRESQL)
+    void roundingIsShownForAColumnListAndStallsASubject() throws IOException {
+        register("prices", SALE.formatted(",{'name':'t','type':'int'},{'name':'T','type':'int'}"));
+        client.schemas().put("listed", "total decimal(8,2), t int, T int");
+        run("stream create prices --shards 1");
+        run("put prices {'id':1,'total':1.25,'t':2,'T':3} --schema prices");
+        try (LocalPostgres postgres = new LocalPostgres()) {
+            postgres.sql("CREATE TABLE listed (total numeric(8,1)); CREATE TABLE exact (total varchar(8), t oid, \"T\" \"char\")");
+            String create = "delivery create %1$s --table %1$s --stream prices --decode --schema %2$s" + toPostgres(postgres);
+            run(create.formatted("listed", "listed"));
+            run(create.formatted("exact", "prices"));
+            awaitRows(postgres, "listed", "SELECT * FROM listed", "1.3|2|3");
+            awaitRows(postgres, "exact", "SELECT * FROM exact", "1.25|2|3|1");
+            awaitNotice("listed", "column 'total' of type numeric(8,1) changes values");
+            run("put prices {'id':2,'total':1,'t':2,'T':34} --schema prices");
+            awaitNotice("exact", "cannot hold the subject's int exactly");
+            postgres.sql("ALTER TABLE exact ALTER \"T\" TYPE text");
+            awaitRows(postgres, "exact", "SELECT \"T\" FROM exact WHERE id = 2", "34");
+            run("delivery delete listed");
+            run("delivery delete exact");
+        }
+    }
+
+    @Test
+    @Needs(Tool.POSTGRESQL)
     void noFieldVanishes() throws IOException {
         Random random = new Random(1);
         String wide = Stream.generate(

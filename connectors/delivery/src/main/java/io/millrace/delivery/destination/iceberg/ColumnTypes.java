@@ -10,11 +10,9 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.iceberg.types.Type;
-import org.apache.iceberg.types.Type.TypeID;
 import org.apache.iceberg.types.Types;
 import org.apache.iceberg.types.Types.NestedField;
 import org.apache.parquet.io.api.Binary;
@@ -27,9 +25,14 @@ final class ColumnTypes {
     /** Returns a type whose members are all optional, with field IDs from a counter. */
     static Type toIceberg(ColumnType type, AtomicInteger ids) {
         if (type instanceof ColumnType.Group group) {
-            return Types.StructType.of(group.members().stream()
-                    .map(it -> NestedField.optional(ids.incrementAndGet(), it.name(), toIceberg(it.type(), ids)))
-                    .toList());
+            FieldNames names = new FieldNames(List.of(), group.members());
+            List<NestedField> fields = new ArrayList<>();
+            for (Column member : group.members()) {
+                String name = names.add(member.name());
+                fields.add(NestedField.optional(
+                        ids.incrementAndGet(), name, toIceberg(member.type(), ids), FieldNames.comment(member.name(), name)));
+            }
+            return Types.StructType.of(fields);
         }
         if (type instanceof ColumnType.Sequence list) {
             return Types.ListType.ofOptional(ids.incrementAndGet(), toIceberg(list.element(), ids));
@@ -74,7 +77,7 @@ final class ColumnTypes {
             case LIST -> new ColumnType.Sequence(of(type.asListType().elementType(), column));
             case STRUCT ->
                 new ColumnType.Group(type.asStructType().fields().stream()
-                        .map(it -> new Column(it.name(), of(it.type(), column + "." + it.name())))
+                        .map(it -> new Column(FieldNames.member(it), of(it.type(), column + "." + it.name())))
                         .toList());
             case MAP -> {
                 if (!type.asMapType().keyType().isPrimitiveType()) {
@@ -85,21 +88,6 @@ final class ColumnTypes {
                         of(type.asMapType().valueType(), column));
             }
             default -> throw unsupported(type, column);
-        };
-    }
-
-    /** Returns whether a column of another type stores the values that it accepts without a guess or a loss. */
-    static boolean keepsMeaning(Type value, Type column) {
-        return switch (column.typeId()) {
-            case STRING -> value.typeId() != TypeID.BINARY;
-            case INTEGER, LONG ->
-                Set.of(TypeID.INTEGER, TypeID.DECIMAL, TypeID.STRING, TypeID.DATE, TypeID.TIMESTAMP)
-                        .contains(value.typeId());
-            case DOUBLE, DECIMAL ->
-                Set.of(TypeID.INTEGER, TypeID.LONG, TypeID.FLOAT, TypeID.DOUBLE, TypeID.DECIMAL, TypeID.STRING)
-                        .contains(value.typeId());
-            case TIMESTAMP, DATE -> value.typeId() == TypeID.STRING || value.typeId() == TypeID.DATE;
-            default -> false;
         };
     }
 
@@ -117,7 +105,7 @@ final class ColumnTypes {
                     field.type().isStructType() ? writable(field.type().asStructType(), path, unwritable) : List.of();
             try {
                 columns.add(new Column(
-                        field.name(),
+                        FieldNames.member(field),
                         members.isEmpty() ? of(field.type(), String.join(".", path)) : new ColumnType.Group(members)));
             } catch (TableException e) {
                 if (field.isRequired()) {

@@ -4,6 +4,7 @@ import io.millrace.common.schema.Column;
 import io.millrace.common.schema.ColumnType;
 import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.parquet.TableRows;
+import io.millrace.formats.value.TypePairs;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param columns the delivery's columns with the types that they have in the table after the changes
  * @param changes what the table needs before it can take those columns
- * @param renamed the delivery's names of the fields that the table calls otherwise, by field ID
+ * @param renamed the delivery's names of the fields, which the table may call otherwise, by field ID
  * @param dropped the paths of the delivery's columns that are left out
  * @param unwritable the paths of the table's columns for which records must have no value
  */
@@ -66,14 +67,17 @@ record SchemaEvolution(
         List<Column> members(List<Column> wanted, Types.StructType struct, @Nullable NestedField parent) {
             List<Column> columns = new ArrayList<>();
             Set<Integer> filled = new HashSet<>();
-            wanted.forEach(column -> find(struct, column.name()).ifPresent(field -> filled.add(field.fieldId())));
+            Map<String, NestedField> matches = FieldNames.match(wanted, struct.fields());
+            matches.values().forEach(field -> filled.add(field.fieldId()));
+            FieldNames names = new FieldNames(struct.fields(), wanted);
             for (Column column : wanted) {
-                Optional<NestedField> field = find(struct, column.name());
-                if (field.isPresent()) {
-                    columns.add(existing(column, field.get().name(), field.get()));
+                NestedField field = matches.get(column.name());
+                if (field != null) {
+                    columns.add(existing(column, FieldNames.member(field), field));
+                    renamed.put(field.fieldId(), FieldNames.member(field));
                     continue;
                 }
-                Optional<Integer> formerId = formerId(parent, column.name());
+                Optional<Integer> formerId = formerId(parent, wanted, column.name());
                 NestedField successor = formerId.map(id -> struct.field(id)).orElse(null);
                 if (formerId.isPresent() && successor == null) {
                     dropped.add((parent == null ? "" : path(parent) + ".") + column.name());
@@ -81,8 +85,12 @@ record SchemaEvolution(
                     renamed.put(successor.fieldId(), column.name());
                     columns.add(existing(column, column.name(), successor));
                 } else {
+                    String name = names.add(column.name());
                     changes.add(update -> update.addColumn(
-                            parent == null ? null : path(parent), column.name(), iceberg(column.type())));
+                            parent == null ? null : path(parent),
+                            name,
+                            iceberg(column.type()),
+                            FieldNames.comment(column.name(), name)));
                     columns.add(column);
                 }
             }
@@ -100,22 +108,14 @@ record SchemaEvolution(
         }
 
         /** Returns the ID of the last field of a struct that had a name. */
-        private Optional<Integer> formerId(@Nullable NestedField parent, String name) {
+        private Optional<Integer> formerId(@Nullable NestedField parent, List<Column> wanted, String name) {
             return history.stream()
                     .flatMap(schema ->
                             Stream.ofNullable(parent == null ? schema.asStruct() : schema.findType(parent.fieldId())))
                     .filter(Type::isStructType)
-                    .flatMap(struct -> find(struct.asStructType(), name).stream())
+                    .flatMap(struct -> Stream.ofNullable(FieldNames.match(wanted, struct.asStructType().fields()).get(name)))
                     .map(NestedField::fieldId)
                     .findFirst();
-        }
-
-        /** Most engines ignore letter case, and could not read a table with two names that differ only in that. */
-        private static Optional<NestedField> find(Types.StructType struct, String name) {
-            return Optional.ofNullable(struct.field(name))
-                    .or(() -> struct.fields().stream()
-                            .filter(it -> it.name().equalsIgnoreCase(name))
-                            .findFirst());
         }
 
         private Column existing(Column column, String name, NestedField field) {
@@ -156,7 +156,7 @@ record SchemaEvolution(
                 return wanted;
             }
             ColumnType type = ColumnTypes.of(present, path(field));
-            if (isSubject && !ColumnTypes.keepsMeaning(ours, present)) {
+            if (isSubject && TypePairs.of(wanted, type) == TypePairs.Verdict.UNKNOWN) {
                 throw new TableException(
                         "the column '" + path(field) + "' of type " + present + " cannot hold the subject's " + ours
                                 + "; rename it and add a new one of that type, or choose the types with a column list");

@@ -45,6 +45,7 @@ final class TableLayout {
         rows = new TableRows(
                 new Schema(data),
                 data.size() < columns.size(),
+                !evolution.dropped().isEmpty(),
                 new TableChanges(columns, unwritable),
                 conversions,
                 plain -> new MessageType(plain.getName(), withFields(plain, fields)));

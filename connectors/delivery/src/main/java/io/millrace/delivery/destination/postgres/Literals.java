@@ -3,9 +3,11 @@ package io.millrace.delivery.destination.postgres;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Strings;
 import io.millrace.common.schema.ColumnType;
 import io.millrace.common.schema.ColumnType.Plain;
 import io.millrace.common.schema.Moments;
+import io.millrace.formats.value.Bits;
 import io.millrace.formats.value.Conversions;
 import io.millrace.formats.value.JsonTrees;
 import io.millrace.formats.value.MisfitException;
@@ -115,6 +117,12 @@ final class Literals {
 
     private static String hex(byte[] bytes) {
         return "\\x" + HexFormat.of().formatHex(bytes);
+    }
+
+    /** Returns the bytes of a {@link Bits} value as at least this many binary digits. */
+    static String bits(String hex, int length) {
+        return Strings.padStart(
+                Bits.number(HexFormat.of().parseHex(hex, "\\x".length(), hex.length())).toString(2), length, '0');
     }
 
     /** The year 0000 of ISO 8601 is 1 BC, and PostgreSQL reads neither it nor negative years. */

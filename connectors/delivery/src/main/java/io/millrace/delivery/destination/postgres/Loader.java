@@ -51,9 +51,13 @@ final class Loader {
     private boolean isProbed;
 
     Loader(Connection connection, Layout layout) throws SQLException {
+        this(connection, layout, Statements.of(connection, layout));
+    }
+
+    Loader(Connection connection, Layout layout, Statements statements) {
         this.connection = connection;
         this.layout = layout;
-        statements = Statements.of(connection, layout);
+        this.statements = statements;
     }
 
     /** Tries the statements without any row, and fails if the table, a column, the key or a privilege is missing. */

@@ -1,6 +1,7 @@
 package io.millrace.delivery.destination.postgres;
 
 import io.millrace.client.KeyFormat;
+import io.millrace.common.schema.ColumnType;
 import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.format.Failure;
 import io.millrace.delivery.format.ObjectBytes;
@@ -46,8 +47,13 @@ final class PostgresRecipient implements Recipient {
     enum Changes {
         NONE,
         ADD_COLUMNS,
-        ADD_AND_WIDEN_COLUMNS
+        ADD_AND_WIDEN_COLUMNS,
+        /** Also stores no value that a column would change. With the others, such values are stored and counted. */
+        KEEP_EXACT
     }
+
+    /** The reasons for the rejected rows of a batch, and the {@linkplain Receipt#losses losses} of the others. */
+    private record Loaded(Map<Row, String> rejected, Map<String, Integer> losses) {}
 
     private final String delivery;
     private final Database database;
@@ -56,6 +62,7 @@ final class PostgresRecipient implements Recipient {
     private final Ledger ledger;
     private final TableEvolution evolution;
     private final boolean widensColumns;
+    private final boolean isExact;
 
     /** Whether the table may lack columns that a subject has gained. */
     private volatile boolean addsColumns;
@@ -75,7 +82,8 @@ final class PostgresRecipient implements Recipient {
 
     PostgresRecipient(String delivery, Database database, Layout layout, Changes changes, TombstoneKeys tombstones) {
         this.addsColumns = changes != Changes.NONE;
-        this.widensColumns = changes == Changes.ADD_AND_WIDEN_COLUMNS;
+        this.widensColumns = changes == Changes.ADD_AND_WIDEN_COLUMNS || changes == Changes.KEEP_EXACT;
+        this.isExact = changes == Changes.KEEP_EXACT;
         this.delivery = delivery;
         this.database = database;
         this.layout = layout;
@@ -163,7 +171,8 @@ final class PostgresRecipient implements Recipient {
                 return false;
             });
         }
-        Map<Row, String> rejected = database.transact(calls, connection -> load(connection, batch, rows));
+        Loaded loaded = database.transact(calls, connection -> load(connection, batch, rows));
+        Map<Row, String> rejected = loaded.rejected();
         ObjectBytes lines = new ObjectBytes();
         for (Row row : rejected.isEmpty() ? List.<Row>of() : rows) {
             String reason = rejected.get(row);
@@ -172,11 +181,10 @@ final class PostgresRecipient implements Recipient {
                         lines, row, new Failure(batch.attempt(), "PostgreSQL.RowRejected", reason, clock.getAsLong()));
             }
         }
-        return new Receipt(new ObjectBytes(), lines, rejected.size(), "");
+        return new Receipt(new ObjectBytes(), lines, rejected.size(), "", loaded.losses());
     }
 
-    /** Returns the reasons for the rejected rows. */
-    private Map<Row, String> load(Connection connection, Batch batch, List<Row> rows) throws SQLException, IOException {
+    private Loaded load(Connection connection, Batch batch, List<Row> rows) throws SQLException, IOException {
         List<String> ids = ids(rows);
         Optional<Set<String>> before = ledger.claim(connection, batch.id(), delivery, ids, batch.sentSince());
         Set<String> missing = new HashSet<>(before.orElse(Set.of()));
@@ -199,16 +207,56 @@ final class PostgresRecipient implements Recipient {
                 overtaken.clear();
             }
         }
-        rejected.putAll(new Loader(connection, layout).load(due));
+        Loaded loaded = apply(connection, due);
+        rejected.putAll(loaded.rejected());
         rejected.keySet().forEach(row -> missing.add(row.origin().id()));
         ledger.finish(connection, batch.id(), missing);
-        return rejected;
+        return new Loaded(rejected, loaded.losses());
+    }
+
+    private Loaded apply(Connection connection, List<Row> rows) throws SQLException, IOException {
+        Statements statements = Statements.of(connection, layout);
+        List<ChangedValues.Finding> findings = new ChangedValues(connection, layout, statements).find(rows);
+        Map<Row, String> rejected = new HashMap<>();
+        if (isExact) {
+            for (ChangedValues.Finding finding : findings) {
+                rejected.putIfAbsent(finding.row(), refusal(finding));
+            }
+        }
+        rejected.putAll(new Loader(connection, layout, statements)
+                .load(rejected.isEmpty() ? rows : rows.stream().filter(row -> !rejected.containsKey(row)).toList()));
+        Map<String, Integer> losses = new HashMap<>();
+        for (ChangedValues.Finding finding : findings) {
+            if (!rejected.containsKey(finding.row())) {
+                TableColumn column = finding.column();
+                losses.merge("column '" + column.name() + "' of type " + column.type() + " changes values", 1, Integer::sum);
+            }
+        }
+        return new Loaded(rejected, losses);
+    }
+
+    /**
+     * Returns why a row is rejected. A string or an invalid value says nothing about the next one.
+     *
+     * @throws SQLException if the column is too coarse for the subject's type
+     */
+    private String refusal(ChangedValues.Finding finding) throws SQLException {
+        TableColumn column = finding.column();
+        ColumnType field = layout.column(finding.position()).type();
+        String subject = "the column '" + column.name() + "' of type " + column.type();
+        String fix = "; change its type, or use a column list to have PostgreSQL convert the values";
+        if (!finding.error().isEmpty()) {
+            return subject + " cannot hold the value: " + finding.error();
+        } else if ((column.isArray() ? ValueCheck.element(field) : field) == ColumnType.Plain.TEXT) {
+            return subject + " would change the value" + fix;
+        }
+        throw new SQLException(subject + " cannot hold the subject's " + field + " exactly" + fix);
     }
 
     /** Changes must not be applied after later ones, so these are tried only to find the reasons for the error output. */
     private Map<Row, String> rejectAgain(Connection connection, List<Row> rows) throws SQLException, IOException {
         Savepoint before = connection.setSavepoint();
-        Map<Row, String> reasons = new HashMap<>(new Loader(connection, layout).load(rows));
+        Map<Row, String> reasons = new HashMap<>(apply(connection, rows).rejected());
         connection.rollback(before);
         rows.forEach(row -> reasons.putIfAbsent(row, REJECTED_BEFORE));
         return reasons;

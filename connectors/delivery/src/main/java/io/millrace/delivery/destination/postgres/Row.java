@@ -45,6 +45,9 @@ final class Row {
     /** The state of a column whose text is the name of an enum's value. */
     static final byte SYMBOL = 3;
 
+    /** The state of a column whose bytes are a database's string of bits. */
+    static final byte BITS = 4;
+
     static final byte[] ALL_PRESENT = {};
 
     private static final Kind[] KINDS = Kind.values();

@@ -3,11 +3,15 @@ package io.millrace.delivery.destination.postgres;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.client.ConsumerRecord;
+import io.millrace.client.RecordEnvelope;
 import io.millrace.common.schema.Column;
+import io.millrace.common.schema.ColumnType;
 import io.millrace.delivery.destination.postgres.Row.Kind;
 import io.millrace.delivery.format.PayloadFormat;
+import io.millrace.delivery.format.RowOptions;
 import io.millrace.delivery.format.UnprocessableException;
 import io.millrace.delivery.row.RowMapper;
+import io.millrace.formats.value.Bits;
 import io.millrace.formats.value.Change;
 import io.millrace.formats.value.Conversions;
 import io.millrace.formats.value.Envelopes;
@@ -40,22 +44,33 @@ final class RowEncoder implements PayloadFormat.OfTrees {
     private record Encoded(Kind kind, byte[] states, String text) {}
 
     private final Layout layout;
+    private final RowOptions options;
     private final Envelopes envelopes;
     private final RowMapper mapper;
     private final RowConversion converter;
-    private final boolean hasDeletedColumn;
+    private final boolean readsDeletedMember;
     private final TombstoneKeys tombstones;
     private final OptionalInt integerKey;
 
     RowEncoder(Layout layout, TombstoneKeys tombstones) {
+        this(layout, tombstones, RowOptions.DEFAULT);
+    }
+
+    private RowEncoder(Layout layout, TombstoneKeys tombstones, RowOptions options) {
+        this.options = options;
         this.tombstones = tombstones;
         integerKey = layout.integerKey();
         this.layout = layout;
-        envelopes = new Envelopes(layout.schema());
+        envelopes = new Envelopes(layout.schema(), options.envelope());
         mapper = new RowMapper(layout.schema());
         converter = Conversions.WITH_INFINITY.row(layout.schema().columns());
-        hasDeletedColumn =
-                layout.schema().columns().stream().anyMatch(it -> it.name().equals(DELETED));
+        readsDeletedMember = options.envelope() != RecordEnvelope.NONE
+                && layout.schema().columns().stream().noneMatch(it -> it.name().equals(DELETED));
+    }
+
+    @Override
+    public RowEncoder with(RowOptions other) {
+        return new RowEncoder(layout, tombstones, other);
     }
 
     @Override
@@ -96,7 +111,9 @@ final class RowEncoder implements PayloadFormat.OfTrees {
         Optional<Encoded> row;
         try {
             Change change = value.isMissingNode() ? Envelopes.TOMBSTONE : envelopes.open(value);
-            row = layout.isKeyed() ? Optional.of(keyed(change, record)) : appended(change, record);
+            ValueBudget budget = options.newBudget();
+            row = layout.isKeyed() ? Optional.of(keyed(change, record, budget)) : appended(change, record, budget);
+            options.report(budget);
         } catch (MisfitException e) {
             row = Optional.of(new Encoded(Kind.REJECTED, Row.ALL_PRESENT, String.valueOf(e.getMessage())));
         }
@@ -105,25 +122,25 @@ final class RowEncoder implements PayloadFormat.OfTrees {
                 .orElse(List.of());
     }
 
-    private Optional<Encoded> appended(Change change, ConsumerRecord record) throws MisfitException {
-        Optional<JsonNode[]> members = mapper.appended(change, record);
+    private Optional<Encoded> appended(Change change, ConsumerRecord record, ValueBudget budget) throws MisfitException {
+        Optional<JsonNode[]> members = mapper.appended(change, record, budget);
         if (members.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(new Encoded(Kind.WRITE, states(members.get()), CopyText.line(literals(members.get()))));
+        return Optional.of(new Encoded(Kind.WRITE, states(members.get()), CopyText.line(literals(members.get(), budget))));
     }
 
-    private Encoded keyed(Change change, ConsumerRecord record) throws MisfitException {
+    private Encoded keyed(Change change, ConsumerRecord record, ValueBudget budget) throws MisfitException {
         boolean isDelete = change.kind() != Change.Kind.WRITE
-                || (!hasDeletedColumn && change.row().path(DELETED).asBoolean());
+                || (readsDeletedMember && change.row().path(DELETED).asBoolean());
         JsonNode[] members =
-                change.kind() == Change.Kind.TOMBSTONE ? mapper.values(NONE, record) : mapper.row(change, record);
+                change.kind() == Change.Kind.TOMBSTONE ? mapper.values(NONE, record) : mapper.row(change, record, budget);
         completeKey(members, record, change.kind() == Change.Kind.TOMBSTONE);
         if (isDelete) {
             return new Encoded(Kind.DELETE, Row.ALL_PRESENT, CopyText.line(required(key(literalsOfKey(members)))));
         }
         byte[] states = states(members);
-        List<@Nullable String> values = literals(members);
+        List<@Nullable String> values = literals(members, budget);
         List<@Nullable String> key = required(key(values));
         if (integerKey.isPresent()) {
             tombstones.written(record.key(), Long.parseLong(Objects.requireNonNull(values.get(integerKey.getAsInt()))));
@@ -170,13 +187,16 @@ final class RowEncoder implements PayloadFormat.OfTrees {
             } else if (members[i] instanceof Symbol) {
                 states = states.length == 0 ? new byte[members.length] : states;
                 states[i] = Row.SYMBOL;
+            } else if (members[i] instanceof Bits && layout.column(i).type() == ColumnType.Plain.BINARY) {
+                states = states.length == 0 ? new byte[members.length] : states;
+                states[i] = Row.BITS;
             }
         }
         return states;
     }
 
-    private List<@Nullable String> literals(JsonNode[] members) throws MisfitException {
-        List<@Nullable Object> values = converter.convert(members, new ValueBudget());
+    private List<@Nullable String> literals(JsonNode[] members, ValueBudget budget) throws MisfitException {
+        List<@Nullable Object> values = converter.convert(members, budget);
         List<@Nullable String> literals = new ArrayList<>(values.size());
         for (int i = 0; i < values.size(); i++) {
             literals.add(Literals.of(values.get(i), layout.column(i).type()));
@@ -188,7 +208,7 @@ final class RowEncoder implements PayloadFormat.OfTrees {
     private List<@Nullable String> literalsOfKey(JsonNode[] members) throws MisfitException {
         JsonNode[] onlyKey = new JsonNode[members.length];
         Arrays.setAll(onlyKey, i -> layout.key().contains(i) ? members[i] : NONE);
-        return literals(onlyKey);
+        return literals(onlyKey, new ValueBudget());
     }
 
     private List<@Nullable String> key(List<@Nullable String> values) {

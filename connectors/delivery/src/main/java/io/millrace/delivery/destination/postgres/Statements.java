@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ final class Statements {
             TableColumn it = present.get(i);
             if (it.isArray()
                     || it.isHstore()
+                    || (it.bits().isPresent() && rows.stream().anyMatch(row -> row.has(column, Row.BITS)))
                     || (it.hasDefault() && rows.stream().anyMatch(row -> row.has(column, Row.MISSING)))) {
                 return false;
             }
@@ -141,8 +143,19 @@ final class Statements {
         if (row.has(column, Row.MISSING)) {
             sql.text("DEFAULT");
         } else {
-            sql.value(literal(column, value));
+            sql.value(literal(row, column, value));
         }
+    }
+
+    /** Returns a value of a row as the database gets it. */
+    @Nullable String literal(Row row, int column, @Nullable String value) {
+        OptionalInt bits = row.has(column, Row.BITS) ? present.get(column).bits() : OptionalInt.empty();
+        return value != null && bits.isPresent() ? Literals.bits(value, bits.getAsInt()) : literal(column, value);
+    }
+
+    /** Returns the table's column at a position of the layout. */
+    TableColumn column(int position) {
+        return present.get(position);
     }
 
     private @Nullable String literal(int column, @Nullable String value) {

@@ -59,6 +59,11 @@ record TableEvolution(String delivery, Layout layout, Ledger ledger) {
                     .wider()
                     .orElseThrow(() -> new SQLException(problem + "change it with ALTER COLUMN ... TYPE "
                             + Table.type(field) + " USING ..., or choose the types with a column list"));
+            if (!column.definition().isEmpty()) {
+                throw new SQLException(problem + "change its type to " + wider
+                        + " or one that is based on it. The delivery does not, because that would remove "
+                        + column.definition());
+            }
             try {
                 alter(connection, "ALTER COLUMN " + Table.quoted(column.name()) + " TYPE " + wider);
             } catch (SQLException e) {
@@ -103,6 +108,9 @@ record TableEvolution(String delivery, Layout layout, Ledger ledger) {
      * {@code bytea} would accept any string.
      */
     private boolean isLeftToDatabase(Row row, int position, TableColumn column) {
+        if (row.has(position, Row.BITS) && column.bits().isPresent()) {
+            return true;
+        }
         return layout.column(position).type() == ColumnType.Plain.TEXT
                 && !row.has(position, Row.SYMBOL)
                 && !column.type().equals("bytea");
