@@ -25,10 +25,10 @@ final class RedshiftDialect {
             "LOCK " + NAME,
             "SET (statement_timeout|extra_float_digits) (TO|=) \\d+",
             "SELECT has_table_privilege\\(" + STRING + ", 'insert'\\)",
-            "SELECT ([\\d /()>-]|COUNT\\((\\*|DISTINCT \\w+)\\))+ FROM " + NAME + " WHERE \\w+ = " + STRING,
+            "SELECT (\\w+|([\\d /()+]|COUNT\\(\\*\\))+) FROM " + NAME + " WHERE \\w+ IN \\((" + STRING + "(, )?)++\\)",
             "CREATE TABLE IF NOT EXISTS " + NAME + " \\((\\w+ (CHAR\\(\\d+\\)|TIMESTAMP) NOT NULL(, )?)+\\)"));
     private static final Pattern INSERT =
-            Pattern.compile("INSERT INTO " + NAME + " VALUES \\(" + STRING + ", GETDATE\\(\\)\\)");
+            Pattern.compile("INSERT INTO " + NAME + " VALUES (\\(" + STRING + ", GETDATE\\(\\)\\)(, )?)++");
     private static final Pattern COPY =
             Pattern.compile("(?i)COPY (?<table>" + NAME + ")( \\((?<columns>[^)]+)\\))? FROM (?<manifest>" + STRING
                     + ") IAM_ROLE '" + RedshiftStandIn.ROLE + "' MANIFEST(?<gzip> GZIP)?"

@@ -22,6 +22,8 @@ public final class RedshiftStandIn implements AutoCloseable {
     /** The only role that may read objects. */
     public static final String ROLE = "arn:aws:iam::123456789012:role/loader";
 
+    private static final int DIGEST_REQUEST = 13;
+
     /** Reads the object {@code BUCKET/KEY}. */
     public interface Bucket {
         byte[] read(String path) throws IOException;
@@ -42,6 +44,8 @@ public final class RedshiftStandIn implements AutoCloseable {
     private final int databasePort;
     private volatile Supplier<Fault> faults = () -> Fault.NONE;
 
+    private volatile boolean asksForDigest;
+
     public RedshiftStandIn(LocalPostgres postgres, Bucket objects) throws IOException {
         dialect = new RedshiftDialect(objects);
         databasePort = postgres.port();
@@ -55,6 +59,11 @@ public final class RedshiftStandIn implements AutoCloseable {
     /** Sets what is asked before each load. It may block. */
     public void beforeLoad(Supplier<Fault> next) {
         faults = next;
+    }
+
+    /** Sets whether the user has a SHA-256 password, for which Redshift sends an authentication request of its own. */
+    public void useSha256Password(boolean uses) {
+        asksForDigest = uses;
     }
 
     private void accept() {
@@ -74,7 +83,13 @@ public final class RedshiftStandIn implements AutoCloseable {
             client.setTcpNoDelay(true);
             AtomicBoolean losesResponse = new AtomicBoolean();
             DataInputStream in = new DataInputStream(client.getInputStream());
-            database.getOutputStream().write(framed("", body(in)));
+            byte[] startup = body(in);
+            if (asksForDigest) {
+                client.getOutputStream()
+                        .write(framed("R", ByteBuffer.allocate(Integer.BYTES).putInt(DIGEST_REQUEST).array()));
+                return;
+            }
+            database.getOutputStream().write(framed("", startup));
             threads.execute(() -> respond(database, client, losesResponse));
             for (int type = in.read(); type >= 0; type = in.read()) {
                 byte[] body = body(in);

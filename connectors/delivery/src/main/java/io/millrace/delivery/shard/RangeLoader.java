@@ -15,8 +15,12 @@ import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -88,6 +92,9 @@ final class RangeLoader {
 
     /** @throws EndpointException if the range is not known to be loaded */
     private void load(Range range) {
+        if (range.attempts().made() == 0) {
+            loadTogether(range, parts.loads().companions(range));
+        }
         if (range.awaitsLoad()) {
             output.warehouse()
                     .load(
@@ -98,6 +105,41 @@ final class RangeLoader {
                             range.plan().compression());
             range.awaitLoad(false);
         }
+    }
+
+    /**
+     * Loads a range with others, unless it is left to be loaded alone. The ledger has an ID for each range, so it does not matter with which
+     * ones an earlier attempt has combined it.
+     */
+    private void loadTogether(Range range, List<Range> companions) {
+        List<Range> others = companions;
+        while (range.awaitsLoad() && !others.isEmpty()) {
+            try {
+                loadAll(Stream.concat(Stream.of(range), others.stream()).toList());
+                others = others.stream().filter(Range::awaitsLoad).toList();
+            } catch (EndpointException e) {
+                if (e.kind().canChange()) {
+                    throw e;
+                }
+                // One of the objects has a bad row, which must not take the others to the error output.
+                others = others.subList(0, others.size() / 2);
+            }
+        }
+    }
+
+    /** Marks at least one of the ranges as loaded, or throws. */
+    private void loadAll(List<Range> ranges) {
+        RangePlan first = ranges.get(0).plan();
+        List<UUID> ids = ranges.stream().map(range -> plan(range).id()).toList();
+        String manifest = LoadPlan.of(ids.toString(), output).manifest();
+        store(ranges.get(0))
+                .write(
+                        manifest,
+                        ObjectBytes.of(output.warehouse()
+                                .manifest(first.bucket(), ranges.stream().map(Range::key).toList())),
+                        new ObjectStore.Traits(first.bucketOwner(), first.storageClass()));
+        Set<UUID> loaded = output.warehouse().load(parts.endpoints(), ids, first.bucket(), manifest, first.compression());
+        ranges.forEach(range -> range.awaitLoad(!loaded.contains(plan(range).id())));
     }
 
     /** @throws TryAgainException unless the range is now loaded, or among the failed loads */

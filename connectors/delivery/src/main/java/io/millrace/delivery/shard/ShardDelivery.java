@@ -56,7 +56,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
      * @param series the metrics of the delivery
      * @param storesFailures whether leases may record that a file could not be finished
      * @param overlap the records that may have been delivered before a restore
-     * @param loads runs the tasks that wait for a warehouse
+     * @param loads has the ranges that wait for a warehouse
      */
     record Parts(
             Target target,
@@ -69,7 +69,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
             DeliveryMetrics.Series series,
             BooleanSupplier storesFailures,
             Overlap overlap,
-            Executor loads) {
+            LoadQueue loads) {
         Parts(
                 Target target,
                 Function<String, ObjectStore> sinks,
@@ -92,7 +92,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
                     series,
                     storesFailures,
                     overlap,
-                    writers);
+                    new LoadQueue(writers, environment.timers(), Duration.ZERO));
         }
     }
 
@@ -128,6 +128,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
     private int failures;
     private boolean over;
     private boolean hurried;
+    private boolean leaving;
     private final StallWatch watch;
 
     /** The arrival time of the record for which there was no room. */
@@ -297,7 +298,11 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
 
     private void tryToWrite(Range range) {
         trying = true;
-        (range.awaitsLoad() ? parts.loads() : parts.writers()).execute(() -> write(range));
+        if (range.awaitsLoad()) {
+            parts.loads().retry(() -> write(range));
+        } else {
+            parts.writers().execute(() -> write(range));
+        }
     }
 
     private void write(Range range) {
@@ -306,7 +311,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
                 writeObjects(range);
                 range.written();
                 if (range.awaitsLoad()) {
-                    parts.loads().execute(() -> write(range));
+                    parts.loads().add(range, () -> isStillHeld(range), isStopping(), () -> write(range));
                     return;
                 }
             } else if (range.awaitsLoad()) {
@@ -324,6 +329,22 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
             }
         } catch (RuntimeException | VirtualMachineError | LinkageError e) {
             failed(range, e);
+        }
+    }
+
+    /** A range that cannot be prepared is left to its own turn, which handles the failure. */
+    private boolean isStillHeld(Range range) {
+        try {
+            prepare(range);
+            return true;
+        } catch (RuntimeException e) {
+            return false;
+        }
+    }
+
+    private boolean isStopping() {
+        synchronized (lock) {
+            return hurried || leaving;
         }
     }
 
@@ -489,6 +510,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
     public void leave(Duration timeout) throws InterruptedException {
         long end = parts.environment().time().monotonicNanos() + timeout.toNanos();
         synchronized (lock) {
+            leaving = true;
             cutEarly();
             long left = timeout.toMillis();
             while (!over && writing != null && failures == 0 && left > 0) {

@@ -32,6 +32,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -40,6 +41,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -209,6 +213,90 @@ class RedshiftDeliveryIT {
         }
         loads.forEach(CompletableFuture::join);
         assertThat(rows()).isEqualTo("7");
+    }
+
+    /** Returns shards with the rows 0, 1 and so on, which share a store and have ended their ranges. */
+    private List<TestShard> stageShards(int count, IntFunction<String> value) {
+        List<TestShard> shards = new ArrayList<>();
+        for (int n = 0; n < count; n++) {
+            TestShard other = new TestShard(0);
+            other.records.add(TestShard.record(n, 0, "{\"n\": " + value.apply(n) + "}"));
+            other.sink = shard.store;
+            other.calls = LOOPBACK;
+            shards.add(other);
+        }
+        takeOver(shards);
+        return shards;
+    }
+
+    /** Gives the shards to a new server. */
+    private void takeOver(List<TestShard> shards) {
+        LoadQueue queue = new LoadQueue(Runnable::run, environment.timers(), LoadQueue.LINGER);
+        for (TestShard each : shards) {
+            each.loads = queue;
+            ShardDelivery holder = each.hold(environment, target(), Steps.NONE, 1 << 20);
+            each.unread().forEach(holder::take);
+            holder.cutEarly();
+        }
+    }
+
+    private static String numbers(IntStream numbers) {
+        return numbers.mapToObj(Integer::toString).collect(Collectors.joining(","));
+    }
+
+    @Test
+    void oneCopyLoadsTheObjectsOfAllShards() {
+        AtomicInteger copies = new AtomicInteger();
+        redshift.beforeLoad(() -> {
+            copies.incrementAndGet();
+            return Fault.NONE;
+        });
+        List<TestShard> shards = stageShards(32, Integer::toString);
+        environment.runFor(Duration.ofSeconds(2));
+
+        assertThat(rows()).isEqualTo(numbers(IntStream.range(0, 32)));
+        assertThat(copies).hasValue(1);
+        assertThat(shards).allMatch(each -> each.unread().isEmpty());
+    }
+
+    @Test
+    void rowsAreLoadedOnceWhenOtherServersCombineTheirObjectsDifferently() {
+        List<TestShard> shards = stageShards(8, Integer::toString);
+        // The first server commits the first half, but loses all shards before it learns that.
+        takeOver(shards.subList(4, 8));
+        AtomicInteger attempts = new AtomicInteger();
+        redshift.beforeLoad(() -> attempts.getAndIncrement() == 0 ? Fault.LOST_RESPONSE : Fault.LOST_REQUEST);
+        environment.runFor(LoadQueue.LINGER.plusMillis(1));
+        assertThat(rows()).isEqualTo("0,1,2,3");
+
+        faults(Fault.SERIALIZATION_FAILURE);
+        takeOver(List.of(shards.get(7), shards.get(6), shards.get(0), shards.get(4), shards.get(1)));
+        takeOver(List.of(shards.get(2), shards.get(5), shards.get(3)));
+        environment.runFor(Duration.ofMinutes(2));
+        assertThat(rows()).isEqualTo(numbers(IntStream.range(0, 8)));
+        assertThat(shards).allMatch(each -> each.unread().isEmpty());
+    }
+
+    @Test
+    void aBadRowTakesNoOtherObjectToTheErrorOutput() {
+        stageShards(8, n -> n == 5 ? "5000000000" : Integer.toString(n));
+        environment.runFor(Duration.ofSeconds(2));
+        assertThat(rows()).isEqualTo("0,1,2,3,4,6,7");
+
+        postgres.sql("ALTER TABLE t ALTER n TYPE bigint");
+        assertThat(retry().delivered()).isEqualTo(1);
+        assertThat(rows()).isEqualTo("0,1,2,3,4,6,7,5000000000");
+    }
+
+    @Test
+    void aSha256PasswordIsNamed() {
+        redshift.useSha256Password(true);
+        try {
+            assertThatThrownBy(() -> warehouse().check(LOOPBACK, "s3://archive"))
+                    .hasMessageContaining("the user has a SHA-256 password");
+        } finally {
+            redshift.useSha256Password(false);
+        }
     }
 
     @Test

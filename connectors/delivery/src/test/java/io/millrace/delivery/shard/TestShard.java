@@ -69,6 +69,9 @@ final class TestShard {
 
     Overlap overlap = Overlap.NONE;
 
+    /** Shared with other shards, or null if the shard loads alone. */
+    @Nullable LoadQueue loads;
+
     private int epoch;
 
     /** Records whose payloads are their numbers, from 0; three of them are in one aggregated record. */
@@ -225,7 +228,8 @@ final class TestShard {
                 Runnable::run,
                 series,
                 () -> storesFailures,
-                overlap);
+                overlap,
+                loads != null ? loads : new LoadQueue(Runnable::run, environment.timers(), Duration.ZERO));
     }
 
     /** Sees each call to the group or the store before and after it is done. */

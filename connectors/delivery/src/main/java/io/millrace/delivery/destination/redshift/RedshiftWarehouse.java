@@ -1,5 +1,6 @@
 package io.millrace.delivery.destination.redshift;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.delivery.destination.Warehouse;
@@ -13,13 +14,17 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
- * Loads each object once, in a transaction that also adds its ID to the delivery's ledger table (ADR 0127).
+ * Loads objects once, in a transaction that also adds their IDs to the delivery's ledger table (ADR 0127).
  *
  * <p>Redshift enforces no keys, and a transaction sees the data as of its first query. The ledger is therefore locked before it is read.
  * The whole transaction is one message, so a server that freezes cannot keep that lock. SQL has no condition that could skip a COPY, so
@@ -33,6 +38,11 @@ final class RedshiftWarehouse implements Warehouse {
 
     /** Most errors have the state XX000. Those about rows name the system table that has the details. */
     private static final Pattern BAD_ROWS = Pattern.compile("stl_load_errors|sys_load_error_detail");
+
+    /** How the driver rejects Redshift's request for a SHA-256 digest. */
+    private static final Pattern UNKNOWN_LOGIN = Pattern.compile("authentication type 13\\b");
+
+    private static final String INVALID_AUTHORIZATION = "28";
 
     /** The driver would warn of Redshift's old version number at each load. A logger keeps its filter only while it is referenced. */
     private static final Logger DRIVER_LOG = Logger.getLogger("org.postgresql.jdbc.PgConnection");
@@ -82,7 +92,7 @@ final class RedshiftWarehouse implements Warehouse {
                             + " (load_id CHAR(36) NOT NULL, loaded_at TIMESTAMP NOT NULL)");
         } catch (SQLException notCreated) {
             try {
-                var unused = isLoaded(connection, new UUID(0, 0));
+                var unused = loaded(connection, List.of(new UUID(0, 0)));
             } catch (SQLException missing) {
                 throw notCreated;
             }
@@ -90,17 +100,15 @@ final class RedshiftWarehouse implements Warehouse {
     }
 
     @Override
-    public byte[] manifest(String bucket, String key) {
+    public byte[] manifest(String bucket, List<String> keys) {
         ObjectNode manifest = JsonNodeFactory.instance.objectNode();
-        manifest.putArray("entries")
-                .addObject()
-                .put("url", S3 + bucket + "/" + key)
-                .put("mandatory", true);
+        ArrayNode entries = manifest.putArray("entries");
+        keys.forEach(key -> entries.addObject().put("url", S3 + bucket + "/" + key).put("mandatory", true));
         return manifest.toString().getBytes(StandardCharsets.UTF_8);
     }
 
     @Override
-    public void load(EndpointCalls calls, UUID id, String bucket, String manifest, Compression compression) {
+    public Set<UUID> load(EndpointCalls calls, List<UUID> ids, String bucket, String manifest, Compression compression) {
         try (Connection connection = connect(calls, LOAD_TIMEOUT)) {
             limitStatements(connection, LOAD_TIMEOUT);
             try {
@@ -110,14 +118,18 @@ final class RedshiftWarehouse implements Warehouse {
                                 ";\n",
                                 "BEGIN",
                                 "LOCK " + ledger,
-                                "SELECT 1 / (1 - COUNT(DISTINCT load_id))" + rowsOf(id),
+                                // The inner quotient of integers is zero unless the count is.
+ "SELECT 1 / (1 / (1 + COUNT(*)))" + rowsOf(ids),
                                 copy.sql(S3 + bucket + "/" + manifest, compression),
-                                "INSERT INTO " + ledger + " VALUES ('" + id + "', GETDATE())",
+                                "INSERT INTO " + ledger + " VALUES " + joined(ids, "('%s', GETDATE())"),
                                 "COMMIT"));
+                return Set.copyOf(ids);
             } catch (SQLException e) {
-                if (!wasLoadedBefore(connection, id)) {
+                Set<UUID> before = loadedBefore(connection, ids);
+                if (before.isEmpty()) {
                     throw e;
                 }
+                return before;
             }
         } catch (SQLException e) {
             throw new EndpointException(
@@ -128,25 +140,57 @@ final class RedshiftWarehouse implements Warehouse {
         }
     }
 
-    private boolean wasLoadedBefore(Connection connection, UUID id) {
+    private Set<UUID> loadedBefore(Connection connection, List<UUID> ids) {
         try {
             Database.execute(connection, "ROLLBACK");
-            return isLoaded(connection, id);
+            return loaded(connection, ids);
         } catch (SQLException unknown) {
-            return false;
+            return Set.of();
         }
     }
 
-    private boolean isLoaded(Connection connection, UUID id) throws SQLException {
-        return isTrue(connection, "SELECT COUNT(*) > 0" + rowsOf(id));
+    private Set<UUID> loaded(Connection connection, List<UUID> ids) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.setEscapeProcessing(false);
+            Set<UUID> loaded = new HashSet<>();
+            try (ResultSet row = statement.executeQuery("SELECT load_id" + rowsOf(ids))) {
+                while (row.next()) {
+                    loaded.add(UUID.fromString(row.getString(1)));
+                }
+            }
+            return loaded;
+        }
     }
 
-    private String rowsOf(UUID id) {
-        return " FROM " + ledger + " WHERE load_id = '" + id + "'";
+    private String rowsOf(List<UUID> ids) {
+        return " FROM " + ledger + " WHERE load_id IN (" + joined(ids, "'%s'") + ")";
+    }
+
+    private static String joined(List<UUID> ids, String pattern) {
+        return ids.stream().map(id -> pattern.replace("%s", id.toString())).collect(Collectors.joining(", "));
     }
 
     /** In the simple query mode, the driver sends several statements as one message. */
     private Connection connect(EndpointCalls calls, Duration timeout) throws SQLException {
+        try {
+            return connectWithPassword(calls, timeout);
+        } catch (SQLException e) {
+            throw explained(e);
+        }
+    }
+
+    /** Redshift has a login of its own for passwords that it stores with SHA-256, and PostgreSQL's driver does not know that. */
+    private static SQLException explained(SQLException e) {
+        String fix = "; set the password again without 'sha256|', so that Redshift stores it with MD5";
+        if (UNKNOWN_LOGIN.matcher(String.valueOf(e.getMessage())).find()) {
+            return new SQLException("the user has a SHA-256 password, with which deliveries cannot log in" + fix);
+        }
+        return String.valueOf(e.getSQLState()).startsWith(INVALID_AUTHORIZATION)
+                ? new SQLException(Database.reason(e) + ". If the password is right, the user may have a SHA-256 password" + fix)
+                : e;
+    }
+
+    private Connection connectWithPassword(EndpointCalls calls, Duration timeout) throws SQLException {
         return database.connect(
                 calls,
                 Map.of(
