@@ -88,8 +88,13 @@ final class DebeziumRecipe implements AutoCloseable {
 
     /** Copies the connector into the directory {@code plugins}. */
     static void installConnector(Path directory) throws IOException {
+        installConnector(directory, "debezium");
+    }
+
+    /** Does the same with the connector that {@link MavenLibraries} has under a name. */
+    static void installConnector(Path directory, String name) throws IOException {
         Path plugin = Files.createDirectories(directory.resolve("plugins/debezium"));
-        for (String jar : MavenLibraries.classPath("debezium").split(File.pathSeparator, -1)) {
+        for (String jar : MavenLibraries.classPath(name).split(File.pathSeparator, -1)) {
             Files.copy(Path.of(jar), plugin.resolve(Path.of(jar).getFileName()));
         }
     }

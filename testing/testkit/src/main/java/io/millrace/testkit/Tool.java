@@ -46,6 +46,12 @@ public enum Tool {
     /** The broker itself has no option that prints its version and succeeds. */
     MOSQUITTO("Mosquitto", "mosquitto", 0, List.of("sh", "-c", "command -v mosquitto && command -v mosquitto_passwd")),
     MOTO("moto (.ci/external-tools installs it)", "", 0, List.of("moto_server", "--help")),
+    MYSQL(
+            "MySQL (.ci/external-tools installs it)",
+            "",
+            0,
+            List.of("mysqld", "--version"),
+            List.of("mysql", "--version")),
     NODE("Node.js and npm", "nodejs npm", 0, List.of("node", "--version"), List.of("npm", "--version")),
     /** On macOS, this program is LibreSSL, which lacks options that the tests use. */
     OPENSSL(
