@@ -56,8 +56,35 @@ public record DeliveryDescription(
      * @param schema see {@link #schema()}
      * @param decoding see {@link #decoding()}
      */
-    public DeliveryDescription(String name, String id, long version, Instant created, Status status, String reason, String stream, StartPosition start, DeliveryFormat format, ObjectDestination destination, String endpoint, String schema, Optional<RecordDecoding> decoding) {
-        this(name, id, version, created, status, reason, stream, start, format, destination, endpoint, schema, decoding, RecordEnvelope.AUTO);
+    public DeliveryDescription(
+            String name,
+            String id,
+            long version,
+            Instant created,
+            Status status,
+            String reason,
+            String stream,
+            StartPosition start,
+            DeliveryFormat format,
+            ObjectDestination destination,
+            String endpoint,
+            String schema,
+            Optional<RecordDecoding> decoding) {
+        this(
+                name,
+                id,
+                version,
+                created,
+                status,
+                reason,
+                stream,
+                start,
+                format,
+                destination,
+                endpoint,
+                schema,
+                decoding,
+                RecordEnvelope.AUTO);
     }
 
     /**

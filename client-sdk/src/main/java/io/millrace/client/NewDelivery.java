@@ -45,7 +45,16 @@ public record NewDelivery(
      * @param tags see {@link #tags()}
      * @param decoding see {@link #decoding()}
      */
-    public NewDelivery(String name, String stream, StartPosition start, DeliveryFormat format, String schema, ObjectDestination destination, Optional<? extends RemoteDestination> remote, Map<String, String> tags, Optional<RecordDecoding> decoding) {
+    public NewDelivery(
+            String name,
+            String stream,
+            StartPosition start,
+            DeliveryFormat format,
+            String schema,
+            ObjectDestination destination,
+            Optional<? extends RemoteDestination> remote,
+            Map<String, String> tags,
+            Optional<RecordDecoding> decoding) {
         this(name, stream, start, format, schema, destination, remote, tags, decoding, RecordEnvelope.AUTO);
     }
 
@@ -123,7 +132,8 @@ public record NewDelivery(
      * @param value the registry that has the schemas of the records
      */
     public NewDelivery withDecoding(RecordDecoding value) {
-        return new NewDelivery(name, stream, start, format, schema, destination, remote, tags, Optional.of(value), envelope);
+        return new NewDelivery(
+                name, stream, start, format, schema, destination, remote, tags, Optional.of(value), envelope);
     }
 
     /**

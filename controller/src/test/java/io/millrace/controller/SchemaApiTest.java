@@ -34,8 +34,9 @@ class SchemaApiTest {
         try (ControllerCluster cluster = new ControllerCluster(directory, Limits.UNLIMITED)) {
             cluster.madeAtLevel(FeatureLevels.FIREHOSE_LAYOUT - 1).ready();
             assertThat(put(cluster, "a int, b [float]")).isEqualTo("a integer, b [double]");
-            for (String columns :
-                    new String[] {"a {b binary}", "a [map<text,text>]", "a [date(days)]", "a text from key", "t int, T int"}) {
+            for (String columns : new String[] {
+                "a {b binary}", "a [map<text,text>]", "a [date(days)]", "a text from key", "t int, T int"
+            }) {
                 assertThat(GrpcErrors.fromStatus(catchThrowable(() -> put(cluster, columns))))
                         .returns(ErrorCode.RESOURCE_IN_USE, MillraceException::code)
                         .hasMessageContaining("millrace cluster finalize-upgrade");

@@ -461,7 +461,10 @@ class SqlIT {
 
         assertThat(ok("SELECT actor, a.`after`.n FROM audit a", "-o", "json").out())
                 .containsExactly("{\"actor\":\"ann\",\"n\":2}");
-        assertThat(ok("CREATE TABLE later (n INT) WITH ('stream' = 'audit', 'scan.envelope' = 'debezium'); SELECT n FROM later", "-o", "json")
+        assertThat(ok(
+                                "CREATE TABLE later (n INT) WITH ('stream' = 'audit', 'scan.envelope' = 'debezium'); SELECT n FROM later",
+                                "-o",
+                                "json")
                         .out())
                 .containsExactly("{\"n\":2}");
     }

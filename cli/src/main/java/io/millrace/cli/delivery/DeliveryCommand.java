@@ -49,8 +49,9 @@ import picocli.CommandLine.TypeConversionException;
                 "Deliver the records of streams to buckets, Iceberg tables, search indexes, Splunk, PostgreSQL and Redshift.",
         synopsisSubcommandLabel = "COMMAND")
 public final class DeliveryCommand {
-    private static final String ENVELOPE = "What surrounds the row of a file or table in a record: none, connect, debezium, or"
-            + " auto, which detects the envelopes of Kafka Connect and Debezium";
+    private static final String ENVELOPE =
+            "What surrounds the row of a file or table in a record: none, connect, debezium, or"
+                    + " auto, which detects the envelopes of Kafka Connect and Debezium";
 
     /** What is delivered, and where to. */
     static final class Wanted {

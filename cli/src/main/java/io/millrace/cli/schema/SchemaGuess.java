@@ -45,6 +45,7 @@ final class SchemaGuess {
 
     /** By the name that each had first. */
     private final Map<String, SchemaGuess> members = new LinkedHashMap<>();
+
     private @Nullable SchemaGuess elements;
 
     private SchemaGuess(int level) {
@@ -97,8 +98,8 @@ final class SchemaGuess {
 
     /** Names that differ only in case are one member, unless an object has both. */
     private void addMembers(JsonNode object) {
-        Map<String, String> known = Column.match(
-                object.propertyStream().map(Map.Entry::getKey).toList(), members.keySet());
+        Map<String, String> known =
+                Column.match(object.propertyStream().map(Map.Entry::getKey).toList(), members.keySet());
         object.forEachEntry((name, value) -> members.computeIfAbsent(
                         known.getOrDefault(name, name), unused -> new SchemaGuess(level + 1))
                 .add(value));

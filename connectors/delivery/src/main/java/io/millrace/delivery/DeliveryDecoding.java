@@ -200,7 +200,9 @@ final class DeliveryDecoding {
     }
 
     private void adopt(SubjectTable table) {
-        if (delivery.getSpec().hasObject() && table.columns().isOversized() && !allowsLevel.test(FeatureLevels.TYPED_TABLES)) {
+        if (delivery.getSpec().hasObject()
+                && table.columns().isOversized()
+                && !allowsLevel.test(FeatureLevels.TYPED_TABLES)) {
             throw failed("Parquet files with the " + table.columns().columns().size()
                     + " columns of the subject need feature level " + FeatureLevels.TYPED_TABLES
                     + "; finalize the upgrade");

@@ -174,8 +174,7 @@ public final class DeliveryEngine implements AutoCloseable {
                 EndpointCaller.LONGEST_FUNCTION,
                 CALLERS);
         functions = new FunctionCalls(settings.functions(), functionCaller);
-        decodings = new DeliveryDecodings(
-                settings, client, environment, cluster.allows());
+        decodings = new DeliveryDecodings(settings, client, environment, cluster.allows());
         writers = WorkerThreads.pool("millrace-delivery-writer-", WRITERS);
         callers = WorkerThreads.pool("millrace-delivery-caller-", CALLERS);
         DeliveryMemory memory = new DeliveryMemory(settings.memory(), writers);
@@ -198,16 +197,11 @@ public final class DeliveryEngine implements AutoCloseable {
         workers = new WorkerRunner("Delivery", environment.time(), DeliveryEngine::reason);
         StallReports stalls = new StallReports(cluster.reports(), series, environment.time());
         String failure = "Deliveries cannot run at the moment";
-        reporter = new PeriodicTask(
-                "millrace-delivery-status-",
-                environment.timers(),
-                INTERVAL,
-                failure,
-                () -> {
-                    List<Delivery> deliveries = cluster.deliveries().get();
-                    stalls.update(deliveries, name -> decodings.stall(name).or(() -> workers.stall(name)));
-                    losses.update(deliveries);
-                });
+        reporter = new PeriodicTask("millrace-delivery-status-", environment.timers(), INTERVAL, failure, () -> {
+            List<Delivery> deliveries = cluster.deliveries().get();
+            stalls.update(deliveries, name -> decodings.stall(name).or(() -> workers.stall(name)));
+            losses.update(deliveries);
+        });
         reconciler = new PeriodicTask("millrace-delivery-", environment.timers(), INTERVAL, failure, this::reconcile);
     }
 
@@ -287,7 +281,9 @@ public final class DeliveryEngine implements AutoCloseable {
         }
         return DeliveryTargets.of(delivery, settings.arn(), settings.accessKey())
                 .with(new RowOptions(
-                        RowOptions.envelope(delivery.getSpec()), delivery.getColumnsFromSubject(), losses.of(delivery)));
+                        RowOptions.envelope(delivery.getSpec()),
+                        delivery.getColumnsFromSubject(),
+                        losses.of(delivery)));
     }
 
     private static String reason(Throwable e) {

@@ -48,10 +48,7 @@ final class LossReports {
             series.inexact(count);
             if (logged.size() < MAX_CLAUSES && logged.add(clause)) {
                 LOG.warn("Delivery {} does not store all values exactly: {}", delivery.getName(), clause);
-                seen.merge(
-                        key,
-                        Set.of(clause),
-                        (earlier, more) -> Set.copyOf(Sets.union(earlier, more)));
+                seen.merge(key, Set.of(clause), (earlier, more) -> Set.copyOf(Sets.union(earlier, more)));
             }
         };
     }

@@ -82,7 +82,8 @@ final class DeliveryRequests {
                         && (request.getSpec().hasDecoding()
                                 || request.getSpec().getHttp().hasIceberg()
                                 || request.getSpec().getHttp().hasPostgres()))
-                .setExactColumns(cluster.allows(FeatureLevels.EXACT_COLUMNS) && request.getSpec().hasDecoding())
+                .setExactColumns(cluster.allows(FeatureLevels.EXACT_COLUMNS)
+                        && request.getSpec().hasDecoding())
                 .build();
         DeliverySpec spec = keys.sealed(id, checked(request.getName(), given, cluster), Optional.empty());
         checkQueries(spec, DeliverySpec.getDefaultInstance());
@@ -334,7 +335,9 @@ final class DeliveryRequests {
         }
         if (spec.getSchemaName().isEmpty() && !spec.getHttp().hasIceberg()) {
             throw invalid(
-                    "envelope", spec.getEnvelope(), "be set only for FORMAT_PARQUET, FORMAT_ORC, PostgreSQL and Iceberg");
+                    "envelope",
+                    spec.getEnvelope(),
+                    "be set only for FORMAT_PARQUET, FORMAT_ORC, PostgreSQL and Iceberg");
         }
     }
 

@@ -66,9 +66,10 @@ class DebeziumMysqlIT {
             """;
 
     /** Debezium writes null for a zero date, or 1970-01-01 if the column is NOT NULL. */
-    private static final String LARGEST = "|255|65535|16777215|4294967295|18446744073709551615|1000-01-01|9999-12-31 23:59:59.999999+00"
-            + "|2038-01-19 03:14:07.999+00|2026-05-17|L|a,c|t|0100000011|18446744073709551614|2155|-838:59:58.5"
-            + "|-12345678901234567890.0123456789|[1.5]";
+    private static final String LARGEST =
+            "|255|65535|16777215|4294967295|18446744073709551615|1000-01-01|9999-12-31 23:59:59.999999+00"
+                    + "|2038-01-19 03:14:07.999+00|2026-05-17|L|a,c|t|0100000011|18446744073709551614|2155|-838:59:58.5"
+                    + "|-12345678901234567890.0123456789|[1.5]";
 
     private static final String ZEROS = "|0|0|0|0|0||||1970-01-01|S||f|0000000000|0|1901|00:00:00|0.0000000000|";
 
@@ -108,8 +109,10 @@ class DebeziumMysqlIT {
                         .setting("delivery.allowed-hosts", "['http://127.0.0.1:*']")
                         .setting("delivery.places", "lake=" + lake)
                         .start();
-                MillraceClient client = MillraceClient.builder().endpoints(cluster.endpoints()).build()) {
-            String bootstrap = cluster.servers().stream().map(LocalServer::kafkaEndpoint).collect(Collectors.joining(","));
+                MillraceClient client =
+                        MillraceClient.builder().endpoints(cluster.endpoints()).build()) {
+            String bootstrap =
+                    cluster.servers().stream().map(LocalServer::kafkaEndpoint).collect(Collectors.joining(","));
             source.sql(TABLE + ROWS.replace("FIRST", "0"));
             copy.sql("""
                     CREATE TYPE size AS ENUM ('S', 'M', 'L');
@@ -118,19 +121,32 @@ class DebeziumMysqlIT {
                         made smallint, lasts interval, price numeric(30,10), doc jsonb)
                     """);
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
-                admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 3))).all().get();
+                admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 3)))
+                        .all()
+                        .get();
             }
-            deliver(client, "copy", COLUMNS.formatted("binary"),
-                    new PostgresDestination(copy.url(), "things", LocalPostgres.USER, LocalPostgres.PASSWORD, List.of("id")));
-            deliver(client, "history", COLUMNS.formatted("int") + "op text", new IcebergDestination(
-                    new IcebergDestination.Catalog(copy.url(), LocalPostgres.USER, LocalPostgres.PASSWORD, "", "", ""),
-                    "shop.things"));
+            deliver(
+                    client,
+                    "copy",
+                    COLUMNS.formatted("binary"),
+                    new PostgresDestination(
+                            copy.url(), "things", LocalPostgres.USER, LocalPostgres.PASSWORD, List.of("id")));
+            deliver(
+                    client,
+                    "history",
+                    COLUMNS.formatted("int") + "op text",
+                    new IcebergDestination(
+                            new IcebergDestination.Catalog(
+                                    copy.url(), LocalPostgres.USER, LocalPostgres.PASSWORD, "", "", ""),
+                            "shop.things"));
 
             try (Program connect = startConnect(bootstrap, source)) {
                 awaitRows(copy, connect, 1 + LARGEST, 2 + ZEROS);
-                source.sql(ROWS.replace("FIRST", "2") + "UPDATE shop.things SET size = 'M' WHERE id = 2; DELETE FROM shop.things WHERE id = 1");
+                source.sql(ROWS.replace("FIRST", "2")
+                        + "UPDATE shop.things SET size = 'M' WHERE id = 2; DELETE FROM shop.things WHERE id = 1");
                 awaitRows(copy, connect, 2 + ZEROS.replace('S', 'M'), 3 + LARGEST, 4 + ZEROS);
-                Await.until("the history is complete", LIMIT, () -> history(copy).size() >= 6, connect::logTail);
+                Await.until(
+                        "the history is complete", LIMIT, () -> history(copy).size() >= 6, connect::logTail);
             }
             assertThat(history(copy))
                     .containsExactlyInAnyOrder(
@@ -140,7 +156,9 @@ class DebeziumMysqlIT {
                             4 + ZEROS + "|c",
                             2 + ZEROS.replace('S', 'M') + "|u",
                             1 + LARGEST + "|d");
-            assertThat(client.deliveries().list()).extracting(DeliveryDescription::reason).containsOnly("");
+            assertThat(client.deliveries().list())
+                    .extracting(DeliveryDescription::reason)
+                    .containsOnly("");
         }
     }
 
@@ -197,17 +215,25 @@ class DebeziumMysqlIT {
     }
 
     private static void awaitRows(LocalPostgres copy, Program connect, String... expected) {
-        Supplier<List<String>> rows = () -> copy.sql("SELECT * FROM things ORDER BY id").lines().toList();
+        Supplier<List<String>> rows =
+                () -> copy.sql("SELECT * FROM things ORDER BY id").lines().toList();
         Await.until(
-                "the copy has " + List.of(expected), LIMIT, () -> rows.get().equals(List.of(expected)), () -> rows.get() + connect.logTail());
+                "the copy has " + List.of(expected),
+                LIMIT,
+                () -> rows.get().equals(List.of(expected)),
+                () -> rows.get() + connect.logTail());
     }
 
     private List<String> history(LocalPostgres catalog) {
-        List<String> command =
-                List.of("python3", "-c", READER, Integer.toString(catalog.port()), LocalPostgres.USER, LocalPostgres.PASSWORD);
+        List<String> command = List.of(
+                "python3", "-c", READER, Integer.toString(catalog.port()), LocalPostgres.USER, LocalPostgres.PASSWORD);
         try (Program reader = Program.start(directory.resolve("reader.log"), directory, command)) {
             assertThat(reader.exitCode(LIMIT)).as(reader::logTail).isZero();
-            return reader.output().lines().filter(line -> line.startsWith("row ")).map(line -> line.substring("row ".length())).toList();
+            return reader.output()
+                    .lines()
+                    .filter(line -> line.startsWith("row "))
+                    .map(line -> line.substring("row ".length()))
+                    .toList();
         }
     }
 }

@@ -26,9 +26,18 @@ final class LocalMysql implements AutoCloseable {
         server = Program.start(
                 directory.resolve("mysqld.log"),
                 directory,
-                mysqld("--bind-address=127.0.0.1", "--port=" + port, "--socket=", "--mysqlx=OFF", "--default-time-zone=+00:00"));
+                mysqld(
+                        "--bind-address=127.0.0.1",
+                        "--port=" + port,
+                        "--socket=",
+                        "--mysqlx=OFF",
+                        "--default-time-zone=+00:00"));
         try {
-            Await.until("MySQL accepts connections", LIMIT, () -> server.output().contains("ready for connections"), server::logTail);
+            Await.until(
+                    "MySQL accepts connections",
+                    LIMIT,
+                    () -> server.output().contains("ready for connections"),
+                    server::logTail);
         } catch (AssertionError e) {
             server.close();
             throw e;
@@ -52,7 +61,14 @@ final class LocalMysql implements AutoCloseable {
 
     /** Runs statements in a session that allows zero dates. */
     void sql(String statements) {
-        run(List.of("mysql", "--no-defaults", "-h127.0.0.1", "-P" + port, "-uroot", "-e", "SET sql_mode = ''; " + statements));
+        run(List.of(
+                "mysql",
+                "--no-defaults",
+                "-h127.0.0.1",
+                "-P" + port,
+                "-uroot",
+                "-e",
+                "SET sql_mode = ''; " + statements));
     }
 
     private void run(List<String> command) {

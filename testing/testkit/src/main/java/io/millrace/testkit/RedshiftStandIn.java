@@ -86,7 +86,11 @@ public final class RedshiftStandIn implements AutoCloseable {
             byte[] startup = body(in);
             if (asksForDigest) {
                 client.getOutputStream()
-                        .write(framed("R", ByteBuffer.allocate(Integer.BYTES).putInt(DIGEST_REQUEST).array()));
+                        .write(framed(
+                                "R",
+                                ByteBuffer.allocate(Integer.BYTES)
+                                        .putInt(DIGEST_REQUEST)
+                                        .array()));
                 return;
             }
             database.getOutputStream().write(framed("", startup));

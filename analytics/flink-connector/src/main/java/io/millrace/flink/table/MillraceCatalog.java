@@ -141,7 +141,8 @@ public final class MillraceCatalog extends GenericInMemoryCatalog {
     static Optional<List<Column>> columns(ParsedSchema schema) {
         try {
             List<Column> fields = SubjectColumns.of(schema, schema, "", SubjectColumns.Rules.SQL);
-            return SubjectColumns.rowOfEvent(fields, RecordEnvelope.AUTO, SubjectColumns.Rules.SQL).or(() -> Optional.of(fields));
+            return SubjectColumns.rowOfEvent(fields, RecordEnvelope.AUTO, SubjectColumns.Rules.SQL)
+                    .or(() -> Optional.of(fields));
         } catch (IllegalArgumentException noTable) {
             return Optional.empty();
         }

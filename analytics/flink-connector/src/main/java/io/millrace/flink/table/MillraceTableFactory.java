@@ -200,8 +200,9 @@ public final class MillraceTableFactory implements DynamicTableSourceFactory, Dy
                 || format == Format.UPSERT
                 || (format == Format.DEBEZIUM && envelope == RecordEnvelope.DEBEZIUM);
         if (envelope != RecordEnvelope.AUTO && !isPossible) {
-            throw new ValidationException("'scan.envelope' = '" + envelope.name().toLowerCase(Locale.ROOT)
-                    + "' applies only to the formats 'millrace-json' and 'upsert-json'; remove it");
+            throw new ValidationException(
+                    "'scan.envelope' = '" + envelope.name().toLowerCase(Locale.ROOT)
+                            + "' applies only to the formats 'millrace-json' and 'upsert-json'; remove it");
         }
         return envelope;
     }

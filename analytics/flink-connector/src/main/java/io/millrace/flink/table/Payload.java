@@ -13,7 +13,13 @@ import org.apache.flink.table.types.logical.RowType;
  *
  * @param primaryKey the indexes of the key's columns; empty if the table declares none
  */
-record Payload(Format format, RowType columns, List<Integer> primaryKey, JsonTimes times, KeyFormat keyFormat, RecordEnvelope envelope)
+record Payload(
+        Format format,
+        RowType columns,
+        List<Integer> primaryKey,
+        JsonTimes times,
+        KeyFormat keyFormat,
+        RecordEnvelope envelope)
         implements Serializable {
     RowType keyType() {
         return new RowType(primaryKey.stream().map(columns.getFields()::get).toList());

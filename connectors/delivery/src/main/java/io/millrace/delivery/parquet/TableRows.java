@@ -72,7 +72,13 @@ public final class TableRows implements PayloadFormat.OfTrees {
      * @param omitsColumns whether the user has dropped columns, so that members without one are no loss
      * @param typeInTable adds the table's field IDs and constraints to the type of a file
      */
-    public TableRows(Schema schema, boolean hasMetadata, boolean omitsColumns, ChangeRule rule, Conversions conversions, UnaryOperator<MessageType> typeInTable) {
+    public TableRows(
+            Schema schema,
+            boolean hasMetadata,
+            boolean omitsColumns,
+            ChangeRule rule,
+            Conversions conversions,
+            UnaryOperator<MessageType> typeInTable) {
         data = new JsonRows(schema, rule, conversions);
         this.hasMetadata = hasMetadata;
         this.omitsColumns = omitsColumns;

@@ -50,7 +50,8 @@ public final class RowMapper {
      *
      * @return empty for the tombstone that follows such a delete
      */
-    public Optional<JsonNode[]> appended(Change change, ConsumerRecord record, ValueBudget budget) throws MisfitException {
+    public Optional<JsonNode[]> appended(Change change, ConsumerRecord record, ValueBudget budget)
+            throws MisfitException {
         if (change.kind() != Change.Kind.WRITE
                 && !(hasOperationColumn && !change.row().has("op"))) {
             throw new MisfitException(

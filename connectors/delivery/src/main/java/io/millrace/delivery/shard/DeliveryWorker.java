@@ -131,7 +131,10 @@ public final class DeliveryWorker implements Worker {
                 parts.storesFailures(),
                 source.overlap(),
                 // A warehouse runs one load at a time, so more threads would only wait for its lock.
-                new LoadQueue(MoreExecutors.newSequentialExecutor(parts.callers()), parts.environment().timers(), LoadQueue.LINGER));
+                new LoadQueue(
+                        MoreExecutors.newSequentialExecutor(parts.callers()),
+                        parts.environment().timers(),
+                        LoadQueue.LINGER));
         table = sink.map(it -> new TableWriter(it, shardParts, parts.writers()));
     }
 

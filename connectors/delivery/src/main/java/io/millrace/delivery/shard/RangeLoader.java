@@ -136,9 +136,12 @@ final class RangeLoader {
                 .write(
                         manifest,
                         ObjectBytes.of(output.warehouse()
-                                .manifest(first.bucket(), ranges.stream().map(Range::key).toList())),
+                                .manifest(
+                                        first.bucket(),
+                                        ranges.stream().map(Range::key).toList())),
                         new ObjectStore.Traits(first.bucketOwner(), first.storageClass()));
-        Set<UUID> loaded = output.warehouse().load(parts.endpoints(), ids, first.bucket(), manifest, first.compression());
+        Set<UUID> loaded =
+                output.warehouse().load(parts.endpoints(), ids, first.bucket(), manifest, first.compression());
         ranges.forEach(range -> range.awaitLoad(!loaded.contains(plan(range).id())));
     }
 

@@ -106,7 +106,8 @@ final class TableWriter implements DeliveryMemory.Holder {
     }
 
     private void open() {
-        converter = new RecordConverter(parts, parts.target().steps(), sink.open().with(parts.target().rows()));
+        converter = new RecordConverter(
+                parts, parts.target().steps(), sink.open().with(parts.target().rows()));
         synchronized (lock) {
             succeeded();
             cleanUpAfter(FIRST_CLEANUP);

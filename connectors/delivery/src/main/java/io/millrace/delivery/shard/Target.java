@@ -34,7 +34,8 @@ import java.util.stream.Stream;
  * @param decoder carries out the step that decodes
  * @param rows how records become rows, if they do
  */
-public record Target(String name, String id, String arn, List<RecordStep> steps, Route route, Decoder decoder, RowOptions rows) {
+public record Target(
+        String name, String id, String arn, List<RecordStep> steps, Route route, Decoder decoder, RowOptions rows) {
 
     private static final int HASH_BYTES = 4;
 
@@ -78,7 +79,9 @@ public record Target(String name, String id, String arn, List<RecordStep> steps,
     /** What is made of the payloads of a range that has its plan already. */
     PayloadFormat payloads(RangePlan plan) {
         RowOptions planned = new RowOptions(
-                Objects.requireNonNullElse(plan.envelope(), RecordEnvelope.AUTO), rows.expectsAllMembers(), rows.losses());
+                Objects.requireNonNullElse(plan.envelope(), RecordEnvelope.AUTO),
+                rows.expectsAllMembers(),
+                rows.losses());
         return output().recipient()
                 .flatMap(Recipient::payloads)
                 .map(format -> format.with(rows))
@@ -134,7 +137,8 @@ public record Target(String name, String id, String arn, List<RecordStep> steps,
 
     /** The same, but nobody is asked twice, and nothing is backed up. */
     Target once() {
-        return new Target(name, id, arn, steps.stream().map(RecordStep::once).toList(), route.forRedelivery(), decoder, rows);
+        return new Target(
+                name, id, arn, steps.stream().map(RecordStep::once).toList(), route.forRedelivery(), decoder, rows);
     }
 
     /** What the names of objects with undelivered records begin with, as far as that is always the same. */

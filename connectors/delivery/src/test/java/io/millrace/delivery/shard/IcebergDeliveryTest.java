@@ -501,7 +501,11 @@ class IcebergDeliveryTest {
     void firehoseTimestampsHaveTheirLikelyUnit(long number, Instant beforeLevel8, Instant later) {
         for (boolean isTyped : List.of(false, true)) {
             lake = new TestLake("");
-            lake.delivery.getSpecBuilder().setTypedTables(isTyped).getDeliveryStreamBuilder().setDirectPut(true);
+            lake.delivery
+                    .getSpecBuilder()
+                    .setTypedTables(isTyped)
+                    .getDeliveryStreamBuilder()
+                    .setDirectPut(true);
             createTable(optional(1, "at", Types.TimestampType.withZone()));
             start();
             deliver("{'at': " + number + "}");

@@ -146,7 +146,9 @@ public final class Moments {
     /** Returns whether a text has a time of day other than midnight. */
     public static boolean isAfterMidnight(String text) {
         return text.length() > UTC_SHAPE.indexOf('T')
-                && read(text).filter(time -> !time.toLocalTime().equals(LocalTime.MIDNIGHT)).isPresent();
+                && read(text)
+                        .filter(time -> !time.toLocalTime().equals(LocalTime.MIDNIGHT))
+                        .isPresent();
     }
 
     /** Whether a text is written like a date, even an impossible one such as {@code 20261340}. It is then no number since 1970. */

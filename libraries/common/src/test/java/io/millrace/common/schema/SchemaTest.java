@@ -129,6 +129,7 @@ class SchemaTest {
     @Test
     void namesThatDifferOnlyInCaseAreFoundAtAnyDepth() {
         assertThat(Schema.parse("t int, k {t int}").hasSimilarNames()).isFalse();
-        assertThat(Schema.parse("k map<text,[{t int, T int}]>").hasSimilarNames()).isTrue();
+        assertThat(Schema.parse("k map<text,[{t int, T int}]>").hasSimilarNames())
+                .isTrue();
     }
 }

@@ -182,7 +182,8 @@ record JsonColumns(Nesting nesting, SubjectColumns.Rules rules) {
                 };
             case "array" -> container(parts, "items", ColumnType.Sequence::new);
             case "object" ->
-                rules == SubjectColumns.Rules.EXACT && owner(parts, "patternProperties").node().has("patternProperties")
+                rules == SubjectColumns.Rules.EXACT
+                                && owner(parts, "patternProperties").node().has("patternProperties")
                         ? Plain.TEXT
                         : container(parts, "additionalProperties", value -> new ColumnType.Mapping(Plain.TEXT, value));
             default -> Plain.TEXT;
@@ -190,7 +191,9 @@ record JsonColumns(Nesting nesting, SubjectColumns.Rules rules) {
     }
 
     private static ColumnType decimal(JsonNode parameters) {
-        return Nesting.decimal(parameters.path("connect.decimal.precision").asInt(0), parameters.path("scale").asInt(-1));
+        return Nesting.decimal(
+                parameters.path("connect.decimal.precision").asInt(0),
+                parameters.path("scale").asInt(-1));
     }
 
     private ColumnType time(TimeType time) {

@@ -120,10 +120,12 @@ public final class SubjectColumns {
         boolean wasOpened = source.isPresent() && (rules == Rules.LEGACY || rules == Rules.TYPED);
         return switch (envelope) {
             case NONE, CONNECT -> Optional.empty();
-            case DEBEZIUM -> Optional.of(row.orElseThrow(() -> new IllegalArgumentException(
-                    "it is not a Debezium event with 'op' and a row in 'after', as --envelope says")));
-            case AUTO -> row.filter(it -> names.containsAll(List.of("before", "source"))
-                    && (wasOpened || Envelopes.isDebeziums(names, names(source.orElse(List.of())))));
+            case DEBEZIUM ->
+                Optional.of(row.orElseThrow(() -> new IllegalArgumentException(
+                        "it is not a Debezium event with 'op' and a row in 'after', as --envelope says")));
+            case AUTO ->
+                row.filter(it -> names.containsAll(List.of("before", "source"))
+                        && (wasOpened || Envelopes.isDebeziums(names, names(source.orElse(List.of())))));
         };
     }
 

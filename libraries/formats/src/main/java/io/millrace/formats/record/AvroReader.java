@@ -265,14 +265,16 @@ final class AvroReader {
 
     private static Step integer(Schema reader, @Nullable TimeType time) {
         return switch (reader.getType()) {
-            case FLOAT -> (in, budget, depth) -> {
-                long number = in.zigzag();
-                return promoted(number, PlainJson.of((float) number));
-            };
-            case DOUBLE -> (in, budget, depth) -> {
-                long number = in.zigzag();
-                return promoted(number, PlainJson.of((double) number));
-            };
+            case FLOAT ->
+                (in, budget, depth) -> {
+                    long number = in.zigzag();
+                    return promoted(number, PlainJson.of((float) number));
+                };
+            case DOUBLE ->
+                (in, budget, depth) -> {
+                    long number = in.zigzag();
+                    return promoted(number, PlainJson.of((double) number));
+                };
             default ->
                 time == null
                         ? (in, budget, depth) -> LongNode.valueOf(in.zigzag())

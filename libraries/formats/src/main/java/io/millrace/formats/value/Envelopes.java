@@ -124,7 +124,9 @@ public final class Envelopes {
     private static boolean hasShapeOfEvent(JsonNode value) {
         return value.has("op")
                 && ROW_MEMBERS.stream().anyMatch(value::has)
-                && ROW_MEMBERS.stream().map(value::path).allMatch(row -> row.isObject() || row.isNull() || row.isMissingNode());
+                && ROW_MEMBERS.stream()
+                        .map(value::path)
+                        .allMatch(row -> row.isObject() || row.isNull() || row.isMissingNode());
     }
 
     private boolean isEvent(JsonNode value) {
@@ -145,7 +147,8 @@ public final class Envelopes {
     }
 
     private boolean isOwnColumn(String name, JsonNode value) {
-        return columns.contains(name) && ROW_MEMBERS.stream().noneMatch(it -> value.path(it).has(name));
+        return columns.contains(name)
+                && ROW_MEMBERS.stream().noneMatch(it -> value.path(it).has(name));
     }
 
     /** Returns whether a column can be filled only from {@code before} or {@code after}. */

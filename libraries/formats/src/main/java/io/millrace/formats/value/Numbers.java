@@ -84,7 +84,9 @@ final class Numbers {
                     value,
                     "would be rounded in a " + type + "; give the table an integer, decimal or text column for it");
         }
-        if (value instanceof ExactInteger ? losesDigits : value instanceof ExactDecimal && !readsBack(read(value), number)) {
+        if (value instanceof ExactInteger
+                ? losesDigits
+                : value instanceof ExactDecimal && !readsBack(read(value), number)) {
             throw new MisfitException(
                     value, "would be rounded in a " + type + "; use a column list with the type text");
         }

@@ -44,7 +44,8 @@ public final class RowConversion implements Conversion {
         return convert(values, budget, true);
     }
 
-    private List<@Nullable Object> convert(JsonNode[] values, ValueBudget budget, boolean isRow) throws MisfitException {
+    private List<@Nullable Object> convert(JsonNode[] values, ValueBudget budget, boolean isRow)
+            throws MisfitException {
         budget.addMembers(values.length);
         List<@Nullable Object> row = new ArrayList<>(values.length);
         for (int i = 0; i < values.length; i++) {

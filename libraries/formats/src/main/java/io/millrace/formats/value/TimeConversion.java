@@ -58,7 +58,9 @@ public final class TimeConversion {
 
     static LocalDate date(JsonNode value, @Nullable EpochUnit unit, ValueBudget budget) throws MisfitException {
         Instant counted = counted(value, unit);
-        if (counted != null ? !counted.equals(counted.truncatedTo(ChronoUnit.DAYS)) : Moments.isAfterMidnight(value.asText())) {
+        if (counted != null
+                ? !counted.equals(counted.truncatedTo(ChronoUnit.DAYS))
+                : Moments.isAfterMidnight(value.asText())) {
             budget.addColumnLoss("drops the time of day");
         }
         if (counted != null) {

@@ -54,11 +54,14 @@ public final class TypePairs {
             int wholeDigits = target.precision() - target.scale();
             return value instanceof Decimal source
                     ? source.scale() <= target.scale() && source.precision() - source.scale() <= wholeDigits
-                    : value instanceof Plain plain && INTEGER_DIGITS.getOrDefault(plain, Integer.MAX_VALUE) <= wholeDigits;
+                    : value instanceof Plain plain
+                            && INTEGER_DIGITS.getOrDefault(plain, Integer.MAX_VALUE) <= wholeDigits;
         }
         return value.equals(column)
                 || (column == Plain.TEXT && value != Plain.BINARY)
-                || (column instanceof Plain to && value instanceof Plain from && EXACT.getOrDefault(to, Set.of()).contains(from));
+                || (column instanceof Plain to
+                        && value instanceof Plain from
+                        && EXACT.getOrDefault(to, Set.of()).contains(from));
     }
 
     private static boolean isChecked(ColumnType value, ColumnType column) {

@@ -38,7 +38,8 @@ class ExactValuesTest {
                 SubjectColumns.of(latest, latest, "", rules),
                 SubjectColumns.of(schemas.parsed(writer), latest, "", rules));
         byte[] record = latest instanceof JsonSchema
-                ? Bytes.concat(Frame.prefix(writer, null), json.replace('\'', '"').getBytes(StandardCharsets.UTF_8))
+                ? Bytes.concat(
+                        Frame.prefix(writer, null), json.replace('\'', '"').getBytes(StandardCharsets.UTF_8))
                 : schemas.encode(writer, json);
         JsonNode value = new RecordDecoder(schemas, schemas.environment.time(), latest, "", any -> {})
                 .value(record, List.of())
@@ -50,8 +51,11 @@ class ExactValuesTest {
         ValueBudget budget = new ValueBudget(true);
         RowConversion conversion = Conversions.FINITE.row(schema.columns());
         try {
-            String values = conversion.convert(conversion.members(value), budget).toString();
-            return (schema + " = " + values.replace('"', '\'') + " " + String.join(", ", budget.losses().keySet())).strip();
+            String values =
+                    conversion.convert(conversion.members(value), budget).toString();
+            return (schema + " = " + values.replace('"', '\'') + " "
+                            + String.join(", ", budget.losses().keySet()))
+                    .strip();
         } catch (MisfitException e) {
             return String.valueOf(e.getMessage());
         }
@@ -173,7 +177,8 @@ class ExactValuesTest {
             date        | '2026-05-17T00:00:00+02:00'      | ]
             """)
     void aColumnListCountsWhatItRounds(String type, String value, String end) {
-        assertThat(converted(Schema.parse("v " + type), JsonTrees.parseOrKeep(("{'v':" + value + "}").replace('\'', '"'))))
+        assertThat(converted(
+                        Schema.parse("v " + type), JsonTrees.parseOrKeep(("{'v':" + value + "}").replace('\'', '"'))))
                 .endsWith(end);
     }
 
@@ -189,7 +194,9 @@ class ExactValuesTest {
             source {connector text}            | NONE     | EXACT | false
             """)
     void oneRuleRecognizesTheSchemasOfEvents(String others, RecordEnvelope envelope, Rules rules, boolean isEvent) {
-        List<Column> fields = Schema.parse("op text, before {n int}, after {n int}, " + others).columns();
-        assertThat(SubjectColumns.rowOfEvent(fields, envelope, rules).isPresent()).isEqualTo(isEvent);
+        List<Column> fields = Schema.parse("op text, before {n int}, after {n int}, " + others)
+                .columns();
+        assertThat(SubjectColumns.rowOfEvent(fields, envelope, rules).isPresent())
+                .isEqualTo(isEvent);
     }
 }

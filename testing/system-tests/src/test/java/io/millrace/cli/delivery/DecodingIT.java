@@ -332,7 +332,9 @@ class DecodingIT {
             assertThat(cluster.metrics(0)).containsPattern("inexact_values_total\\{delivery=\"opened\".*} 1");
 
             run("delivery update opened --envelope none");
-            assertThat(run("delivery describe opened")).containsPattern("envelope +NONE").doesNotContain("left out");
+            assertThat(run("delivery describe opened"))
+                    .containsPattern("envelope +NONE")
+                    .doesNotContain("left out");
             run("put audit {'id':4,'op':'d','source':{'app':'web'},'before':{'n':3},'after':null} --schema audit");
             awaitRows(postgres, "opened", "SELECT id FROM opened WHERE op = 'd'", "4");
             assertThat(run("delivery describe whole")).doesNotContain("exactly");
@@ -358,8 +360,10 @@ class DecodingIT {
         run("stream create prices --shards 1");
         run("put prices {'id':1,'total':1.25,'t':2,'T':3} --schema prices");
         try (LocalPostgres postgres = new LocalPostgres()) {
-            postgres.sql("CREATE TABLE listed (total numeric(8,1)); CREATE TABLE exact (total varchar(8), t oid, \"T\" \"char\")");
-            String create = "delivery create %1$s --table %1$s --stream prices --decode --schema %2$s" + toPostgres(postgres);
+            postgres.sql(
+                    "CREATE TABLE listed (total numeric(8,1)); CREATE TABLE exact (total varchar(8), t oid, \"T\" \"char\")");
+            String create =
+                    "delivery create %1$s --table %1$s --stream prices --decode --schema %2$s" + toPostgres(postgres);
             run(create.formatted("listed", "listed"));
             run(create.formatted("exact", "prices"));
             awaitRows(postgres, "listed", "SELECT * FROM listed", "1.3|2|3");

@@ -30,7 +30,10 @@ final class ColumnTypes {
             for (Column member : group.members()) {
                 String name = names.add(member.name());
                 fields.add(NestedField.optional(
-                        ids.incrementAndGet(), name, toIceberg(member.type(), ids), FieldNames.comment(member.name(), name)));
+                        ids.incrementAndGet(),
+                        name,
+                        toIceberg(member.type(), ids),
+                        FieldNames.comment(member.name(), name)));
             }
             return Types.StructType.of(fields);
         }

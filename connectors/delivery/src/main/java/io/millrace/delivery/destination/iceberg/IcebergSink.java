@@ -150,7 +150,8 @@ final class IcebergSink implements TableSink {
 
     private void requireLayout(TableMetadata table) {
         SchemaEvolution evolution = TableLayout.evolution(definition, table);
-        if (!evolution.changes().isEmpty() || !layout().matches(new TableLayout(evolution, table, definition.conversions()))) {
+        if (!evolution.changes().isEmpty()
+                || !layout().matches(new TableLayout(evolution, table, definition.conversions()))) {
             throw new TableException.Changed("its columns have changed, so the uncommitted records are read again");
         }
     }

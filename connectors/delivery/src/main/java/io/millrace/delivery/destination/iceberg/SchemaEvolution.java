@@ -113,7 +113,9 @@ record SchemaEvolution(
                     .flatMap(schema ->
                             Stream.ofNullable(parent == null ? schema.asStruct() : schema.findType(parent.fieldId())))
                     .filter(Type::isStructType)
-                    .flatMap(struct -> Stream.ofNullable(FieldNames.match(wanted, struct.asStructType().fields()).get(name)))
+                    .flatMap(struct -> Stream.ofNullable(
+                            FieldNames.match(wanted, struct.asStructType().fields())
+                                    .get(name)))
                     .map(NestedField::fieldId)
                     .findFirst();
         }

@@ -68,7 +68,8 @@ final class ChangedValues {
             checks.forEach((position, check) -> {
                 TableColumn column = statements.column(position);
                 String literal = statements.literal(row, position, values.get(position));
-                if (literal == null || (row.has(position, Row.BITS) && column.bits().isPresent())) {
+                if (literal == null
+                        || (row.has(position, Row.BITS) && column.bits().isPresent())) {
                     return;
                 }
                 if (!(check instanceof ValueCheck.Local local)) {
@@ -88,7 +89,8 @@ final class ChangedValues {
             column.getValue().forEach((literal, holders) -> {
                 String error = changed.get(literal);
                 if (error != null) {
-                    holders.forEach(row -> findings.add(new Finding(row, position, statements.column(position), error)));
+                    holders.forEach(
+                            row -> findings.add(new Finding(row, position, statements.column(position), error)));
                 }
             });
         }
@@ -112,8 +114,9 @@ final class ChangedValues {
     }
 
     private boolean askInBulk(String condition, List<String> values, Map<String, String> changed) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(
-                "SELECT n FROM unnest(?::text[]) WITH ORDINALITY AS given (v, n) WHERE (" + condition + ") IS NOT TRUE")) {
+        try (PreparedStatement query =
+                connection.prepareStatement("SELECT n FROM unnest(?::text[]) WITH ORDINALITY AS given (v, n) WHERE ("
+                        + condition + ") IS NOT TRUE")) {
             query.setArray(1, connection.createArrayOf("text", values.toArray(String[]::new)));
             try (ResultSet row = query.executeQuery()) {
                 while (row.next()) {

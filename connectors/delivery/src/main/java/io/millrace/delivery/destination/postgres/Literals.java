@@ -122,7 +122,10 @@ final class Literals {
     /** Returns the bytes of a {@link Bits} value as at least this many binary digits. */
     static String bits(String hex, int length) {
         return Strings.padStart(
-                Bits.number(HexFormat.of().parseHex(hex, "\\x".length(), hex.length())).toString(2), length, '0');
+                Bits.number(HexFormat.of().parseHex(hex, "\\x".length(), hex.length()))
+                        .toString(2),
+                length,
+                '0');
     }
 
     /** The year 0000 of ISO 8601 is 1 BC, and PostgreSQL reads neither it nor negative years. */

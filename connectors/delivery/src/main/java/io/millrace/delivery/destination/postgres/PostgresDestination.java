@@ -175,7 +175,8 @@ public final class PostgresDestination implements Destination {
     private static PostgresRecipient.Changes changes(Delivery delivery) {
         if (delivery.getColumnsFromSubject()) {
             return delivery.getSpec().getExactColumns()
- ? PostgresRecipient.Changes.KEEP_EXACT : PostgresRecipient.Changes.ADD_AND_WIDEN_COLUMNS;
+                    ? PostgresRecipient.Changes.KEEP_EXACT
+                    : PostgresRecipient.Changes.ADD_AND_WIDEN_COLUMNS;
         }
         return delivery.getSpec().hasDecoding()
                 ? PostgresRecipient.Changes.ADD_COLUMNS

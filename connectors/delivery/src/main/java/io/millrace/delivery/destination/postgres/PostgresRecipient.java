@@ -224,12 +224,18 @@ final class PostgresRecipient implements Recipient {
             }
         }
         rejected.putAll(new Loader(connection, layout, statements)
-                .load(rejected.isEmpty() ? rows : rows.stream().filter(row -> !rejected.containsKey(row)).toList()));
+                .load(
+                        rejected.isEmpty()
+                                ? rows
+                                : rows.stream()
+                                        .filter(row -> !rejected.containsKey(row))
+                                        .toList()));
         Map<String, Integer> losses = new HashMap<>();
         for (ChangedValues.Finding finding : findings) {
             if (!rejected.containsKey(finding.row())) {
                 TableColumn column = finding.column();
-                losses.merge("column '" + column.name() + "' of type " + column.type() + " changes values", 1, Integer::sum);
+                losses.merge(
+                        "column '" + column.name() + "' of type " + column.type() + " changes values", 1, Integer::sum);
             }
         }
         return new Loaded(rejected, losses);

@@ -122,19 +122,22 @@ final class RowEncoder implements PayloadFormat.OfTrees {
                 .orElse(List.of());
     }
 
-    private Optional<Encoded> appended(Change change, ConsumerRecord record, ValueBudget budget) throws MisfitException {
+    private Optional<Encoded> appended(Change change, ConsumerRecord record, ValueBudget budget)
+            throws MisfitException {
         Optional<JsonNode[]> members = mapper.appended(change, record, budget);
         if (members.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(new Encoded(Kind.WRITE, states(members.get()), CopyText.line(literals(members.get(), budget))));
+        return Optional.of(
+                new Encoded(Kind.WRITE, states(members.get()), CopyText.line(literals(members.get(), budget))));
     }
 
     private Encoded keyed(Change change, ConsumerRecord record, ValueBudget budget) throws MisfitException {
         boolean isDelete = change.kind() != Change.Kind.WRITE
                 || (readsDeletedMember && change.row().path(DELETED).asBoolean());
-        JsonNode[] members =
-                change.kind() == Change.Kind.TOMBSTONE ? mapper.values(NONE, record) : mapper.row(change, record, budget);
+        JsonNode[] members = change.kind() == Change.Kind.TOMBSTONE
+                ? mapper.values(NONE, record)
+                : mapper.row(change, record, budget);
         completeKey(members, record, change.kind() == Change.Kind.TOMBSTONE);
         if (isDelete) {
             return new Encoded(Kind.DELETE, Row.ALL_PRESENT, CopyText.line(required(key(literalsOfKey(members)))));

@@ -18,7 +18,13 @@ import java.util.OptionalInt;
  * @param definition what the user has defined that a change of the type would remove, or an empty string
  */
 record TableColumn(
-        String name, String type, boolean isArray, boolean isHstore, boolean isEnum, boolean hasDefault, String definition) {
+        String name,
+        String type,
+        boolean isArray,
+        boolean isHstore,
+        boolean isEnum,
+        boolean hasDefault,
+        String definition) {
     private static final String QUERY = """
             SELECT a.attname,
                    format_type(base.type, base.modifier) || CASE WHEN base.is_array THEN '[]' ELSE '' END,
@@ -58,8 +64,8 @@ record TableColumn(
                             row.getBoolean(3),
                             row.getBoolean(4),
                             row.getBoolean(5),
- row.getBoolean(6),
- row.getString(7));
+                            row.getBoolean(6),
+                            row.getString(7));
                     byName.put(column.name(), column);
                 }
             }

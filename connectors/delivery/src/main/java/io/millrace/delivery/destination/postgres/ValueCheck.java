@@ -65,7 +65,9 @@ sealed interface ValueCheck {
             int length = characters.group(1) == null ? 0 : Integer.parseInt(characters.group(2));
             return new Local(text -> !text.endsWith(" ") || text.codePointCount(0, text.length()) <= length);
         } else if (TypePairs.isNumber(value) && isRounding(type)) {
-            return ColumnFit.of(value, type).<ValueCheck>map(fit -> new Local(fit.holds())).orElse(new None());
+            return ColumnFit.of(value, type)
+                    .<ValueCheck>map(fit -> new Local(fit.holds()))
+                    .orElse(new None());
         }
         return new InDatabase(condition(value, type));
     }

@@ -103,12 +103,14 @@ final class RedshiftWarehouse implements Warehouse {
     public byte[] manifest(String bucket, List<String> keys) {
         ObjectNode manifest = JsonNodeFactory.instance.objectNode();
         ArrayNode entries = manifest.putArray("entries");
-        keys.forEach(key -> entries.addObject().put("url", S3 + bucket + "/" + key).put("mandatory", true));
+        keys.forEach(
+                key -> entries.addObject().put("url", S3 + bucket + "/" + key).put("mandatory", true));
         return manifest.toString().getBytes(StandardCharsets.UTF_8);
     }
 
     @Override
-    public Set<UUID> load(EndpointCalls calls, List<UUID> ids, String bucket, String manifest, Compression compression) {
+    public Set<UUID> load(
+            EndpointCalls calls, List<UUID> ids, String bucket, String manifest, Compression compression) {
         try (Connection connection = connect(calls, LOAD_TIMEOUT)) {
             limitStatements(connection, LOAD_TIMEOUT);
             try {
@@ -119,7 +121,7 @@ final class RedshiftWarehouse implements Warehouse {
                                 "BEGIN",
                                 "LOCK " + ledger,
                                 // The inner quotient of integers is zero unless the count is.
- "SELECT 1 / (1 / (1 + COUNT(*)))" + rowsOf(ids),
+                                "SELECT 1 / (1 / (1 + COUNT(*)))" + rowsOf(ids),
                                 copy.sql(S3 + bucket + "/" + manifest, compression),
                                 "INSERT INTO " + ledger + " VALUES " + joined(ids, "('%s', GETDATE())"),
                                 "COMMIT"));
@@ -186,7 +188,8 @@ final class RedshiftWarehouse implements Warehouse {
             return new SQLException("the user has a SHA-256 password, with which deliveries cannot log in" + fix);
         }
         return String.valueOf(e.getSQLState()).startsWith(INVALID_AUTHORIZATION)
-                ? new SQLException(Database.reason(e) + ". If the password is right, the user may have a SHA-256 password" + fix)
+                ? new SQLException(
+                        Database.reason(e) + ". If the password is right, the user may have a SHA-256 password" + fix)
                 : e;
     }
 

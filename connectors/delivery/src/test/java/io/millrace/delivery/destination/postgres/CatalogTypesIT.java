@@ -90,11 +90,18 @@ class CatalogTypesIT {
             "decimal(20,4)", List.of(new Sample("1.2345"), new Sample("20.0000"), new Sample("1234567890123456.7891")),
             "double", List.of(new Sample("1.5"), new Sample("0.1234567891"), new Sample("1.0E-5"), new Sample("20.0")),
             "boolean", List.of(new Sample("true", "t")),
-            "date", List.of(new Sample("'2026-05-17'", "'2026-05-17'", "2026-05-17 00:00:00+00", "2026-05-17 00:00:00")),
+            "date",
+                    List.of(new Sample(
+                            "'2026-05-17'", "'2026-05-17'", "2026-05-17 00:00:00+00", "2026-05-17 00:00:00")),
             "timestamp",
                     List.of(
-                            new Sample("'2026-05-17T23:59:59.600Z'", "2026-05-17 23:59:59.6+00", "2026-05-17 23:59:59.6"),
-                            new Sample("'2026-05-17T00:00:00Z'", "2026-05-17 00:00:00+00", "2026-05-17 00:00:00", "2026-05-17")),
+                            new Sample(
+                                    "'2026-05-17T23:59:59.600Z'", "2026-05-17 23:59:59.6+00", "2026-05-17 23:59:59.6"),
+                            new Sample(
+                                    "'2026-05-17T00:00:00Z'",
+                                    "2026-05-17 00:00:00+00",
+                                    "2026-05-17 00:00:00",
+                                    "2026-05-17")),
             "binary", List.of(new Sample("'AP8='", "\\x00ff")),
             "text",
                     List.of(
@@ -138,7 +145,8 @@ class CatalogTypesIT {
         postgres = new LocalPostgres();
         postgres.sqlAsAdmin("ALTER SYSTEM SET fsync = off; SELECT pg_reload_conf()");
         postgres.sql("CREATE EXTENSION hstore; CREATE EXTENSION citext; CREATE TYPE mood AS ENUM ('10', 'true')");
-        database = new Database(DatabaseUrl.parse(postgres.url()).orElseThrow(), LocalPostgres.USER, LocalPostgres.PASSWORD);
+        database = new Database(
+                DatabaseUrl.parse(postgres.url()).orElseThrow(), LocalPostgres.USER, LocalPostgres.PASSWORD);
         connection = DriverManager.getConnection("jdbc:" + postgres.url(), LocalPostgres.USER, LocalPostgres.PASSWORD);
         Database.execute(connection, "SET TIME ZONE 'UTC'; CREATE TEMPORARY TABLE trial ()");
     }
@@ -185,10 +193,12 @@ class CatalogTypesIT {
         for (List<String> entry : query(TYPES)) {
             for (String type : withModifiers(entry.get(0), entry.get(1).equals("t"))) {
                 for (String field : SAMPLES.keySet()) {
-                    if (!accepts(type, field) || (field.equals("text") && LANGUAGES.matcher(type).matches())) {
+                    if (!accepts(type, field)
+                            || (field.equals("text") && LANGUAGES.matcher(type).matches())) {
                         continue;
                     }
-                    for (String shape : entry.get(2).equals("t") ? List.of("T", "T[]", "D", "D[]") : List.of("T", "D")) {
+                    for (String shape :
+                            entry.get(2).equals("t") ? List.of("T", "T[]", "D", "D[]") : List.of("T", "D")) {
                         if (random.nextDouble() < share) {
                             deliver(field, type, shape, Changes.values()[random.nextInt(Changes.values().length)]);
                         }
@@ -268,7 +278,8 @@ class CatalogTypesIT {
                                 name,
                                 shape.startsWith("D") ? "T_1" : type,
                                 isArray ? "[]" : "",
-                                joined(others, other -> ", \"" + other.get(0) + "\" jsonb").replace("\"op\" jsonb", "op text"))
+                                joined(others, other -> ", \"" + other.get(0) + "\" jsonb")
+                                        .replace("\"op\" jsonb", "op text"))
                         .replace("T_2", table)
                         .replace("T_", table + "_"));
         List<Sample> samples = SAMPLES.get(field);
@@ -289,7 +300,9 @@ class CatalogTypesIT {
             for (List<String> row : rows) {
                 assertThat(row.subList(1, row.size()).stream().map(it -> it.replace("\"", "")))
                         .as(place)
-                        .containsExactlyElementsOf(others.stream().map(it -> it.get(2).replace("'", "")).toList());
+                        .containsExactlyElementsOf(others.stream()
+                                .map(it -> it.get(2).replace("'", ""))
+                                .toList());
                 if (outcome.equals("equal") && !isEqual(samples.get(id), row.get(0))) {
                     silent.add(place + " became " + row.get(0));
                 }
@@ -305,7 +318,11 @@ class CatalogTypesIT {
     /** Returns what the delivery says has become of a record. */
     private String send(PostgresRecipient recipient, String batch, String json) {
         ObjectBytes lines = new ObjectBytes();
-        lines.write(RecordContents.of(TestRecords.plain(0, json), List.of(), recipient.payloads().orElseThrow(), "arn")
+        lines.write(RecordContents.of(
+                        TestRecords.plain(0, json),
+                        List.of(),
+                        recipient.payloads().orElseThrow(),
+                        "arn")
                 .pieces());
         try {
             Receipt receipt = recipient.send(

@@ -604,10 +604,12 @@ class PostgresRecipientIT {
             b | list_price    | MAIN  | its domain list_price
             c | numeric(10,2) | PLAIN | its storage mode
             """)
-    void aColumnIsNotWidenedIfThatRemovesWhatItsUserHasDefined(String name, String type, String storage, String reason) {
+    void aColumnIsNotWidenedIfThatRemovesWhatItsUserHasDefined(
+            String name, String type, String storage, String reason) {
         String table = "kept_" + name;
         postgres.sql("DROP DOMAIN IF EXISTS price CASCADE; CREATE DOMAIN price AS numeric(10,2) CHECK (VALUE > 0);"
-                + " CREATE DOMAIN list_price AS price; CREATE TABLE " + table + " (id int PRIMARY KEY, v " + type + "); ALTER TABLE " + table + " ALTER v SET STORAGE " + storage);
+                + " CREATE DOMAIN list_price AS price; CREATE TABLE " + table + " (id int PRIMARY KEY, v " + type
+                + "); ALTER TABLE " + table + " ALTER v SET STORAGE " + storage);
         PostgresRecipient recipient = ofSubject(table, "id int, v decimal(12,4)");
         assertThatThrownBy(() -> send(recipient, table, "{'id':1,'v':1.2345}"))
                 .hasMessageContaining("numeric(12,4)")
@@ -619,7 +621,11 @@ class PostgresRecipientIT {
     @Test
     void aWidenedColumnKeepsItsCheck() {
         postgres.sql("CREATE TABLE checks (id int PRIMARY KEY, v numeric(10,2) CHECK (v > 0))");
-        assertThat(send(ofSubject("checks", "id int, v decimal(12,4)"), "checks", "{'id':1,'v':1.2345}", "{'id':2,'v':-5}"))
+        assertThat(send(
+                        ofSubject("checks", "id int, v decimal(12,4)"),
+                        "checks",
+                        "{'id':1,'v':1.2345}",
+                        "{'id':2,'v':-5}"))
                 .hasSize(1);
         assertThat(postgres.sql("SELECT v FROM checks")).isEqualTo("1.2345");
     }
@@ -627,14 +633,18 @@ class PostgresRecipientIT {
     @Test
     void namesThatDifferOnlyInCaseHaveTheirOwnColumns() {
         postgres.sql("CREATE TABLE trades (id int PRIMARY KEY, t int)");
-        send(ofSubject("trades", "id int, T int, t int, k {e int, E int}"), "trades", "{'id':1,'t':2,'T':3,'k':{'e':4,'E':5}}");
+        send(
+                ofSubject("trades", "id int, T int, t int, k {e int, E int}"),
+                "trades",
+                "{'id':1,'t':2,'T':3,'k':{'e':4,'E':5}}");
         assertThat(postgres.sql("SELECT t, \"T\", k FROM trades")).isEqualTo("2|3|{\"E\": 5, \"e\": 4}");
     }
 
     @Test
     void debeziumsBitsFillAColumnOfBits() {
         postgres.sql("CREATE TABLE flags (v bit(10))");
-        String record = "{'schema':{'type':'struct','fields':[{'field':'v','name':'io.debezium.data.Bits'}]},'payload':{'v':'%s'}}";
+        String record =
+                "{'schema':{'type':'struct','fields':[{'field':'v','name':'io.debezium.data.Bits'}]},'payload':{'v':'%s'}}";
         assertThat(send(checked("flags", "v binary"), "flags", record.formatted("AwE="), record.formatted("AAQ=")))
                 .hasSize(1);
         assertThat(postgres.sql("SELECT v FROM flags")).isEqualTo("0100000011");
