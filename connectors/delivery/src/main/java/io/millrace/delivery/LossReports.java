@@ -1,6 +1,5 @@
 package io.millrace.delivery;
 
-import com.google.common.collect.Sets;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.error.MillraceException;
 import io.millrace.delivery.format.Losses;
@@ -43,12 +42,11 @@ final class LossReports {
         DeliveryMetrics.Series series =
                 metrics.of(delivery.getName(), delivery.getSpec().getStreamName());
         String key = key(delivery);
-        Set<String> logged = ConcurrentHashMap.newKeySet();
         return (clause, count) -> {
             series.inexact(count);
-            if (logged.size() < MAX_CLAUSES && logged.add(clause)) {
+            Set<String> clauses = seen.computeIfAbsent(key, unused -> ConcurrentHashMap.newKeySet());
+            if (!clauses.contains(clause) && clauses.size() < MAX_CLAUSES && clauses.add(clause)) {
                 LOG.warn("Delivery {} does not store all values exactly: {}", delivery.getName(), clause);
-                seen.merge(key, Set.of(clause), (earlier, more) -> Set.copyOf(Sets.union(earlier, more)));
             }
         };
     }

@@ -59,7 +59,7 @@ class DeliveryDecodingTest {
                     Delivery.newBuilder().setSpec(spec).build(),
                     registries.open(spec.getDecoding()),
                     environment.time(),
-                    isFinalized::get);
+                    level -> isFinalized.get());
             decoding.revision(Runnable::run);
             assertThat(decoding.stall().orElseThrow().toString()).contains("finalize the upgrade");
 

@@ -12,6 +12,7 @@ import io.millrace.delivery.format.Decoder;
 import io.millrace.delivery.format.RecordContents;
 import io.millrace.delivery.format.RecordFormat;
 import io.millrace.delivery.format.RecordStep;
+import io.millrace.delivery.format.RowOptions;
 import io.millrace.delivery.format.SchemaDecoder;
 import io.millrace.delivery.parquet.ReadParquet;
 import io.millrace.delivery.shard.TestShard.Steps;
@@ -208,7 +209,8 @@ class DecodedDeliveryTest {
                         route.freshness(),
                         route.size(),
                         route.backup()),
-                narrow.decoder());
+                narrow.decoder(),
+                RowOptions.DEFAULT);
         assertThat(target.plan(record(1, 1)).toBytes()).hasSizeLessThan(1000);
         interrupt(target, record(1, 1));
         resume(target);
