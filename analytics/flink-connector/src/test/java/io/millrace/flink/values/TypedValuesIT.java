@@ -154,7 +154,7 @@ class TypedValuesIT {
         return values;
     }
 
-    /** Leaves out the changes after which no ordinary value has a meaning, such as that of a text to a decimal. */
+    /** Leaves out the changes after which no ordinary value has a meaning or fits, such as that of a text to a decimal. */
     private static SampleField changed(SampleField field, SampleFormat format, Random random) {
         if (!format.evolves() || field.number() == 1) {
             return field;
@@ -166,6 +166,7 @@ class TypedValuesIT {
                                 && field.kind() != ValueKind.DURATION
                                 && (field.kind().connect.isEmpty()
                                         || (kind.connect.isEmpty() && kind != ValueKind.TEXT))))
+                .filter(kind -> kind != ValueKind.FLOAT || field.kind() != ValueKind.TIMESTAMP)
                 .map(kind -> new SampleField(field.number(), kind, field.shape(), random.nextBoolean()))
                 .filter(later -> Compatibility.problems(new Side("reader", format.schema(List.of(later))), writer)
                         .isEmpty())
