@@ -324,6 +324,7 @@ public final class Controller implements AutoCloseable {
                         coordination,
                         calls,
                         env.random("kafka-members"),
+                        env.timers(),
                         config.settings().kafkaSessions().consumer()),
                 new TransactionApi(
                         coordination,

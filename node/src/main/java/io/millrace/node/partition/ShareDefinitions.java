@@ -2,6 +2,7 @@ package io.millrace.node.partition;
 
 import io.millrace.common.concurrent.Remembered;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.node.cluster.ShareCoordinator;
 import java.time.Duration;
 import java.util.Map;
@@ -9,11 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Remembers what the controllers have said about the share groups that use this node. A definition is at most three seconds old,
+ * Remembers what the controllers have said about the share groups that use this node. A definition is at most {@link GroupConfigs#MAX_AGE} old,
  * except that it stays in use while no controller responds. Thread-safe.
  */
 final class ShareDefinitions {
-    private static final Remembered.Ages AGES = new Remembered.Ages(Duration.ofSeconds(2), Duration.ofSeconds(3));
+    private static final Remembered.Ages AGES = new Remembered.Ages(Duration.ofSeconds(2), GroupConfigs.MAX_AGE);
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
 
     private final ShareCoordinator coordinator;

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -34,6 +35,9 @@ import org.junit.jupiter.api.io.TempDir;
 class LibrdkafkaSuiteIT {
     /** The tests mostly wait. */
     private static final int PARALLEL_TESTS = 6;
+
+    /** These would delay the others on a small machine, so they run alone. */
+    private static final Set<String> HEAVY = Set.of("0038", "0041", "0042", "0044", "0174");
 
     private static final Pattern SELECTED = Pattern.compile(System.getProperty("librdkafka.tests", ""));
 
@@ -134,11 +138,14 @@ class LibrdkafkaSuiteIT {
             client.put("bootstrap.servers", cluster.bootstrap());
             Librdkafka.configure(output(run), client, run.tools());
             var target = new Librdkafka.Target(output(run), cluster.bootstrap(), run.environment());
-            CompletableFuture.allOf(cases.stream()
+            Map<Boolean, List<Librdkafka.Case>> heavy =
+                    cases.stream().collect(Collectors.partitioningBy(test -> HEAVY.contains(test.number())));
+            CompletableFuture.allOf(heavy.get(false).stream()
                             .map(test -> CompletableFuture.runAsync(
                                     () -> results.put(test.name(), library.run(test, target)), threads))
                             .toArray(CompletableFuture<?>[]::new))
                     .get();
+            heavy.get(true).forEach(test -> results.put(test.name(), library.run(test, target)));
         } finally {
             threads.shutdownNow();
         }

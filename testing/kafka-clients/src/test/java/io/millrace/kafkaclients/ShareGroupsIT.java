@@ -437,22 +437,17 @@ class ShareGroupsIT {
         }
     }
 
-    /** The fetch is waiting when the config changes. The timeout of a lock shows when the node's copy of it must be too old. */
     @Test
     void aWaitingFetchFollowsAChangeOfTheIsolationLevel() throws Exception {
         create("changed", Map.of());
-        create("clock", Map.of(), "share.record.lock.duration.ms=3500");
-        write("clock", 0, 0, 1);
+
         try (var producer = cluster.kafka().producer(Map.of("transactional.id", "changed"));
-                RawShareConsumer consumer = raw("changed");
-                RawShareConsumer clock = raw("clock")) {
+                RawShareConsumer consumer = raw("changed")) {
             write("changed", 0, 0, 1);
             consumer.acknowledge(consumer.take(10), ACCEPT);
             CompletableFuture<String> fetch = CompletableFuture.supplyAsync(
                     () -> consumer.take(() -> consumer.fetch(10).setMaxWaitMs(30_000)));
             configureGroup("changed", "share.isolation.level=read_committed");
-            assertThat(clock.take(1)).isEqualTo("0-0#1");
-            assertThat(clock.take(1)).isEqualTo("0-0#2");
 
             producer.initTransactions();
             producer.beginTransaction();

@@ -3,6 +3,7 @@ package io.millrace.controller.coordination.api;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.env.RandomSource;
+import io.millrace.common.env.Timers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
@@ -58,10 +59,13 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
     private final GroupBackend backend;
     private final AdminCalls calls;
     private final RandomSource random;
+    private final Timers timers;
     private final Duration consumerSession;
 
     /** @param consumerSession the session timeout of consumer groups that have no config for it */
-    public KafkaGroupApi(GroupBackend backend, AdminCalls calls, RandomSource random, Duration consumerSession) {
+    public KafkaGroupApi(
+            GroupBackend backend, AdminCalls calls, RandomSource random, Timers timers, Duration consumerSession) {
+        this.timers = timers;
         this.consumerSession = consumerSession;
         this.backend = backend;
         this.calls = calls;
@@ -229,9 +233,20 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
                 throw GroupError.INVALID_CONFIG.because(String.valueOf(invalid.getMessage()));
             }
         }
-        return request.getValidateOnly()
-                ? CompletableFuture.completedFuture(KafkaGroupResponse.getDefaultInstance())
-                : write(command);
+        if (request.getValidateOnly()) {
+            return CompletableFuture.completedFuture(KafkaGroupResponse.getDefaultInstance());
+        }
+        boolean isolates = groups().shareGroup(command.getGroup()).isPresent()
+                && next.readsUncommitted()
+                        != groups().configsOf(command.getGroup()).readsUncommitted();
+        return isolates ? write(command).thenCompose(this::whenInEffect) : write(command);
+    }
+
+    /** Delays a response until the nodes have the new configs, so that no aborted record is delivered after it. */
+    private CompletableFuture<KafkaGroupResponse> whenInEffect(KafkaGroupResponse response) {
+        CompletableFuture<KafkaGroupResponse> later = new CompletableFuture<>();
+        var unused = timers.after(GroupConfigs.MAX_AGE, () -> later.complete(response));
+        return later;
     }
 
     @Override

@@ -25,6 +25,9 @@ public record GroupConfigs(Map<String, String> values, Map<String, Caller> autho
     public static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
     public static final String DEAD_LETTER_COPIES = "errors.deadletterqueue.copy.record.enable";
     public static final String CONSUMER_SESSION_TIMEOUT = "consumer.session.timeout.ms";
+    /** A node that can reach the controllers uses the configs that it has got for at most this long. */
+    public static final Duration MAX_AGE = Duration.ofSeconds(3);
+
     public static final GroupConfigs DEFAULT = new GroupConfigs(Map.of());
 
     private static final String BY_DURATION = "by_duration:";
