@@ -283,6 +283,7 @@ public final class DeliveryEngine implements AutoCloseable {
                 .with(new RowOptions(
                         RowOptions.envelope(delivery.getSpec()),
                         delivery.getColumnsFromSubject(),
+                        delivery.getSpec().getExactColumns(),
                         losses.of(delivery)));
     }
 

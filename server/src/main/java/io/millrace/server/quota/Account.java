@@ -53,8 +53,8 @@ record Account(String identity, @Nullable String clientId, Source source, Direct
     static @Nullable Account of(UserQuotas quotas, Caller caller, Optional<String> clientId, Direction direction) {
         String principal = caller.getPrincipal();
         List<String> owners = UserQuotas.owners(caller);
- owners.add(UserQuotas.DEFAULT);
- owners.add(ClientQuotas.ALL_USERS);
+        owners.add(UserQuotas.DEFAULT);
+        owners.add(ClientQuotas.ALL_USERS);
         String id = quotas.clients().byKey().isEmpty()
                 ? null
                 : clientId.map(Account::shortened).orElse(null);

@@ -120,8 +120,7 @@ final class RangeLoader {
             } catch (EndpointException e) {
                 if (e.kind().canChange()) {
                     throw e;
-                }
-                // One of the objects has a bad row, which must not take the others to the error output.
+                } // One of the objects has a bad row, which must not take the others to the error output.
                 others = others.subList(0, others.size() / 2);
             }
         }

@@ -143,7 +143,16 @@ public final class Envelopes {
         }
         // The record has members of its own, so the columns decide whether they describe it or its row.
         return value.path("source").isObject()
-                && (needsRow(value) || members.stream().noneMatch(name -> !isEventMember(name) && hasColumn(name)));
+                && (needsRow(value) || members.stream().noneMatch(name -> isOnlyOutside(name, value)));
+    }
+
+    /** A member that the row has too decides nothing, or a delete with only the key would be taken for a row. */
+    private boolean isOnlyOutside(String member, JsonNode value) {
+        return !isEventMember(member)
+                && hasColumn(member)
+                && ROW_MEMBERS.stream()
+                        .flatMap(row -> names(value.path(row)).stream())
+                        .noneMatch(name -> Column.key(name).equals(Column.key(member)));
     }
 
     private boolean isOwnColumn(String name, JsonNode value) {

@@ -2,6 +2,7 @@ package io.millrace.formats.value;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.common.schema.EpochUnit;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
@@ -12,6 +13,9 @@ import java.time.temporal.ChronoUnit;
 final class FirehoseTimes {
     private static final Instant FIRST_LIKELY = Instant.parse("1900-01-01T00:00:00Z");
     private static final Instant END_OF_LIKELY = Instant.parse("2100-01-01T00:00:00Z");
+
+    /** A reading that is this close to 1970 is no more likely than the one in microseconds. */
+    private static final Duration NEAR_EPOCH = Duration.ofDays(365);
 
     /** Databases use this day for "never". */
     private static final Instant LAST_DAY = Instant.parse("9999-12-31T00:00:00Z");
@@ -37,8 +41,10 @@ final class FirehoseTimes {
             return micros;
         }
         boolean isMicrosLikely = micros.equals(micros.truncatedTo(ChronoUnit.DAYS)) || !micros.isBefore(LAST_DAY);
-        boolean isSizeLikely =
-                !bySize.isBefore(FIRST_LIKELY) && bySize.isBefore(END_OF_LIKELY) && micros.isBefore(END_OF_LIKELY);
+        boolean isSizeLikely = Math.abs(bySize.getEpochSecond()) >= NEAR_EPOCH.toSeconds()
+                && !bySize.isBefore(FIRST_LIKELY)
+                && bySize.isBefore(END_OF_LIKELY)
+                && micros.isBefore(END_OF_LIKELY);
         if (isMicrosLikely == isSizeLikely && !micros.equals(bySize)) {
             budget.addColumnLoss("guesses the unit of numbers");
         }

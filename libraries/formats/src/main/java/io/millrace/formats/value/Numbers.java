@@ -84,13 +84,12 @@ final class Numbers {
                     value,
                     "would be rounded in a " + type + "; give the table an integer, decimal or text column for it");
         }
-        if (value instanceof ExactInteger
-                ? losesDigits
-                : value instanceof ExactDecimal && !readsBack(read(value), number)) {
+        boolean roundsDecimal = value instanceof ExactDecimal && !readsBack(read(value), number);
+        if (value instanceof ExactInteger ? losesDigits : roundsDecimal && budget.rejectsRounding()) {
             throw new MisfitException(
                     value, "would be rounded in a " + type + "; use a column list with the type text");
         }
-        if (losesDigits || roundsFraction(value, number, type)) {
+        if (losesDigits || roundsDecimal || roundsFraction(value, number, type)) {
             budget.addColumnLoss("rounds numbers");
         }
     }

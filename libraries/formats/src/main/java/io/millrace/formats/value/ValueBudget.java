@@ -12,17 +12,19 @@ public final class ValueBudget {
     private static final int BYTES_PER_MEMBER = 4;
 
     private final boolean expectsAllMembers;
+    private final boolean rejectsRounding;
     private long bytes;
     private String column = "";
     private Map<String, Integer> losses = Map.of();
 
     /** Creates a budget for columns that select members. */
     public ValueBudget() {
-        this(false);
+        this(false, true);
     }
 
-    /** @param expectsAllMembers whether a member without a column is a loss */
-    public ValueBudget(boolean expectsAllMembers) {
+    /** Creates a budget with the choices that {@link RowOptions} describes. */
+    public ValueBudget(boolean expectsAllMembers, boolean rejectsRounding) {
+        this.rejectsRounding = rejectsRounding;
         this.expectsAllMembers = expectsAllMembers;
     }
 
@@ -41,6 +43,10 @@ public final class ValueBudget {
             losses = new LinkedHashMap<>();
         }
         losses.merge(clause, 1, Integer::sum);
+    }
+
+    boolean rejectsRounding() {
+        return rejectsRounding;
     }
 
     void beginColumn(String name) {

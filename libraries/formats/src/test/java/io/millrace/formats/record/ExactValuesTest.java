@@ -13,6 +13,7 @@ import io.millrace.formats.schema.JsonSchema;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaType;
 import io.millrace.formats.value.Conversions;
+import io.millrace.formats.value.Envelopes;
 import io.millrace.formats.value.JsonTrees;
 import io.millrace.formats.value.MisfitException;
 import io.millrace.formats.value.RowConversion;
@@ -44,11 +45,11 @@ class ExactValuesTest {
         JsonNode value = new RecordDecoder(schemas, schemas.environment.time(), latest, "", any -> {})
                 .value(record, List.of())
                 .orElseThrow();
-        return converted(new Schema(columns), value);
+        return converted(new Schema(columns), value, rules == Rules.EXACT);
     }
 
-    private static String converted(Schema schema, JsonNode value) {
-        ValueBudget budget = new ValueBudget(true);
+    private static String converted(Schema schema, JsonNode value, boolean rejectsRounding) {
+        ValueBudget budget = new ValueBudget(true, rejectsRounding);
         RowConversion conversion = Conversions.FINITE.row(schema.columns());
         try {
             String values =
@@ -108,20 +109,21 @@ class ExactValuesTest {
     }
 
     @Test
-    void aDecimalOfAJsonSchemaKeepsItsDigitsOrIsRejected() throws BadRecordException {
+    void aDecimalOfAJsonSchemaKeepsItsDigitsOrIsCounted() throws BadRecordException {
         assertThat(property(DECIMAL, Rules.EXACT, "1234567890.12345678"))
                 .isEqualTo("v decimal(18,8) = [1234567890.12345678]");
         assertThat(property("{'oneOf':[{'type':'null'}," + DECIMAL + "]}", Rules.EXACT, "'BfXhAQ=='"))
                 .isEqualTo("v decimal(18,8) = [1.00000001]");
         assertThat(property(DECIMAL, Rules.TYPED, "12.10000000")).isEqualTo("v double = [12.1]");
-        assertThat(property(DECIMAL, Rules.TYPED, "1234567890.12345678")).contains("would be rounded");
+        assertThat(property(DECIMAL, Rules.TYPED, "1234567890.12345678")).endsWith("rounds numbers");
         assertThat(property(DECIMAL, Rules.EXACT, "1e999999999")).contains("is not a number");
     }
 
     @Test
     void aNumberOfAJsonSchemaIsNotRoundedSilently() throws BadRecordException {
         String number = "{'type':'number'}";
-        assertThat(property(number, Rules.LEGACY, "9007199254740993")).contains("would be rounded");
+        assertThat(property(number, Rules.LEGACY, "9007199254740993")).endsWith("rounds numbers");
+        assertThat(property(number, Rules.EXACT, "9007199254740993")).contains("would be rounded");
         assertThat(property(number, Rules.EXACT, "1700000000123457000")).doesNotContain("would be rounded");
         assertThat(property(number, Rules.EXACT, "0.12345678901234567890123")).endsWith("column 'v' rounds numbers");
         assertThat(row(
@@ -178,7 +180,9 @@ class ExactValuesTest {
             """)
     void aColumnListCountsWhatItRounds(String type, String value, String end) {
         assertThat(converted(
-                        Schema.parse("v " + type), JsonTrees.parseOrKeep(("{'v':" + value + "}").replace('\'', '"'))))
+                        Schema.parse("v " + type),
+                        JsonTrees.parseOrKeep(("{'v':" + value + "}").replace('\'', '"')),
+                        false))
                 .endsWith(end);
     }
 
@@ -198,5 +202,16 @@ class ExactValuesTest {
                 .columns();
         assertThat(SubjectColumns.rowOfEvent(fields, envelope, rules).isPresent())
                 .isEqualTo(isEvent);
+    }
+
+    @Test
+    void aDeleteWithOnlyAKeyIsAnEventEvenIfTheRecordHasAMemberOfThatName() throws MisfitException {
+        JsonNode record = JsonTrees.parseOrKeep(
+                "{'id':9102,'op':'d','source':{'table':'users'},'before':{'id':2},'after':null}".replace('\'', '"'));
+
+        assertThat(new Envelopes(List.of("id", "name"), RecordEnvelope.AUTO)
+                        .open(record)
+                        .kind())
+                .hasToString("DELETE");
     }
 }

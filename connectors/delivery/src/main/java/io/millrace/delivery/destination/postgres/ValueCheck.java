@@ -61,8 +61,8 @@ sealed interface ValueCheck {
         }
         Matcher characters = CHARACTERS.matcher(type);
         if (characters.matches()) {
-            // A longer string is rejected, unless only spaces are too many. In character(N), they never count.
-            int length = characters.group(1) == null ? 0 : Integer.parseInt(characters.group(2));
+            // A longer string is rejected, unless only spaces are too many. In character(N), they are its padding.
+            int length = Integer.parseInt(characters.group(2));
             return new Local(text -> !text.endsWith(" ") || text.codePointCount(0, text.length()) <= length);
         } else if (TypePairs.isNumber(value) && isRounding(type)) {
             return ColumnFit.of(value, type)
@@ -103,6 +103,9 @@ sealed interface ValueCheck {
         } else if (type.matches("(bit|date|time|interval)\\b.*|timestamp.*")) {
             return "false"; // The type would take the digits for something else.
         }
+        if (type.equals("boolean")) {
+            return stored + "::int::numeric = v::numeric";
+        }
         // The cast of a double drops its noise.
         return stored + (type.equals("money") ? "" : "::text") + "::numeric IN (v::numeric"
                 + (value == Plain.DOUBLE ? ", v::float8::numeric)" : ")");
@@ -119,7 +122,11 @@ sealed interface ValueCheck {
             return stored + "::timestamptz = v::timestamptz" + inMicros;
         } else if (type.matches("time\\b.* with time zone")) {
             return stored + " = v::timetz AND v !~ '[0-9]-[0-9]+-[0-9]'" + inMicros;
-        } else if (type.matches("(time|interval)\\b.*")) {
+        } else if (type.matches("time\\b.*")) {
+            // Only a time can have AM or PM, and only an interval notices a date or a zone.
+            return "CASE WHEN v ~* '^[0-9:. ]+[ap]m *$' THEN " + stored + " = v::time ELSE " + stored
+                    + "::interval = v::interval END" + inMicros;
+        } else if (type.matches("interval\\b.*")) {
             return stored + "::interval = v::interval" + inMicros;
         }
         return stored + "::text = v";

@@ -106,7 +106,7 @@ class CatalogTypesIT {
             "text",
                     List.of(
                             new Sample("'1.2345'", "00:00:01.2345"),
-                            new Sample("'ab    '"),
+                            new Sample("'ab    '", "ab", "ab        "),
                             new Sample("'" + "long".repeat(20) + "'"),
                             new Sample("'23:59:59.6'", "23:59:59.6+00"),
                             new Sample("'2026-05-17 12:00:00.5+02'", "2026-05-17 10:00:00.5+00"),

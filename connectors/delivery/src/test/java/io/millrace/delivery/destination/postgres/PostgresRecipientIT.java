@@ -562,12 +562,16 @@ class PostgresRecipientIT {
     }
 
     private PostgresRecipient ofSubject(String table, String columns) {
+        return ofSubject(table, columns, PostgresRecipient.Changes.ADD_AND_WIDEN_COLUMNS);
+    }
+
+    private PostgresRecipient ofSubject(String table, String columns, PostgresRecipient.Changes changes) {
         PostgresRecipient recipient = new PostgresRecipient(
                 table,
                 new Database(
                         DatabaseUrl.parse(postgres.url()).orElseThrow(), LocalPostgres.USER, LocalPostgres.PASSWORD),
                 Layout.of(Table.parse(table).orElseThrow(), Schema.parse(columns), List.of("id")),
-                PostgresRecipient.Changes.ADD_AND_WIDEN_COLUMNS);
+                changes);
         recipient.check(caller);
         return recipient;
     }
@@ -616,6 +620,25 @@ class PostgresRecipientIT {
                 .hasMessageContaining("would remove " + reason);
         assertThat(send(recipient, table, "{'id':1,'v':1.23}")).isEmpty();
         assertThat(postgres.sql("SELECT v FROM " + table)).isEqualTo("1.23");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            a | boolean   | int   | 1          | t
+            b | boolean[] | [int] | [0,1]      | {f,t}
+            c | char(5)   | text  | 'abc  '    | abc
+            d | time      | text  | '10:15 PM' | 22:15:00
+            """)
+    void aValueThatItsColumnKeepsInAnotherSpellingIsStored(
+            String name, String column, String field, String json, String stored) {
+        String table = "spelled_" + name;
+        postgres.sql("CREATE TABLE " + table + " (id int PRIMARY KEY, v " + column + ")");
+        assertThat(send(
+                        ofSubject(table, "id int, v " + field, PostgresRecipient.Changes.KEEP_EXACT),
+                        table,
+                        "{'id':1,'v':" + json + "}"))
+                .isEmpty();
+        assertThat(postgres.sql("SELECT v FROM " + table).strip()).isEqualTo(stored);
     }
 
     @Test
