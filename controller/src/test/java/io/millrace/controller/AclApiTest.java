@@ -132,7 +132,7 @@ class AclApiTest {
                         .getQuotasList())
                 .extracting(Quota::getUser)
                 .containsExactly("certificate/shop");
-        for (String name : List.of("*", "group/shops", "two words", "")) {
+        for (String name : List.of("*", "group/shops", "shops*", "")) {
             assertThat(failure(() -> setQuota(name))).hasMessageContaining("'" + name + "' does not name one user");
         }
     }

@@ -46,7 +46,7 @@ class IdentityNamesTest {
 
     @Test
     void whatNamesNothingIsRefused() {
-        for (String name : List.of("alice", "user/shops/berlin", "group/", "group/two words")) {
+        for (String name : List.of("alice", "user/role/berlin", "group/", "group/two words")) {
             assertThat(refusal(() -> put(name)))
                     .returns(ErrorCode.INVALID_ARGUMENT, MillraceException::code)
                     .hasMessageStartingWith("'" + name + "' is not a valid name");

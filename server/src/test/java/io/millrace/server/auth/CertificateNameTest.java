@@ -34,7 +34,7 @@ class CertificateNameTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"CN=Admin,OU=apps", "CN=group/ops,OU=apps", "CN=*,OU=apps", "CN=shop,OU=test"})
+    @ValueSource(strings = {"CN=Kafka/Admin,OU=apps", "CN=group/ops,OU=apps", "CN=*,OU=apps", "CN=shop,OU=test"})
     void aCertificateWithoutAnOrdinaryNameIsRejected(String subject) {
         assertThatThrownBy(() -> holder(subject, RULES))
                 .hasMessageContainingAll("tls.principal-mapping-rules", subject);

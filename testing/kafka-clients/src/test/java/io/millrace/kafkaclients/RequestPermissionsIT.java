@@ -20,11 +20,14 @@ import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
+import org.apache.kafka.common.message.DescribeDelegationTokenRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.ExpireDelegationTokenRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
@@ -34,6 +37,7 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
@@ -91,6 +95,11 @@ class RequestPermissionsIT {
             new Row(Requests.metadata(false, TOPIC), 12, "kinesis:ListShards"),
             new Row(Requests.topicPartitions(TOPIC), 0, "kinesis:ListShards"),
             new Row(Requests.logDirs(TOPIC, 0), 5, "millrace:ClusterStatus"),
+            new Row(Requests.moveReplica("/missing", TOPIC, 0), 2, "millrace:ClusterStatus"),
+            new Row(new CreateDelegationTokenRequestData(), 3, ""),
+            new Row(new RenewDelegationTokenRequestData(), 2, ""),
+            new Row(new ExpireDelegationTokenRequestData(), 2, ""),
+            new Row(new DescribeDelegationTokenRequestData(), 3, ""),
             new Row(Requests.quorum("__cluster_metadata"), 2, "millrace:ClusterStatus"),
             new Row(new ListConfigResourcesRequestData(), 1, "millrace:ClusterStatus"),
             new Row(Requests.metadata(true, "automatic"), 12, "kinesis:ListShards kinesis:CreateStream"),

@@ -35,7 +35,6 @@ import java.util.TreeSet;
 import java.util.function.IntFunction;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
@@ -464,9 +463,9 @@ final class RequestScript {
                 .results()
                 .get(0)
                 .logDir();
-        ask("move a replica to its directory", moveReplica(directory, "current", 0), 2);
-        ask("move a replica to a missing directory", moveReplica("/missing", "current", 0), 2);
-        ask("move a missing replica", moveReplica(directory, "current", 9), 1);
+        ask("move a replica to its directory", Requests.moveReplica(directory, "current", 0), 2);
+        ask("move a replica to a missing directory", Requests.moveReplica("/missing", "current", 0), 2);
+        ask("move a missing replica", Requests.moveReplica(directory, "current", 9), 1);
         ask("quorum", Requests.quorum("__cluster_metadata"), 1);
         ask("quorum with nodes", Requests.quorum("__cluster_metadata"), 2);
         ask("quorum of a topic", Requests.quorum("t"), 2);
@@ -628,17 +627,6 @@ final class RequestScript {
         ask("produce for the topic's codec", produce("ruled", 0, batch(record(-1, "k", "v".repeat(99)))), 9);
         ask("fetch the topic's codec", fetch("ruled", 0, 0), 12);
         ask("delete records without a cleanup policy", deleteRecords("ruled", 0, 1), 2);
-    }
-
-    private static AlterReplicaLogDirsRequestData moveReplica(String directory, String topic, int partition) {
-        var wanted = new AlterReplicaLogDirsRequestData.AlterReplicaLogDir().setPath(directory);
-        wanted.topics()
-                .add(new AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic()
-                        .setName(topic)
-                        .setPartitions(List.of(partition)));
-        AlterReplicaLogDirsRequestData request = new AlterReplicaLogDirsRequestData();
-        request.dirs().add(wanted);
-        return request;
     }
 
     private static MemoryRecords one() {

@@ -14,6 +14,7 @@ import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -347,6 +348,17 @@ final class Requests {
                 .add(new OffsetDeleteRequestTopic()
                         .setName(topic)
                         .setPartitions(List.of(new OffsetDeleteRequestPartition())));
+        return request;
+    }
+
+    static AlterReplicaLogDirsRequestData moveReplica(String directory, String topic, int partition) {
+        var wanted = new AlterReplicaLogDirsRequestData.AlterReplicaLogDir().setPath(directory);
+        wanted.topics()
+                .add(new AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic()
+                        .setName(topic)
+                        .setPartitions(List.of(partition)));
+        AlterReplicaLogDirsRequestData request = new AlterReplicaLogDirsRequestData();
+        request.dirs().add(wanted);
         return request;
     }
 }

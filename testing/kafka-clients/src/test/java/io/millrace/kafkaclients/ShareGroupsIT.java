@@ -460,6 +460,19 @@ class ShareGroupsIT {
     }
 
     @Test
+    void aSessionThatIsOpenedAgainOnAnotherConnectionGivesUpItsLocks() {
+        create("reopened", Map.of());
+        write("reopened", 0, 0, 1);
+        try (RawShareConsumer consumer = raw("reopened");
+                RawClient second = new RawClient(port)) {
+            assertThat(consumer.take(1)).isEqualTo("0-0#1");
+            assertThat(consumer.on(second, () -> consumer.send(consumer.fetch(0).setShareSessionEpoch(0))))
+                    .isEmpty();
+            assertThat(consumer.on(second, () -> consumer.take(1))).isEqualTo("0-0#2");
+        }
+    }
+
+    @Test
     void anotherCallerCannotUseASession() {
         create("private", Map.of());
         write("private", 0, 0, 1);

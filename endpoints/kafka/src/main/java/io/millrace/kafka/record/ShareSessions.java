@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The share sessions of a port. A session is found by its caller, group and member on any connection, because franz-go fetches on
- * one connection and acknowledges on another. It ends with the connection that opened it last. Thread-safe.
+ * one connection and acknowledges on another. It ends with the connection that opened it. Thread-safe.
  */
 final class ShareSessions {
     private final ByteBudget memory;
@@ -49,7 +49,7 @@ final class ShareSessions {
 
     /**
      * Returns the session that a request opens, continues or closes, or throws Kafka's exception. A member that opens its session
-     * again keeps its locks. Call this on the thread of the connection.
+     * again on the same connection keeps its locks. Call this on the thread of the connection.
      */
     ShareSession accept(RequestContext context, ShareFetchRequestData request) {
         Key key = Key.of(context, request);
@@ -63,8 +63,15 @@ final class ShareSessions {
     }
 
     private synchronized ShareSession open(RequestContext context, Key key) {
-        ShareSession session = sessions.containsKey(key) ? remove(key) : create(context, key);
         Opener opener = context.client().attachment(Opener.class, Opener::new);
+        if (opener.keys.contains(key)) {
+            return found(sessions.get(key));
+        }
+        // The member's former connection has probably broken, and this server has not noticed yet.
+        if (sessions.containsKey(key)) {
+            remove(key).abandon();
+        }
+        ShareSession session = create(context, key);
         opener.keys.add(key);
         sessions.put(key, new Opened(session, opener));
         return session;
