@@ -1,18 +1,22 @@
 package io.millrace.controller.command;
 
 import io.millrace.common.error.ErrorCode;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.ShardId;
+import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.OptionCodec;
 import io.millrace.common.metadata.ProcessInfo;
 import io.millrace.common.metadata.ShardInfo;
+import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamOptions;
 import io.millrace.controller.command.Outcome.Refused;
 import io.millrace.controller.placement.ShardPlacer;
 import io.millrace.proto.storage.v1.CreateStreamCommand;
+import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.proto.storage.v1.StreamStage;
 import io.millrace.proto.storage.v1.StreamState;
 import java.time.Duration;
@@ -96,13 +100,18 @@ final class CreateStreamHandler {
         StreamOptions options = StreamOptions.NONE
                 .withWarmThroughput(command.getWarmThroughputMibps())
                 .withDistribution(OptionCodec.distribution(command.getDistribution()));
-        return new Outcome.Accepted(
-                List.of(
-                        uids.record(),
-                        MetadataRecords.stream(stream),
-                        MetadataRecords.options(streamUid, options),
-                        MetadataRecords.process(process)),
-                new Response.StreamCreated(streamUid));
+        List<MetadataRecord> records = new ArrayList<>(List.of(
+                uids.record(),
+                MetadataRecords.stream(stream),
+                MetadataRecords.options(streamUid, options),
+                MetadataRecords.process(process)));
+        List<Long> deleted = DeletedStreams.named(image, command.getName()).stream()
+                .map(StreamInfo::uid)
+                .toList();
+        if (!deleted.isEmpty() && image.cluster().allows(FeatureLevels.RISING_EPOCHS)) {
+            records.add(image.balance().epochsAbove(streamUid, deleted));
+        }
+        return new Outcome.Accepted(records, new Response.StreamCreated(streamUid));
     }
 
     private static List<ShardInfo> shards(MetadataImage image, Stamp stamp, int count, Uids uids) {

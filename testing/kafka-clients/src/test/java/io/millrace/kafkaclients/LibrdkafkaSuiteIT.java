@@ -37,7 +37,7 @@ class LibrdkafkaSuiteIT {
     private static final int PARALLEL_TESTS = 6;
 
     /** These would delay the others on a small machine, so they run alone. */
-    private static final Set<String> HEAVY = Set.of("0038", "0041", "0042", "0044", "0174");
+    private static final Set<String> HEAVY = Set.of("0038", "0041", "0042", "0044");
 
     private static final Pattern SELECTED = Pattern.compile(System.getProperty("librdkafka.tests", ""));
 
@@ -131,6 +131,7 @@ class LibrdkafkaSuiteIT {
                 .setting("cluster.groups-per-three-nodes", "3")
                 .setting("kafka.auto-create-partitions", "4")
                 .setting("kafka.min-session-timeout", "1s")
+                .setting("retention.deleted-streams", "1h")
                 .setting("cleaner.interval", "1s");
         ExecutorService threads = Executors.newFixedThreadPool(PARALLEL_TESTS);
         try (TestCluster cluster = run.servers().apply(builder).start()) {

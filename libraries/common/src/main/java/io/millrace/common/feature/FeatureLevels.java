@@ -242,6 +242,9 @@ public final class FeatureLevels {
     /** Consumer groups have configs. */
     public static final int CONSUMER_GROUP_CONFIGS = 9;
 
+    /** Kafka's leader epochs of a stream begin above those of the deleted streams with its name. */
+    public static final int RISING_EPOCHS = 9;
+
     /** Users can have the names that Kafka accepts. */
     public static final int WIDE_USER_NAMES = 9;
 

@@ -24,6 +24,15 @@ public record BalanceInfo(
     public static final BalanceInfo NONE =
             new BalanceInfo(BalanceState.getDefaultInstance(), TreePMap.empty(), TreePMap.empty());
 
+    /** Stands for all partitions of a stream in {@link #moved}. */
+    private static final int ALL_PARTITIONS = -1;
+
+    /** More than the terms of two groups are expected to differ. */
+    private static final long EPOCHS_PER_STREAM = 4096;
+
+    /** Epochs have 31 bits, of which a restore may take most. */
+    private static final long MAX_FIRST_EPOCH = 1 << 27;
+
     /** Returns the move of a partition, if one is in progress. */
     public Optional<PartitionMove> moveOf(long streamUid, int partition) {
         return moves.values().stream()
@@ -51,9 +60,31 @@ public record BalanceInfo(
 
     /** Returns a number that begins at 0, and grows whenever a partition of the stream changes its group. */
     public long placementVersion(long streamUid) {
-        return historyOf(streamUid).values().stream()
+        return historyOf(streamUid).tailMap(0, true).values().stream()
                 .mapToLong(MovedPartition::getEpochOffset)
                 .sum();
+    }
+
+    /** Returns what Kafka's leader epoch of a partition adds to the Raft term. */
+    long epochOffset(long streamUid, int partition) {
+        return history(streamUid, ALL_PARTITIONS).getEpochOffset()
+                + history(streamUid, partition).getEpochOffset();
+    }
+
+    /**
+     * Returns the change that lets the leader epochs of a new stream begin above those of deleted ones. A running client of librdkafka
+     * keeps a partition's epoch when its topic is created again, and ignores every leader with a lower one.
+     */
+    public MetadataRecord epochsAbove(long streamUid, List<Long> deletedUids) {
+        long highest = deletedUids.stream()
+                .flatMap(uid -> historyOf(uid).keySet().stream()
+                        .map(partition -> epochOffset(uid, partition == ALL_PARTITIONS ? 0 : partition)))
+                .reduce(0L, Math::max);
+        return recordOf(BalanceRecord.newBuilder()
+                .setMoved(MovedPartition.newBuilder()
+                        .setStreamUid(streamUid)
+                        .setPartition(ALL_PARTITIONS)
+                        .setEpochOffset((highest + EPOCHS_PER_STREAM) % MAX_FIRST_EPOCH)));
     }
 
     /** Returns whether a group is being emptied. */

@@ -136,8 +136,7 @@ public record MetadataImage(
 
     /** Returns Kafka's leader epoch of a partition whose group is in this Raft term. */
     public int leaderEpoch(long streamUid, int partition, long term) {
-        return cluster.restore()
-                .leaderEpoch(term + balance.history(streamUid, partition).getEpochOffset());
+        return cluster.restore().leaderEpoch(term + balance.epochOffset(streamUid, partition));
     }
 
     /** Returns the number of the next replica group. That of a deleted group is never used again. */

@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -86,6 +87,25 @@ class DeletedStreamsIT {
     static void stop() {
         admin.close();
         cluster.close();
+    }
+
+    /** librdkafka would ignore the new topic's leaders if their epochs were lower than those that it has seen. */
+    @Test
+    void aTopicThatIsCreatedAgainHasHigherLeaderEpochs() throws Exception {
+        List<Integer> epochs = new ArrayList<>();
+        for (int round = 0; round < 3; round++) {
+            client.topics().create("again", 1, Map.of());
+            client.admin().awaitActive("again", TIMEOUT);
+            TopicPartition partition = new TopicPartition("again", 0);
+            epochs.add(admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
+                    .partitionResult(partition)
+                    .get()
+                    .leaderEpoch()
+                    .orElseThrow());
+            client.admin().deleteStream("again");
+        }
+
+        assertThat(epochs).isSorted().doesNotHaveDuplicates();
     }
 
     @Test
