@@ -5,6 +5,7 @@ import io.millrace.common.hash.HashKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes records to a stream. A producer batches the records of each shard and sends them in blocks to the shard's
@@ -52,6 +53,22 @@ public interface Producer extends AutoCloseable {
                 ErrorCode.UNSUPPORTED,
                 getClass().getName() + " does not support headers, binary keys or null values",
                 List.of()));
+    }
+
+    /**
+     * Queues a record like {@link #send(NewRecord)}, but for a chosen partition of a topic with fixed shards. Other streams reject a
+     * record whose key belongs to another shard.
+     *
+     * @param partition a hash key of the partition, from {@link KeyPlacement#hashKey}; it is not stored
+     * @param key the key, which may be empty; or {@code null}, unless the topic is compacted
+     * @param value the payload, or {@code null}
+     * @param headers the headers, in order
+     * @return a future that completes with the location of the stored record, or fails with {@link PutFailedException}
+     */
+    default CompletableFuture<PutResult> sendTo(
+            HashKey partition, byte @Nullable [] key, byte @Nullable [] value, List<Header> headers) {
+        return CompletableFuture.failedFuture(new PutFailedException(
+                ErrorCode.UNSUPPORTED, getClass().getName() + " cannot choose a partition", List.of()));
     }
 
     /**

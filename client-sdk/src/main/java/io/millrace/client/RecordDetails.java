@@ -53,6 +53,9 @@ public final class RecordDetails {
      * @return the headers, in order
      */
     public List<Header> headers(int limit) {
+        if (headers.count() == 0) {
+            return List.of();
+        }
         return StreamSupport.stream(headers.spliterator(), false)
                 .limit(limit)
                 .map(header ->

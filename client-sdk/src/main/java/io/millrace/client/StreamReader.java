@@ -63,6 +63,13 @@ public interface StreamReader extends AutoCloseable {
      */
     long outOfRangeRecords();
 
+    /**
+     * Stops fetching the records of one shard, and goes on as if it had ended. Records that were already fetched may still be delivered.
+     *
+     * @param shardId the ID of a shard from which a record has been delivered
+     */
+    default void skipRest(String shardId) {}
+
     /** Stops reading and releases the resources of the reader. */
     @Override
     void close();

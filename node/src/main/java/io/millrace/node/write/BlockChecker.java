@@ -48,7 +48,7 @@ final class BlockChecker {
                 checkBatch(block.header(), bytes, shard);
             }
             for (StoredRecord record : block) {
-                payload += check(record, shard, range, stream.maxRecordKib());
+                payload += check(record, shard, range, stream);
                 RecordChecks.checkNotAggregated(stream, record.data());
             }
             return new Checked(block.count(), payload);
@@ -81,14 +81,23 @@ final class BlockChecker {
         }
     }
 
-    private static int check(StoredRecord record, ShardId shard, HashKeyRange range, int maxRecordKib) {
+    private static int check(StoredRecord record, ShardId shard, HashKeyRange range, StreamInfo stream) {
         BatchRecord original = record.original();
         ByteBuffer key = original == null || original.key() == null ? record.keyUtf8() : original.key();
         int size = key.remaining()
                 + record.data().remaining()
                 + (original == null ? 0 : original.headers().size());
-        checkKey(record);
-        RecordChecks.checkSize(() -> "record " + record.index() + " of the block for " + shard, size, maxRecordKib);
+        if (original == null || !stream.topic().isFixed()) {
+            checkKey(record);
+        } else if (original.key() == null && stream.topic().isCompacted()) {
+            // Otherwise a topic takes any key, as it does on the Kafka port.
+            throw new MillraceException(
+                    ErrorCode.VALIDATION,
+                    "record " + record.index() + " of the block for " + shard
+                            + " has no key, which the compacted topic " + stream.name() + " requires");
+        }
+        RecordChecks.checkSize(
+                () -> "record " + record.index() + " of the block for " + shard, size, stream.maxRecordKib());
         if (!range.contains(record.hashKey())) {
             throw new MillraceException(
                     ErrorCode.WRONG_SHARD,

@@ -72,7 +72,7 @@ final class BatchCommitter implements Committer<PendingBatch> {
                             + ": their shard has expired, or too many other producers have written to it. Set 'sink.resend-unknown' to 'true' to send them again, which may duplicate them.");
         }
         LOG.warn("Sending records again, because {}", problem);
-        KeyPlacement placement = new KeyPlacement(client, options);
+        SinkPlacement placement = new SinkPlacement(client, options);
         List<UserRecord> placed = unknown.stream()
                 .map(record -> placement.record(record.partitionKey(), record.data()))
                 .toList();

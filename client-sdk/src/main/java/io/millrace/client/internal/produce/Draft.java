@@ -44,7 +44,8 @@ final class Draft {
         this.original = original;
         this.key = key;
         this.explicitHashKey = explicitHashKey;
-        this.hash = explicitHashKey == null ? HashKey.ofPartitionKey(key) : explicitHashKey;
+        HashKey chosen = pending.partition == null ? explicitHashKey : pending.partition;
+        this.hash = chosen == null ? HashKey.ofPartitionKey(key) : chosen;
         this.data = data;
         this.pending = pending;
     }
@@ -54,14 +55,15 @@ final class Draft {
         return new Draft(record.keyBytes(), record.explicitHashKey(), record.data(), pending);
     }
 
-    /** A record that needs a block of version 2 unless it has only a partition key and data. Nothing is copied. */
+    /** A record that needs a block of version 2 unless it has only a partition key and data, and goes where its key does. Nothing is copied. */
     static Draft of(BatchRecord record, Pending pending) {
-        ByteBuffer given = Objects.requireNonNull(record.key());
+        ByteBuffer given = Objects.requireNonNullElseGet(record.key(), () -> ByteBuffer.allocate(0));
         ByteBuffer derived = BinaryKeys.partitionKey(given);
         byte[] key = new byte[derived.remaining()];
         derived.duplicate().get(key);
         ByteBuffer value = record.value();
-        boolean plain = value != null && record.headers().count() == 0 && derived.equals(given);
+        boolean plain =
+                pending.partition == null && value != null && record.headers().count() == 0 && derived.equals(given);
         return new Draft(key, null, value == null ? ByteBuffer.allocate(0) : value, pending, plain ? null : record);
     }
 

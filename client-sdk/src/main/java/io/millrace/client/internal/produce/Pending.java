@@ -2,14 +2,19 @@ package io.millrace.client.internal.produce;
 
 import io.millrace.client.PutAttempt;
 import io.millrace.client.PutResult;
+import io.millrace.common.hash.HashKey;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** A record that waits for its result; its bytes are in its {@link Batch}. Its attempts are guarded by the producer's lock. */
 final class Pending {
 
     final long bornNanos;
     final long deadlineNanos;
+    /** Selects the shard in place of the record's key, and is not stored in the block. */
+    final @Nullable HashKey partition;
+
     final CompletableFuture<PutResult> result = new CompletableFuture<>();
     /** Attempts in blocks that were refused because their shard was closed. */
     List<PutAttempt> earlierAttempts = List.of();
@@ -21,6 +26,11 @@ final class Pending {
      * @param deadlineNanos until when it is tried
      */
     Pending(long bornNanos, long deadlineNanos) {
+        this(bornNanos, deadlineNanos, null);
+    }
+
+    Pending(long bornNanos, long deadlineNanos, @Nullable HashKey partition) {
+        this.partition = partition;
         this.bornNanos = bornNanos;
         this.deadlineNanos = deadlineNanos;
     }

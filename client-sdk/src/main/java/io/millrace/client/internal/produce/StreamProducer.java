@@ -120,22 +120,32 @@ public final class StreamProducer implements Producer {
 
     @Override
     public CompletableFuture<PutResult> send(NewRecord record) {
-        Pending pending = pending();
+        if (record.key().length == 0) {
+            return refused(new MillraceException(
+                    ErrorCode.VALIDATION, "the key is empty; a record needs one to select its shard"));
+        }
+        return enqueue(pending(null), record.key(), record.value(), record.headers());
+    }
+
+    @Override
+    public CompletableFuture<PutResult> sendTo(
+            HashKey partition, byte @Nullable [] key, byte @Nullable [] value, List<Header> headers) {
+        return enqueue(pending(partition), key, value, headers);
+    }
+
+    private CompletableFuture<PutResult> enqueue(
+            Pending pending, byte @Nullable [] key, byte @Nullable [] value, List<Header> headers) {
         try {
-            return enqueue(Draft.of(stored(record), pending));
+            return enqueue(Draft.of(stored(key, value, headers), pending));
         } catch (MillraceException unusable) {
             return refused(unusable);
         }
     }
 
     /** Validates a record, encodes its headers, and encrypts its value. */
-    private BatchRecord stored(NewRecord record) {
-        byte[] value = record.value();
-        ByteBuffer key = ByteBuffer.wrap(record.key());
-        if (!key.hasRemaining()) {
-            throw new MillraceException(
-                    ErrorCode.VALIDATION, "the key is empty; a record needs one to select its shard");
-        }
+    private BatchRecord stored(byte @Nullable [] givenKey, byte @Nullable [] givenValue, List<Header> givenHeaders) {
+        byte[] value = givenValue;
+        ByteBuffer key = givenKey == null ? ByteBuffer.allocate(0) : ByteBuffer.wrap(givenKey);
         if (envelope.isPresent()) {
             if (value == null) {
                 throw new MillraceException(
@@ -151,8 +161,8 @@ public final class StreamProducer implements Producer {
                             value);
         }
         long size = (long) key.remaining() + (value == null ? 0 : value.length);
-        List<RecordHeader> headers = new ArrayList<>(record.headers().size());
-        for (Header header : record.headers()) {
+        List<RecordHeader> headers = new ArrayList<>(givenHeaders.size());
+        for (Header header : givenHeaders) {
             if (!Utf8.isWellFormed(header.name())) {
                 throw new MillraceException(
                         ErrorCode.VALIDATION,
@@ -169,16 +179,20 @@ public final class StreamProducer implements Producer {
                     "a record may have at most " + MAX_RECORD_BYTES
                             + " bytes with its key and headers, but this one has " + size);
         }
-        return new BatchRecord(key, value == null ? null : ByteBuffer.wrap(value), RecordHeaders.of(headers), -1);
+        return new BatchRecord(
+                givenKey == null ? null : key,
+                value == null ? null : ByteBuffer.wrap(value),
+                RecordHeaders.of(headers),
+                -1);
     }
 
-    private Pending pending() {
+    private Pending pending(@Nullable HashKey partition) {
         long now = environment.time().monotonicNanos();
-        return new Pending(now, now + options.deliveryTimeout().toNanos());
+        return new Pending(now, now + options.deliveryTimeout().toNanos(), partition);
     }
 
     private CompletableFuture<PutResult> enqueue(String partitionKey, @Nullable HashKey explicit, byte[] payload) {
-        Pending pending = pending();
+        Pending pending = pending(null);
         byte[] key;
         byte[] data;
         try {

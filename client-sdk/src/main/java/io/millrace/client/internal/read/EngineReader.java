@@ -275,6 +275,18 @@ public final class EngineReader implements ShardReader {
     }
 
     @Override
+    public void skipRest(String shardId) {
+        ShardSource source;
+        synchronized (lock) {
+            source = sources.get(ShardId.parse(shardId).number());
+        }
+        if (source != null) {
+            source.close();
+            sink.ended(source, List.of());
+        }
+    }
+
+    @Override
     public void close() {
         List<ShardSource> running;
         synchronized (lock) {
@@ -314,8 +326,9 @@ public final class EngineReader implements ShardReader {
                             .map(child -> new Child(child.getShardId(), child.getParentShardsList()))
                             .toList();
                 }
-                sources.remove(source.shardNumber());
-                trimmedBefore += source.trimmed();
+                if (sources.remove(source.shardNumber()) != null) {
+                    trimmedBefore += source.trimmed();
+                }
                 if (followsChildren()) {
                     named.forEach(child -> lineage.seen(number(child.getShardId()), parents(child)));
                 }

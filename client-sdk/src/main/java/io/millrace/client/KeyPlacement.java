@@ -1,0 +1,137 @@
+package io.millrace.client;
+
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.hash.HashKey;
+import io.millrace.common.hash.HashKeyRange;
+import io.millrace.common.record.BinaryKeys;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+
+/**
+ * Finds the partition of a key in a topic with fixed shards. Instances are immutable, so create a new one to follow added partitions.
+ *
+ * <pre>{@code
+ * KeyPlacement placement = KeyPlacement.of(client.topics().describe("orders"), client.admin().listShards("orders"));
+ * producer.sendTo(placement.hashKey(placement.partition(Partitioner.JAVA, key)), key, value, List.of());
+ * }</pre>
+ */
+public final class KeyPlacement {
+
+    private final List<HashKeyRange> partitions;
+
+    /**
+     * Creates a placement.
+     *
+     * @param partitions the hash keys of the newest shard of each partition, in the order of the partitions
+     */
+    public KeyPlacement(List<HashKeyRange> partitions) {
+        if (partitions.isEmpty()) {
+            throw new IllegalArgumentException("a topic has at least one partition");
+        }
+        this.partitions = List.copyOf(partitions);
+    }
+
+    /**
+     * Creates the placement of a topic.
+     *
+     * @param topic a topic with fixed shards
+     * @param shards its shards, listed after it was described
+     * @return the placement
+     * @throws MillraceException with RESOURCE_IN_USE if the topic is still being created
+     */
+    public static KeyPlacement of(TopicDescription topic, List<ShardDescription> shards) {
+        Map<String, HashKeyRange> ranges =
+                shards.stream().collect(Collectors.toMap(ShardDescription::shardId, ShardDescription::range));
+        List<HashKeyRange> partitions = topic.partitions().stream()
+                .filter(partition -> !partition.shards().isEmpty())
+                .map(partition -> partition.shards().get(partition.shards().size() - 1))
+                .flatMap(shard -> Stream.ofNullable(ranges.get(shard.shardId())))
+                .toList();
+        if (partitions.isEmpty() || partitions.size() < topic.partitions().size()) {
+            throw new MillraceException(
+                    ErrorCode.RESOURCE_IN_USE,
+                    "The partitions of topic " + topic.name() + " are not ready yet; try again.");
+        }
+        return new KeyPlacement(partitions);
+    }
+
+    /** {@return the number of partitions} */
+    public int partitionCount() {
+        return partitions.size();
+    }
+
+    /**
+     * Returns the partition that a partitioner chooses.
+     *
+     * @param partitioner the rule
+     * @param key the bytes of the key
+     * @return the number of the partition, from 0
+     */
+    public int partition(Partitioner partitioner, byte[] key) {
+        return switch (partitioner) {
+            case JAVA -> (murmur2(key) & Integer.MAX_VALUE) % partitions.size();
+            case CRC32 -> {
+                CRC32 crc = new CRC32();
+                crc.update(key);
+                yield (int) (crc.getValue() % partitions.size());
+            }
+            case MD5 -> {
+                HashKey hash = md5(key);
+                yield IntStream.range(0, partitions.size())
+                        .filter(number -> partitions.get(number).contains(hash))
+                        .findFirst()
+                        .orElse(0);
+            }
+        };
+    }
+
+    /**
+     * Returns a hash key that selects a partition, also after partitions are added.
+     *
+     * @param partition the number of the partition, from 0
+     * @return the lowest hash key of the partition
+     */
+    public HashKey hashKey(int partition) {
+        return partitions.get(partition).start();
+    }
+
+    /**
+     * Returns the hash key by which {@link Partitioner#MD5} selects a shard.
+     *
+     * @param key the bytes of the key
+     * @return the MD5 hash of the partition key that {@link NewRecord} derives from the key
+     */
+    public static HashKey md5(byte[] key) {
+        ByteBuffer derived = BinaryKeys.partitionKey(ByteBuffer.wrap(key));
+        byte[] partitionKey = new byte[derived.remaining()];
+        derived.get(partitionKey);
+        return HashKey.ofPartitionKey(partitionKey);
+    }
+
+    /** MurmurHash2 with Kafka's seed. Kafka's own library would add 10 MB to the SDK. */
+    private static int murmur2(byte[] bytes) {
+        int multiplier = 0x5bd1e995;
+        int hash = 0x9747b28c ^ bytes.length;
+        for (int at = 0; at < bytes.length; at += Integer.BYTES) {
+            int count = Math.min(Integer.BYTES, bytes.length - at);
+            int word = 0;
+            for (int i = 0; i < count; i++) {
+                word |= Byte.toUnsignedInt(bytes[at + i]) << (Byte.SIZE * i);
+            }
+            if (count == Integer.BYTES) {
+                word *= multiplier;
+                hash = (hash * multiplier) ^ ((word ^ (word >>> 24)) * multiplier);
+            } else {
+                hash = (hash ^ word) * multiplier;
+            }
+        }
+        hash = (hash ^ (hash >>> 13)) * multiplier;
+        return hash ^ (hash >>> 15);
+    }
+}
