@@ -33,6 +33,7 @@
     <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-query</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <!-- Its HTTP server. -->
     <dependency>

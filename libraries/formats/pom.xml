@@ -23,6 +23,12 @@
       <artifactId>millrace-client-sdk</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- Only for searching records with jq. -->
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-query</artifactId>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>org.apache.avro</groupId>
       <artifactId>avro</artifactId>

@@ -74,6 +74,12 @@ export const durationArgument = (hours) => (hours % 24 ? `${hours}h` : `${hours 
 /** One word of a shell command. */
 export const word = (text) => (/^[\w./:@=,+-]+$/.test(text) ? text : `'${String(text).replaceAll("'", "'\\''")}'`);
 
+/** The options that have a value. The = keeps a value that begins with a hyphen from being read as an option. */
+export const options = (values) =>
+  Object.entries(values)
+    .flatMap(([name, value]) => [value].flat().filter(Boolean).map((one) => ` --${name}${/^[-@]/.test(one) ? '=' : ' '}${word(one)}`))
+    .join('');
+
 export const plural = (value, one, many = `${one}s`) => `${count(value)} ${value === 1 ? one : many}`;
 
 export const shardId = (shard) => `shardId-${String(shard).padStart(12, '0')}`;

@@ -1,10 +1,11 @@
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
 import { get, post } from './api.js';
-import { bytes, count, plural, shardId, timeOfRecord, word } from './format.js';
+import { bytes, count, options, plural, shardId, timeOfRecord, word } from './format.js';
 import { Export } from './export.jsx';
 import { indented } from './json.js';
+import { KEY_FORMATS, PutRecord } from './put.jsx';
 import { navigate, streamPath } from './router.jsx';
-import { Action, Command, Copy, Empty, Field, Page, Table } from './ui.jsx';
+import { Command, Copy, Empty, Field, Page, Table } from './ui.jsx';
 
 /** Some producers send nanoseconds, which exceed the range of a date. */
 const MAX_DATE = 8.64e15;
@@ -18,12 +19,15 @@ const STARTS = [
 ];
 
 const MAX_FOLLOWED = 500;
+/** A search goes on by itself until it has found this many more records. */
+const PAGE_RECORDS = 100;
+const BUSY_MILLIS = 500;
 
 const ENDS = {
   ALL: 'The search is complete.',
   ENOUGH: '',
   BUDGET: 'There may be more.',
-  BUSY: 'A shard is at its read limit. Continue in a moment.',
+  BUSY: 'There may be more.',
 };
 
 /** What the form says, as the address has it: so it can be sent to somebody. */
@@ -35,19 +39,21 @@ const asForm = (parameters) => ({
   partition: parameters.get('partition') ?? '',
   offset: parameters.get('offset') ?? '',
   key: parameters.get('key') ?? '',
+  keyFormat: parameters.get('keyFormat') ?? '',
   text: parameters.get('text') ?? '',
   header: parameters.get('header') ?? '',
   json: parameters.get('json') ?? '',
 });
 
 function asRequest(stream, form) {
-  const { start, time, sequence, shard, partition, offset, key, text, header, json } = form;
+  const { start, time, sequence, shard, partition, offset, key, keyFormat, text, header, json } = form;
   return {
     stream,
     shard,
     partition,
     offset: start === 'offset' ? offset : '',
     key,
+    keyFormat,
     text,
     header,
     json,
@@ -57,11 +63,19 @@ function asRequest(stream, form) {
   };
 }
 
-function asCommand(stream, { start, time, sequence, shard, partition, offset }) {
-  if (start === 'offset') return `get ${word(stream)} --partition ${word(partition || 'N')} --offset ${word(offset || 'N')}`;
-  const from = { time: time && new Date(time).toISOString(), sequence: sequence && `at:${sequence}` }[start];
-  const place = partition && start !== 'sequence' ? ` --partition ${word(partition)}` : shard && ` --shard ${word(shard)}`;
-  return `get ${word(stream)}${place}${from ? ` --from ${from}` : ''}`;
+function asCommand(stream, { start, time, sequence, shard, partition, offset, key, keyFormat, text, header, json }) {
+  const from = { time: time && new Date(time).toISOString(), sequence: sequence && `at:${sequence.trim()}` }[start];
+  const place = start === 'sequence' ? {} : partition || start === 'offset' ? { partition: partition || 'N' } : { shard };
+  return `get ${word(stream)}${options({
+    ...place,
+    offset: start === 'offset' && (offset || 'N'),
+    from,
+    key,
+    'key-format': keyFormat,
+    grep: text,
+    header,
+    where: json.trim(),
+  })} --decode`;
 }
 
 const asBytes = (base64) => Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
@@ -106,6 +120,8 @@ function RecordDetail({ stream, row }) {
     get('record', place).then(setRecord, setError);
   }, []);
   if (!record) return <p class="notice">{error?.message ?? 'Loading …'}</p>;
+  // The row has the key in the chosen format, but only the beginning of a long one.
+  const keyOf = row.keyFormat === record.keyFormat ? record : row;
   const shown = (isUnpacked && (record.decoded ?? record.decompressed)) || record;
   const data = asBytes(shown.data);
   const text = new TextDecoder().decode(data);
@@ -136,6 +152,18 @@ function RecordDetail({ stream, row }) {
       {record.undecodable && <p class="soft">The data begins like a record with a schema, but {record.undecodable}.</p>}
       {record.headerCount > 0 && <Headers record={record} />}
       <dl>
+        {record.keyFormat && (
+          <>
+            <dt>Key</dt>
+            <dd class="mono">
+              {keyOf.key} <Copy text={keyOf.key} />{' '}
+              <span class="soft">
+                ({keyOf.keyFormat}
+                {keyOf.keyFormat === 'schema' && record.keySchemaId && `, ID ${record.keySchemaId}`})
+              </span>
+            </dd>
+          </>
+        )}
         {row.offset && (
           <>
             <dt>Kafka offset</dt>
@@ -243,8 +271,6 @@ function Rows({ stream, records, withOffsets }) {
   );
 }
 
-const base64 = (text) => btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(''));
-
 export function Records({ stream, parameters }) {
   const [form, setForm] = useState(asForm(parameters));
   const [found, setFound] = useState();
@@ -254,43 +280,60 @@ export function Records({ stream, parameters }) {
   const turn = useRef(0);
   const [mayPut, setMayPut] = useState(false);
   const [isFixed, setFixed] = useState(false);
+  const [subjects, setSubjects] = useState({});
+  const [written, setWritten] = useState();
   const set = (name) => (event) => setForm({ ...form, [name]: event.target.value });
   const byPartition = form.start === 'offset' || form.partition !== '' || (isFixed && !form.shard);
 
-  /** One step; with what was found before, it goes on. */
+  /** Takes steps until a page is full. With what was found before, it goes on from there. */
   const search = useCallback(
     async (wanted, before) => {
       const mine = ++turn.current;
       setBusy(true);
+      // The records of an earlier search would look like the result of this one.
+      setFound(before);
       setError(undefined);
+      const enough = (before?.records.length ?? 0) + PAGE_RECORDS;
+      let all = before;
       try {
-        const answer = await post('search', { ...asRequest(stream, wanted), positions: before?.positions });
-        if (mine !== turn.current) return;
-        setMayPut(answer.may.put);
-        setFixed(answer.fixed);
-        setFound({
-          ...answer,
-          records: [...(before?.records ?? []), ...answer.records],
-          lookedAt: (before?.lookedAt ?? 0) + answer.lookedAt,
-          skipped: (before?.skipped ?? 0) + answer.skipped,
-          skipReason: before?.skipReason || answer.skipReason,
-          began: before?.began ?? answer.began,
-          turn: before?.turn ?? mine,
-          wanted,
-        });
+        do {
+          if (all?.end === 'BUSY') await new Promise((resolve) => setTimeout(resolve, BUSY_MILLIS));
+          const answer = await post('search', { ...asRequest(stream, wanted), positions: all?.positions });
+          if (mine !== turn.current) return;
+          setMayPut(answer.may.put);
+          setFixed(answer.fixed);
+          if (answer.subjects) setSubjects(answer.subjects);
+          all = {
+            ...answer,
+            records: [...(all?.records ?? []), ...answer.records],
+            lookedAt: (all?.lookedAt ?? 0) + answer.lookedAt,
+            bytes: (all?.bytes ?? 0) + answer.bytes,
+            reachedMillis: answer.reachedMillis || all?.reachedMillis,
+            skipped: (all?.skipped ?? 0) + answer.skipped,
+            skipReason: all?.skipReason || answer.skipReason,
+            began: all?.began ?? answer.began,
+            turn: all?.turn ?? mine,
+            wanted,
+          };
+          setFound(all);
+        } while (all.end !== 'ALL' && all.records.length < enough);
       } catch (refusal) {
         if (mine !== turn.current) return;
         setError(refusal);
-        // The records of an earlier search would look like the result of this one.
-        setFound(before);
       }
-      if (mine === turn.current) setBusy(false);
+      setBusy(false);
     },
     [stream],
   );
 
+  const stop = () => {
+    turn.current++;
+    setBusy(false);
+  };
+
   useEffect(() => {
     search(form);
+    return stop;
   }, []);
 
   useEffect(() => {
@@ -332,25 +375,24 @@ export function Records({ stream, parameters }) {
   const submit = (event) => {
     event.preventDefault();
     setLive(false);
+    setWritten(undefined);
     const kept = Object.entries(form).filter(([name, value]) => value && !(name === 'start' && value === 'newest'));
     navigate(streamPath(stream, `/records${kept.length ? `?${new URLSearchParams(kept)}` : ''}`), { replace: true });
     search(form);
   };
 
   const put = (
-    <Action
+    <PutRecord
       may={mayPut}
-      label="Put a record"
-      title={`Put a record into ${stream}`}
-      run="StreamService/PutRecord"
-      fields={[
-        { name: 'key', label: 'Key', required: true, value: form.key, hint: 'Records with the same key stay in order.' },
-        { name: 'data', label: 'Data', type: 'textarea' },
-      ]}
-      request={({ key, data }) => ({ streamName: stream, partitionKey: key, data: base64(data) })}
-      command={({ key, data }) => `put ${word(stream)} ${word(data || 'DATA')} --key ${word(key || 'KEY')}`}
-      submit="Put"
-      onDone={() => isLive || search(form)}
+      stream={stream}
+      isTopic={isFixed}
+      isEmpty={found?.end === 'ALL' && found.lookedAt === 0 && found.wanted.start === 'newest' && !found.wanted.partition && !found.wanted.shard}
+      subjects={subjects}
+      form={form}
+      onDone={(place) => {
+        setWritten(place);
+        if (!isLive) search(form);
+      }}
     />
   );
 
@@ -406,6 +448,15 @@ export function Records({ stream, parameters }) {
         <Field label="Key">
           <input value={form.key} onInput={set('key')} placeholder="any" spellcheck={false} />
         </Field>
+        <Field label="Format of keys">
+          <select value={form.keyFormat} onInput={set('keyFormat')}>
+            {KEY_FORMATS.map(([value, title]) => (
+              <option key={value} value={value}>
+                {title}
+              </option>
+            ))}
+          </select>
+        </Field>
         <Field label="Text in the data">
           <input value={form.text} onInput={set('text')} placeholder="any" spellcheck={false} />
         </Field>
@@ -415,9 +466,7 @@ export function Records({ stream, parameters }) {
         <Field label="JSON filter (jq)">
           <input class="filter" value={form.json} onInput={set('json')} placeholder={'.status == "paid"'} spellcheck={false} />
         </Field>
-        <button class="primary" disabled={isBusy}>
-          Search
-        </button>
+        <button class="primary">Search</button>
         <button type="button" aria-pressed={isLive} class="live" onClick={() => setLive(!isLive)}>
           Live
         </button>
@@ -425,6 +474,11 @@ export function Records({ stream, parameters }) {
       {error && (
         <p class="notice bad" role="alert">
           {error.message}
+        </p>
+      )}
+      {written && (
+        <p class="notice" role="status">
+          The record was written to {written.offset ? `partition ${written.partition} at offset ${written.offset}` : `shard ${written.shard}`}.
         </p>
       )}
       {found?.skipped > 0 && (
@@ -438,19 +492,21 @@ export function Records({ stream, parameters }) {
         <Empty>{isLive ? 'Waiting for the next record …' : found.end === 'ALL' ? 'No record matches.' : 'Nothing found so far.'}</Empty>
       )}
       <div class="more" role="status">
-        {isBusy && 'Searching …'}
         {isLive && found?.records.length > 0 && 'New records appear at the top.'}
         {!isLive && found?.end === 'LIVE' && 'No longer live.'}
-        {!isBusy && !isLive && found?.lookedAt !== undefined && (
+        {!isLive && found?.lookedAt !== undefined && (
           <>
-            Searched {plural(found.lookedAt, 'record')}
-            {found.reachedMillis > 0 && `, up to ${timeOfRecord(found.reachedMillis)}`}. {ENDS[found.end]}{' '}
-            {found.end !== 'ALL' && <button onClick={() => search(found.wanted, found)}>Continue</button>}
+            {isBusy ? 'Searching: so far' : 'Searched'} {plural(found.lookedAt, 'record')} ({bytes(found.bytes)})
+            {found.reachedMillis > 0 && `, up to ${timeOfRecord(found.reachedMillis)}`}.{' '}
+            {!isBusy && (found.end === 'ALL' && found.skipped > 0 ? 'The search has ended, but it skipped records.' : ENDS[found.end])}{' '}
+            {!isBusy && found.end !== 'ALL' && <button onClick={() => search(found.wanted, found)}>Continue</button>}
           </>
         )}
+        {isBusy && !found && 'Searching … '}
+        {isBusy && <button onClick={stop}>Stop</button>}
       </div>
       <p class="same">
-        <small>Read these records from the command line, without the filters</small>
+        <small>Read these records from the command line, oldest first</small>
         <Command>{asCommand(stream, form)}</Command>
       </p>
     </Page>

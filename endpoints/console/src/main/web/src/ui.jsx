@@ -178,10 +178,10 @@ export function Field({ label, hint, children }) {
 
 /**
  * A window that does one thing. `fields` are { name, label, value, type, options, hint }, with `when` only for some values of the others;
- * `request` and `command` make the call and the command line, or several of them, from their values; so may `run`, for the name of the call. With `destroys`, that name has to be
+ * `request` and `command` make the call and the command line, or several of them, from their values; so may `run`, for the name of the call. `perform` sends a request that is not one call of the public API. With `destroys`, that name has to be
  * typed.
  */
-function Dialog({ title, text, fields = [], destroys, submit, run, request, command, onDone, onClose }) {
+function Dialog({ title, text, fields = [], destroys, submit, run, perform, request, command, onDone, onClose }) {
   const ref = useRef();
   const [values, setValues] = useState(Object.fromEntries(fields.map((field) => [field.name, field.value ?? ''])));
   const [typed, setTyped] = useState('');
@@ -194,7 +194,8 @@ function Dialog({ title, text, fields = [], destroys, submit, run, request, comm
     setBusy(true);
     setError(undefined);
     try {
-      const answer = await call(typeof run === 'function' ? run(values) : run, await request(values));
+      const body = await request(values);
+      const answer = await (perform ? perform(body) : call(typeof run === 'function' ? run(values) : run, body));
       onDone?.(answer, values);
       onClose();
     } catch (refusal) {

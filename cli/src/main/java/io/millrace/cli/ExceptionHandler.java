@@ -3,6 +3,7 @@ package io.millrace.cli;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.formats.registry.RegistryUnavailableException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -58,6 +59,9 @@ final class ExceptionHandler implements IExecutionExceptionHandler, IParameterEx
         if (e instanceof AccessDeniedException denied) {
             return "the current user does not have permission to access '" + denied.getFile() + "'";
         }
+        if (e instanceof RegistryUnavailableException) {
+            return "the schema registry cannot be used: " + e.getMessage();
+        }
         boolean expected = e instanceof CommandFailure || e instanceof MillraceException;
         String message = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
         return expected || isInputOutput(e) ? message : e.getClass().getSimpleName() + ": " + message;
@@ -67,7 +71,7 @@ final class ExceptionHandler implements IExecutionExceptionHandler, IParameterEx
         if (e instanceof CommandFailure failure) {
             return failure.exitCode();
         }
-        if (e instanceof MillraceException) {
+        if (e instanceof MillraceException || e instanceof RegistryUnavailableException) {
             return ExitCode.REFUSED;
         }
         return isInputOutput(e) ? ExitCode.USAGE : ExitCode.FAULT;

@@ -10,6 +10,7 @@ import io.millrace.common.env.SystemEnvironment;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,22 @@ public final class CommandLineHarness implements AutoCloseable {
     public static CommandLineHarness connected() {
         CommandLineHarness harness = new CommandLineHarness();
         harness.connector = SdkCluster::connect;
+        return harness;
+    }
+
+    /** The same, with an action that runs before a command opens a reader. */
+    public static CommandLineHarness connectedWithHook(Runnable beforeReader) {
+        CommandLineHarness harness = new CommandLineHarness();
+        harness.connector = options -> {
+            Cluster real = SdkCluster.connect(options);
+            return (Cluster) Proxy.newProxyInstance(
+                    Cluster.class.getClassLoader(), new Class<?>[] {Cluster.class}, (proxy, method, arguments) -> {
+                        if (method.getName().equals("reader")) {
+                            beforeReader.run();
+                        }
+                        return method.invoke(real, arguments);
+                    });
+        };
         return harness;
     }
 

@@ -1,12 +1,9 @@
 package io.millrace.cli.format;
 
 import io.millrace.client.registry.RegistryClient;
-import io.millrace.common.env.TimeSource;
-import io.millrace.formats.record.RecordDecoder;
+import io.millrace.formats.registry.Registry;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,14 +19,12 @@ public final class ReadOptions {
     @Mixin
     private final RegistryOptions registry = new RegistryOptions();
 
-    /** Returns a decoder, or empty if records are printed as they are. */
-    public Optional<RecordDecoder> decoder(Supplier<RegistryClient> builtIn, InputStream in, TimeSource time) {
-        try {
-            return decode || registry.isGiven()
-                    ? Optional.of(new RecordDecoder(registry.open(builtIn, in), time))
-                    : Optional.empty();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    /** Returns whether records are printed as JSON. */
+    public boolean decodes() {
+        return decode || registry.isGiven();
+    }
+
+    public Registry registry(Supplier<RegistryClient> builtIn, InputStream in) throws IOException {
+        return registry.open(builtIn, in);
     }
 }

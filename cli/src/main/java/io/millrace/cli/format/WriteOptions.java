@@ -32,16 +32,20 @@ public final class WriteOptions {
     @Mixin
     private final RegistryOptions registry = new RegistryOptions();
 
+    /** @param isForKeys whether keys may need the registry */
+    public Registry registry(Supplier<RegistryClient> builtIn, InputStream in, boolean isForKeys) throws IOException {
+        if (subject.isEmpty() && (message.isPresent() || (registry.isGiven() && !isForKeys))) {
+            throw CommandFailure.usage("--message and --registry belong to --schema SUBJECT; add that option too");
+        }
+        return registry.open(builtIn, in);
+    }
+
     /** Returns an encoder, or empty if records are written as they are. */
-    public Optional<RecordEncoder> encoder(Supplier<RegistryClient> builtIn, InputStream in) throws IOException {
+    public Optional<RecordEncoder> encoder(Registry source) {
         if (subject.isEmpty()) {
-            if (message.isPresent() || registry.isGiven()) {
-                throw CommandFailure.usage("--message and --registry belong to --schema SUBJECT; add that option too");
-            }
             return Optional.empty();
         }
         String name = subject.get();
-        Registry source = registry.open(builtIn, in);
         try {
             SchemaLoader.Loaded schema = SchemaLoader.load(
                     source,

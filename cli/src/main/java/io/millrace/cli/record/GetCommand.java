@@ -3,11 +3,12 @@ package io.millrace.cli.record;
 import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.connection.ConnectionOptions;
-import io.millrace.cli.format.ReadOptions;
 import io.millrace.cli.input.Start;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
 import io.millrace.cli.terminal.Human;
+import io.millrace.cli.terminal.ProgressDisplay;
+import io.millrace.cli.terminal.Times;
 import io.millrace.client.ReadRecord;
 import io.millrace.client.ReaderOptions;
 import io.millrace.client.StartPosition;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -26,11 +28,11 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace get}. */
 @Command(
         name = "get",
-        description = "Read the existing records of a stream, of one shard or of one Kafka partition.",
+        description = "Read or search the existing records of a stream, of one shard or of one Kafka partition.",
         footer = {
             "",
             "The records of each shard are printed in order. Records of different shards are "
-                    + "interleaved as they arrive.",
+                    + "interleaved as they arrive. Records that are written after the command has started are left out.",
             "",
             "Examples:",
             "  millrace get orders --limit 10",
@@ -38,6 +40,9 @@ import picocli.CommandLine.Parameters;
             "  millrace get orders --partition 2 --offset 1500 --limit 1",
             "  millrace get orders --partition 2 --offset -10",
             "  millrace get orders --decode",
+            "  millrace get orders --key '{\"id\":7}' --decode",
+            "  millrace get orders --from 2h --until 1h --where '.total > 100'",
+            "  millrace get orders-dlt -o json | millrace put orders --input json",
             "  millrace get access -o raw > access.log",
             "  millrace get orders -o json | jq .data"
         })
@@ -58,6 +63,14 @@ public final class GetCommand implements Callable<Integer> {
             description = "Start position: " + Start.Converter.FORMS + " (default: TRIM_HORIZON).")
     private @Nullable Start start;
 
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            converter = Start.Converter.class,
+            description = "Stop before the records that arrived at this time, such as 2026-05-17T11:00:00Z, or an age "
+                    + "like 15m.")
+    private @Nullable Start until;
+
     @Option(names = "--shard", paramLabel = "SHARD", description = "Read only this shard, given by number or full ID.")
     private @Nullable String shard;
 
@@ -76,19 +89,11 @@ public final class GetCommand implements Callable<Integer> {
     @Option(
             names = {"-n", "--limit"},
             paramLabel = "N",
-            description = "Stop after N records.")
+            description = "Stop after N records have been printed.")
     private long limit = Long.MAX_VALUE;
 
-    @Option(
-            names = {"-o", "--output"},
-            paramLabel = "FORMAT",
-            defaultValue = "table",
-            description = "Output format: table, json (one object per line) or raw (the data of one record per "
-                    + "line). The default is ${DEFAULT-VALUE}.")
-    private RecordFormat format = RecordFormat.TABLE;
-
     @Mixin
-    private final ReadOptions decoding = new ReadOptions();
+    private final ShowOptions show = new ShowOptions();
 
     GetCommand(CommandContext context) {
         connection = new ConnectionOptions(context);
@@ -105,61 +110,95 @@ public final class GetCommand implements Callable<Integer> {
         if (start != null && offset != null) {
             throw CommandFailure.usage("--from and --offset both set the start position. Use only one of them.");
         }
-        return connection.runOn(stream, cluster -> {
-            RecordPrinter printer = new RecordPrinter(
-                    format,
-                    connection.terminal(),
-                    new KafkaPositions(cluster, stream),
-                    readsPartition(),
-                    new ShownData(
-                            decoding.decoder(
-                                    cluster::registry,
-                                    connection.terminal().in(),
-                                    connection.context().environment().time()),
-                            connection::remark));
-            long read = 0;
-            long trimmed = 0;
-            for (ReaderOptions options : readers(cluster)) {
+        Instant now =
+                Instant.ofEpochMilli(connection.context().environment().time().wallMillis());
+        StartPosition position = start == null ? StartPosition.trimHorizon() : start.from(now);
+        long untilMillis = untilMillis(position, now);
+        return connection.runOn(stream, cluster -> read(cluster, readers(cluster, position), untilMillis));
+    }
+
+    private long untilMillis(StartPosition from, Instant now) {
+        StartPosition end = until == null ? StartPosition.latest() : until.from(now);
+        if (end.kind() == StartPosition.Kind.LATEST) {
+            return Long.MAX_VALUE;
+        }
+        if (end.kind() != StartPosition.Kind.AT_TIMESTAMP) {
+            throw CommandFailure.usage("--until takes a time like 2026-05-17T11:00:00Z, or an age like 15m.");
+        }
+        if (from.kind() == StartPosition.Kind.AT_TIMESTAMP && from.timestampMillis() >= end.timestampMillis()) {
+            throw CommandFailure.usage("--until is " + Times.exactly(end.timestampMillis())
+                    + ", which is not after the start, " + Times.exactly(from.timestampMillis()) + ".");
+        }
+        return end.timestampMillis();
+    }
+
+    private int read(Cluster cluster, List<ReaderOptions> readers, long untilMillis) throws IOException {
+        KafkaPositions positions = new KafkaPositions(cluster, stream);
+        ShowOptions.View view = show.open(connection, cluster, stream, positions, readsPartition());
+        Set<Integer> partitions = positions.partitions(id ->
+                readers.stream().anyMatch(reader -> reader.shardId().orElse(id).equals(id)));
+        ReadEnds ends = new ReadEnds(cluster, stream, positions, partitions, untilMillis);
+        long printed = 0;
+        long trimmed = 0;
+        try (ProgressDisplay progress = view.search().isFiltered()
+                ? connection
+                        .terminal()
+                        .progress(
+                                "searching",
+                                ProgressDisplay.Unit.BYTES,
+                                connection.verbosity(),
+                                connection.context().environment().time())
+                : ProgressDisplay.NONE) {
+            for (ReaderOptions options : readers) {
                 try (StreamReader reader = cluster.reader(stream, options.untilTip())) {
-                    read += copy(reader, printer, limit - read);
+                    printed += copy(reader, ends, view, progress, limit - printed);
                     trimmed += reader.trimmedRecords();
                 }
             }
-            if (read == 0 && limit > 0) {
-                connection.remark("No records were found.");
-            }
-            if (trimmed > 0) {
-                connection.remark(Human.count(trimmed, "record") + " had expired before they were read.");
-            }
-            return ExitCode.OK;
-        });
+        }
+        if (view.search().isFiltered()) {
+            connection.remark(view.search().progress() + ".");
+            view.search().reportSkipped(connection::remark);
+        } else if (printed == 0 && limit > 0) {
+            connection.remark("No records were found.");
+        }
+        if (trimmed > 0) {
+            connection.remark(Human.count(trimmed, "record") + " had expired before they were read.");
+        }
+        return ExitCode.OK;
     }
 
     private boolean readsPartition() {
         return partition != null || offset != null;
     }
 
-    private List<ReaderOptions> readers(Cluster cluster) {
+    private List<ReaderOptions> readers(Cluster cluster, StartPosition position) {
         Long at = offset;
         if (at != null) {
             return new PartitionChoice(cluster, stream, partition).fromOffset(at, connection::remark);
         }
-        Instant now =
-                Instant.ofEpochMilli(connection.context().environment().time().wallMillis());
-        StartPosition position = start == null ? StartPosition.trimHorizon() : start.from(now);
         return readsPartition()
                 ? new PartitionChoice(cluster, stream, partition).from(position)
                 : List.of(ReaderChoice.of(cluster, stream, shard, position));
     }
 
-    private static long copy(StreamReader reader, RecordPrinter printer, long limit) {
-        long read = 0;
-        while (read < limit && !reader.isFinished() && printer.isRead()) {
-            List<ReadRecord> records = reader.poll(POLL);
-            int wanted = (int) Math.min(records.size(), limit - read);
-            records.subList(0, wanted).forEach(printer::print);
-            read += wanted;
+    private long copy(
+            StreamReader reader, ReadEnds ends, ShowOptions.View view, ProgressDisplay progress, long wanted) {
+        long printed = 0;
+        while (printed < wanted && !reader.isFinished() && view.printer().isRead()) {
+            for (ReadRecord record : reader.poll(POLL)) {
+                if (ends.isPast(record)) {
+                    reader.skipRest(record.shardId());
+                    break;
+                }
+                if (printed < wanted && view.search().matches(record)) {
+                    progress.clear();
+                    view.printer().print(record);
+                    printed++;
+                }
+            }
+            progress.update(0, 0, view.search().progress());
         }
-        return read;
+        return printed;
     }
 }

@@ -2,14 +2,9 @@ package io.millrace.cli.record;
 
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.client.Header;
-import io.millrace.client.NewRecord;
-import io.millrace.client.Producer;
-import io.millrace.client.PutResult;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -29,19 +24,14 @@ final class HeaderOptions {
                     "Write a null value instead of a record that equals this text. Kafka applications use null values to mark a key as deleted.")
     private @Nullable String nullText;
 
-    /** Returns how to send a key and its data with these options. */
-    @SuppressWarnings("NullAway") // Java 17 does not let NullAway see that the array of another module may be null.
-    BiFunction<String, byte[], CompletableFuture<PutResult>> sender(Producer producer) {
-        List<Header> parsed = headers.stream().map(HeaderOptions::parse).toList();
-        byte[] marker = nullText == null
-                ? null
-                : KeyOptions.readable("--null", nullText).getBytes(StandardCharsets.UTF_8);
-        return (key, data) -> {
-            boolean isNull = Arrays.equals(data, marker);
-            return parsed.isEmpty() && !isNull
-                    ? producer.send(key, data)
-                    : producer.send(new NewRecord(key.getBytes(StandardCharsets.UTF_8), isNull ? null : data, parsed));
-        };
+    List<Header> headers() {
+        return headers.stream().map(HeaderOptions::parse).toList();
+    }
+
+    /** Returns the record that stands for a null value. */
+    Optional<byte[]> nullMarker() {
+        return Optional.ofNullable(nullText)
+                .map(text -> KeyOptions.readable("--null", text).getBytes(StandardCharsets.UTF_8));
     }
 
     private static Header parse(String option) {

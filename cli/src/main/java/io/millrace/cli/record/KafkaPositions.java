@@ -7,6 +7,9 @@ import io.millrace.common.error.MillraceException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Finds the Kafka partition and offset of a stream's records. Not thread-safe. */
 final class KafkaPositions {
@@ -34,6 +37,16 @@ final class KafkaPositions {
                 .map(start -> new Position(
                         start.partition(),
                         start.offset() + record.sequenceNumber().offset()));
+    }
+
+    /** Returns the partitions of the shards that pass a test, or none if the cluster does not report partitions. */
+    Set<Integer> partitions(Predicate<String> shardIds) {
+        load();
+        return shardStarts.entrySet().stream()
+                .filter(shard -> shardIds.test(shard.getKey()))
+                .flatMap(shard -> shard.getValue().stream())
+                .map(Position::partition)
+                .collect(Collectors.toSet());
     }
 
     /** Returns whether Kafka clients may write to the stream, as of the last call of {@link #of}. */

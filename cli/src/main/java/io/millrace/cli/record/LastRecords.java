@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The last records of a stream. A busy stream has them in its last second, and reading all ten minutes would take about as
@@ -30,7 +31,12 @@ record LastRecords(List<ReadRecord> records, StartPosition start, Map<String, Se
     private static final Duration POLL = Duration.ofMillis(500);
 
     /** @param readers opens a reader that ends at the tip */
-    static LastRecords find(int count, Duration maxAge, Instant now, Function<StartPosition, StreamReader> readers) {
+    static LastRecords find(
+            int count,
+            Duration maxAge,
+            Instant now,
+            Predicate<ReadRecord> filter,
+            Function<StartPosition, StreamReader> readers) {
         if (count == 0) {
             return new LastRecords(List.of(), StartPosition.latest(), Map.of());
         }
@@ -38,7 +44,7 @@ record LastRecords(List<ReadRecord> records, StartPosition start, Map<String, Se
             boolean widest = window.compareTo(maxAge) >= 0;
             StartPosition start = Start.ago(widest ? maxAge : window).from(now);
             try (StreamReader reader = readers.apply(start)) {
-                LastRecords found = read(count, start, reader);
+                LastRecords found = read(count, start, filter, reader);
                 if (widest || found.records().size() == count) {
                     return found;
                 }
@@ -51,12 +57,14 @@ record LastRecords(List<ReadRecord> records, StartPosition start, Map<String, Se
         }
     }
 
-    private static LastRecords read(int count, StartPosition start, StreamReader reader) {
+    private static LastRecords read(int count, StartPosition start, Predicate<ReadRecord> filter, StreamReader reader) {
         List<ReadRecord> last = new ArrayList<>();
         Map<String, SequenceNumber> positions = new HashMap<>();
         while (!reader.isFinished()) {
             for (ReadRecord record : reader.poll(POLL)) {
-                last.add(record);
+                if (filter.test(record)) {
+                    last.add(record);
+                }
                 positions.put(record.shardId(), record.sequenceNumber());
             }
             if (last.size() / 2 > count) {

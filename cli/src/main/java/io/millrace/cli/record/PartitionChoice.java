@@ -39,6 +39,12 @@ final class PartitionChoice {
         partition = partitions.get(wanted);
     }
 
+    PartitionChoice(Cluster cluster, String stream, TopicDescription.Partition partition) {
+        this.cluster = cluster;
+        this.stream = stream;
+        this.partition = partition;
+    }
+
     List<ReaderOptions> from(StartPosition start) {
         if (start.sequenceNumber() != null) {
             throw CommandFailure.usage("A sequence number belongs to one shard. Use --shard in place of --partition.");
@@ -61,11 +67,14 @@ final class PartitionChoice {
             remarks.accept(
                     "The records before offset " + range.first() + " of " + name + " have expired or were deleted.");
         }
-        long from = Math.max(range.first(), offset < 0 ? range.end() + offset : offset);
+        return between(Math.max(range.first(), offset < 0 ? range.end() + offset : offset), range.end());
+    }
+
+    List<ReaderOptions> between(long from, long partitionEnd) {
         List<ReaderOptions> readers = new ArrayList<>();
         List<TopicDescription.Shard> shards = partition.shards();
         for (int i = 0; i < shards.size(); i++) {
-            long end = i + 1 < shards.size() ? shards.get(i + 1).baseOffset() : range.end();
+            long end = i + 1 < shards.size() ? shards.get(i + 1).baseOffset() : partitionEnd;
             if (from < end) {
                 readers.add(ReaderOptions.subscribed().withShard(shards.get(i).shardId(), start(shards.get(i), from)));
             }

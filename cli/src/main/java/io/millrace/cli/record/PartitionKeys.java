@@ -43,7 +43,11 @@ interface PartitionKeys {
 
     /** A new random key of 16 hexadecimal digits for every line: the most even spread. */
     static PartitionKeys random(RandomSource random) {
-        return line -> String.format("%016x", random.nextLong());
+        return line -> randomKey(random);
+    }
+
+    static String randomKey(RandomSource random) {
+        return String.format("%016x", random.nextLong());
     }
 
     /**

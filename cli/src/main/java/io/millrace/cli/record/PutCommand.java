@@ -1,7 +1,9 @@
 package io.millrace.cli.record;
 
+import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.connection.ConnectionOptions;
+import io.millrace.cli.format.KeyFormatOptions;
 import io.millrace.cli.format.WriteOptions;
 import io.millrace.cli.input.BadRecordException;
 import io.millrace.cli.input.EncodingConverter;
@@ -11,9 +13,15 @@ import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
 import io.millrace.cli.terminal.Human;
 import io.millrace.cli.terminal.ProgressDisplay;
+import io.millrace.client.Header;
 import io.millrace.client.Producer;
 import io.millrace.client.ProducerOptions;
+import io.millrace.common.env.Environment;
 import io.millrace.common.file.TextFile;
+import io.millrace.formats.key.KeyNotation;
+import io.millrace.formats.key.TopicKeys;
+import io.millrace.formats.record.RecordDecoder;
+import io.millrace.formats.registry.Registry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
@@ -22,7 +30,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -41,6 +51,9 @@ import picocli.CommandLine.Parameters;
                     + " across the shards. Each record is stored exactly once, even if a server fails during "
                     + "the upload.",
             "",
+            "In a Kafka topic, a key goes to the partition that the topic's producers would choose. To overwrite or "
+                    + "delete a key, give it as get prints it, with the same --key-format.",
+            "",
             "Examples:",
             "  millrace put orders '{\"id\":7}' --key customer-7",
             "  millrace put access --file access.log --key-regex '^(\\S+)'",
@@ -48,6 +61,9 @@ import picocli.CommandLine.Parameters;
             "  millrace put orders --file umsatz.csv --skip 1 --key-field 1 --delimiter ';' --encoding windows-1252",
             "  millrace put orders '{\"id\":7}' --key customer-7 --header source=shop",
             "  millrace put orders --file orders.jsonl --schema orders-value",
+            "  millrace put prices DELETE --null DELETE --key 42 --key-format int",
+            "  millrace put orders DELETE --null DELETE --key '{\"id\":7}' --key-format schema",
+            "  millrace get orders-dlt -o json | millrace put orders --input json",
             "  journalctl -f | millrace put journal"
         })
 public final class PutCommand implements Callable<Integer> {
@@ -56,6 +72,11 @@ public final class PutCommand implements Callable<Integer> {
     private static final long BUFFER_BYTES = 2L * 1024 * 1024;
 
     private static final Duration DELIVERY = Duration.ofMinutes(2);
+
+    private enum Input {
+        TEXT,
+        JSON
+    }
 
     @Mixin
     private final ConnectionOptions connection;
@@ -75,8 +96,29 @@ public final class PutCommand implements Callable<Integer> {
             description = "Write each line of this file as a record. Use - for standard input.")
     private @Nullable Path file;
 
+    @Option(
+            names = "--input",
+            paramLabel = "FORMAT",
+            defaultValue = "text",
+            description = "What each line is: text (the data of a record), or json (an object with key, data and "
+                    + "headers, as get -o json prints it and the console exports it). The default is ${DEFAULT-VALUE}.")
+    private Input input = Input.TEXT;
+
     @ArgGroup
     private @Nullable KeyOptions key;
+
+    @Mixin
+    private final KeyFormatOptions keyFormat = new KeyFormatOptions();
+
+    @Option(
+            names = "--key-version",
+            paramLabel = "N",
+            description =
+                    "Version of the keys' subject to write. It is required if several versions can express a key.")
+    private @Nullable Integer keyVersion;
+
+    @ArgGroup
+    private @Nullable PlacementOptions placement;
 
     @Option(
             names = {"-d", "--delimiter"},
@@ -107,6 +149,8 @@ public final class PutCommand implements Callable<Integer> {
 
     private boolean bytesRemarked;
     private @Nullable HeaderCheck header;
+    private List<Header> addedHeaders = List.of();
+    private @Nullable TextRecords textRecords;
 
     PutCommand(CommandContext context) {
         connection = new ConnectionOptions(context);
@@ -122,17 +166,82 @@ public final class PutCommand implements Callable<Integer> {
             throw CommandFailure.usage("--delimiter must not be empty");
         }
         records.forEach(record -> KeyOptions.readable("the record", record));
+        checkKeyOptions();
+        addedHeaders = headers.headers();
         return connection.runOn(stream, cluster -> {
             try (Producer producer = cluster.producer(stream, options())) {
+                RecordWriter writer = writer(cluster, producer);
+                if (input == Input.TEXT) {
+                    textRecords = new TextRecords(keys(), key == null, headers.nullMarker(), writer.encodesValues());
+                }
                 Upload upload = new Upload(
-                        producer,
-                        headers.sender(producer),
-                        keys(),
-                        schema.encoder(cluster::registry, connection.terminal().in()),
-                        connection.context().environment().time());
+                        producer, writer, connection.context().environment().time());
                 return records.isEmpty() ? putLines(upload) : putArguments(upload);
             }
         });
+    }
+
+    private void checkKeyOptions() {
+        if (input == Input.JSON) {
+            if (key != null || headers.nullMarker().isPresent() || delimiter != null) {
+                throw CommandFailure.usage("With --input json, each line has its own key and data. Omit the options"
+                        + " --key, --key-field, --key-regex, --delimiter and --null.");
+            }
+        } else if (key == null && keyFormat.notation().isPresent()) {
+            throw CommandFailure.usage("--key-format needs a key; add --key, --key-field or --key-regex.");
+        } else if (keyVersion != null && !hasSchemaKeys()) {
+            throw CommandFailure.usage("--key-version belongs to --key-format schema; add that option too.");
+        }
+    }
+
+    private boolean hasSchemaKeys() {
+        return keyFormat.notation().equals(Optional.of(KeyNotation.SCHEMA));
+    }
+
+    private RecordWriter writer(Cluster cluster, Producer producer) throws IOException {
+        Environment environment = connection.context().environment();
+        Registry registry =
+                schema.registry(cluster::registry, connection.terminal().in(), input == Input.JSON || hasSchemaKeys());
+        TopicKeys keys = keyFormat.keys(stream, new RecordDecoder(registry, environment.time()), registry);
+        return new RecordWriter(
+                producer,
+                stream,
+                new TopicPlacer(
+                        cluster,
+                        stream,
+                        Objects.requireNonNullElseGet(placement, PlacementOptions::new),
+                        environment.time(),
+                        connection::remark),
+                new RecordWriter.KeySettings(
+                        keys,
+                        keyFormat.notation(),
+                        keyVersion == null ? OptionalInt.empty() : OptionalInt.of(keyVersion)),
+                schema.encoder(registry),
+                environment.random("put-partitions"));
+    }
+
+    /** A bad line of text stops the upload, because it shows that an option is wrong. A bad line of JSON is only one bad record. */
+    private void send(Upload upload, String name, byte[] line) {
+        TextRecords text = textRecords;
+        if (text != null) {
+            text.parse(line)
+                    .ifPresentOrElse(record -> upload.send(name, record.plus(addedHeaders)), upload::countEmptyRow);
+            return;
+        }
+        if (new String(line, StandardCharsets.UTF_8).isBlank()) {
+            upload.countEmptyRow();
+            return;
+        }
+        Optional<String> wrongFormat = upload.sent() == 0 ? JsonRecords.wrongFormat(line) : Optional.empty();
+        if (wrongFormat.isPresent()) {
+            throw new BadRecordException(wrongFormat.get());
+        }
+        try {
+            upload.send(name, JsonRecords.parse(line).plus(addedHeaders));
+        } catch (BadRecordException e) {
+            connection.remark("Skipped " + name + ", which " + e.getMessage() + ".");
+            upload.reject(name, e);
+        }
     }
 
     private static ProducerOptions options() {
@@ -158,7 +267,7 @@ public final class PutCommand implements Callable<Integer> {
         for (String record : records) {
             number++;
             try {
-                upload.send("record " + number, record.getBytes(StandardCharsets.UTF_8));
+                send(upload, "record " + number, record.getBytes(StandardCharsets.UTF_8));
             } catch (BadRecordException e) {
                 throw stopped(upload, "record " + number, e);
             }
@@ -213,14 +322,14 @@ public final class PutCommand implements Callable<Integer> {
         if (number <= skip) {
             return;
         }
-        if (!bytesRemarked && !TextFile.isUtf8(line)) {
+        if (input == Input.TEXT && !bytesRemarked && !TextFile.isUtf8(line)) {
             bytesRemarked = true;
             connection.remark("Line " + number + " is not valid UTF-8. Such lines are written unchanged; "
                     + PartitionKeys.USE_ENCODING + ".");
         }
         try {
             long before = upload.sent();
-            upload.send("line " + number, line);
+            send(upload, "line " + number, line);
             HeaderCheck check = header;
             if (check != null && upload.sent() > before) {
                 check.next(number, line).ifPresent(connection::remark);

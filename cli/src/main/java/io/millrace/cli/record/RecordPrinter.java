@@ -8,6 +8,7 @@ import io.millrace.cli.terminal.TerminalTraits;
 import io.millrace.cli.terminal.Times;
 import io.millrace.client.Header;
 import io.millrace.client.ReadRecord;
+import io.millrace.formats.key.TopicKeys;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -17,7 +18,6 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +58,7 @@ final class RecordPrinter {
             case TABLE -> row(record);
             case JSON -> out.println(Json.line(json(record)));
             case RAW -> {
-                byte[] data = Objects.requireNonNullElse(contents.value(record), record.data());
+                byte[] data = contents.decodedValue(record).orElse(record.data());
                 out.write(data, 0, data.length);
                 if (data.length == 0 || data[data.length - 1] != '\n') {
                     out.write('\n');
@@ -73,7 +73,8 @@ final class RecordPrinter {
     }
 
     private void row(ReadRecord record) {
-        contents.suggestDecoding(record);
+        Optional<TopicKeys.Printed> key = contents.key(record);
+        contents.suggestOptions(record, key);
         if (!titled) {
             titled = true;
             showsOffsets |= positions.of(record).isPresent() && positions.isFixed();
@@ -84,13 +85,14 @@ final class RecordPrinter {
                 ROW,
                 Times.exactly(record.arrivalMillis()),
                 showsOffsets ? partitionAndOffset(record) : ShardIds.brief(record.shardId()),
-                cut(
-                        printable(contents.key(record)
-                                .flatMap(RecordPrinter::text)
-                                .orElse(record.partitionKey())),
-                        KEY_WIDTH),
-                headers(record) + shown(contents.value(record)));
+                keyCell(key.map(TopicKeys.Printed::text).orElse("")),
+                headers(record) + shown(contents.decodedValue(record).orElse(record.value())));
         out.println(traits.outIsTerminal() ? cut(line, traits.width()) : line);
+    }
+
+    /** A long key makes its row wider, so that it can be copied into another command. */
+    private String keyCell(String key) {
+        return traits.outIsTerminal() ? cut(printable(key), Math.max(KEY_WIDTH, traits.width() / 2)) : printable(key);
     }
 
     private String partitionAndOffset(ReadRecord record) {
@@ -125,9 +127,18 @@ final class RecordPrinter {
         });
         json.put("partitionKey", record.partitionKey());
         json.put("arrival", Instant.ofEpochMilli(record.arrivalMillis()).toString());
-        put(json, "data", contents.value(record));
+        Optional<byte[]> decoded = contents.decodedValue(record);
+        put(json, "data", decoded.orElse(record.value()));
+        decoded.ifPresent(data -> json.put(JsonRecords.DATA_FORMAT, JsonRecords.DECODED));
+        Optional<TopicKeys.Printed> key = contents.convertedKey(record);
+        if (key.isPresent()) {
+            json.put("key", key.get().text());
+            json.put(JsonRecords.KEY_FORMAT, key.get().notation().label());
+            key.get().schemaId().ifPresent(id -> json.put(JsonRecords.KEY_SCHEMA_ID, id));
+        } else if (record.details() != null) {
+            put(json, "key", record.key());
+        }
         if (record.details() != null) {
-            put(json, "key", contents.key(record).orElse(record.key()));
             json.put("timestamp", Instant.ofEpochMilli(record.timestampMillis()).toString());
             json.put(
                     "headers",

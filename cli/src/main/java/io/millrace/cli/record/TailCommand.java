@@ -3,7 +3,6 @@ package io.millrace.cli.record;
 import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.connection.ConnectionOptions;
-import io.millrace.cli.format.ReadOptions;
 import io.millrace.cli.input.DurationConverter;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
@@ -30,6 +29,8 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  millrace tail orders",
             "  millrace tail -f orders",
+            "  millrace tail -f orders --key customer-7",
+            "  millrace tail orders --since 1d --grep timeout",
             "  millrace tail -f -n 0 orders --consumer billing -o json"
         })
 public final class TailCommand implements Callable<Integer> {
@@ -71,16 +72,8 @@ public final class TailCommand implements Callable<Integer> {
             description = "Read as this registered consumer, with its dedicated 2 MB/s per shard.")
     private @Nullable String consumer;
 
-    @Option(
-            names = {"-o", "--output"},
-            paramLabel = "FORMAT",
-            defaultValue = "table",
-            description = "Output format: table, json (one object per line) or raw (the data of one record per "
-                    + "line). The default is ${DEFAULT-VALUE}.")
-    private RecordFormat format = RecordFormat.TABLE;
-
     @Mixin
-    private final ReadOptions decoding = new ReadOptions();
+    private final ShowOptions show = new ShowOptions();
 
     TailCommand(CommandContext context) {
         connection = new ConnectionOptions(context);
@@ -92,38 +85,42 @@ public final class TailCommand implements Callable<Integer> {
             throw CommandFailure.usage("--lines " + lines + " is negative");
         }
         return connection.runOn(stream, cluster -> {
-            RecordPrinter printer = new RecordPrinter(
-                    format,
-                    connection.terminal(),
-                    new KafkaPositions(cluster, stream),
-                    false,
-                    new ShownData(
-                            decoding.decoder(
-                                    cluster::registry,
-                                    connection.terminal().in(),
-                                    connection.context().environment().time()),
-                            connection::remark));
+            ShowOptions.View view = show.open(connection, cluster, stream, new KafkaPositions(cluster, stream), false);
+            RecordPrinter printer = view.printer();
+            Search search = view.search();
             Instant now = Instant.ofEpochMilli(
                     connection.context().environment().time().wallMillis());
-            LastRecords last = LastRecords.find(
-                    lines,
-                    since,
-                    now,
-                    start -> cluster.reader(stream, options(cluster, start).untilTip()));
+            LastRecords last = LastRecords.find(lines, since, now, search::matches, start -> {
+                search.restart();
+                return cluster.reader(stream, options(cluster, start).untilTip());
+            });
             last.records().forEach(printer::print);
+            search.reportSkipped(connection::remark);
             if (last.records().isEmpty() && lines > 0 && !follow) {
-                connection.remark("No records arrived in the last " + Human.duration(since)
-                        + ". To see older ones, raise --since.");
+                connection.remark("No " + (search.isFiltered() ? "matching " : "") + "records arrived in the last "
+                        + Human.duration(since) + ". To see older ones, raise --since.");
             }
             if (follow) {
                 try (StreamReader reader = cluster.reader(stream, options(cluster, last.start()))) {
-                    while (!reader.isFinished() && printer.isRead()) {
-                        reader.poll(POLL).stream().filter(last::isFollowedBy).forEach(printer::print);
-                    }
+                    follow(reader, last, view);
                 }
             }
             return ExitCode.OK;
         });
+    }
+
+    private void follow(StreamReader reader, LastRecords last, ShowOptions.View view) {
+        boolean hasReported = false;
+        while (!reader.isFinished() && view.printer().isRead()) {
+            reader.poll(POLL).stream()
+                    .filter(last::isFollowedBy)
+                    .filter(view.search()::matches)
+                    .forEach(view.printer()::print);
+            if (!hasReported && view.search().hasSkipped()) {
+                hasReported = true;
+                view.search().reportSkipped(text -> connection.remark(text + " Later ones are not reported."));
+            }
+        }
     }
 
     private ReaderOptions options(Cluster cluster, StartPosition start) {

@@ -5,17 +5,12 @@ import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.client.Producer;
 import io.millrace.client.PutResult;
 import io.millrace.common.env.TimeSource;
-import io.millrace.formats.record.RecordEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,9 +22,7 @@ final class Upload {
     private static final int REMEMBERED = 100;
 
     private final Producer producer;
-    private final BiFunction<String, byte[], CompletableFuture<PutResult>> sender;
-    private final PartitionKeys keys;
-    private final Optional<RecordEncoder> encoder;
+    private final RecordWriter writer;
     private final TimeSource time;
     private final long startedNanos;
     private final Map<String, Long> storedByShard = new TreeMap<>();
@@ -41,48 +34,33 @@ final class Upload {
     private long failed;
     private String firstFailure = "";
 
-    Upload(
-            Producer producer,
-            BiFunction<String, byte[], CompletableFuture<PutResult>> sender,
-            PartitionKeys keys,
-            Optional<RecordEncoder> encoder,
-            TimeSource time) {
-        this.encoder = encoder;
+    Upload(Producer producer, RecordWriter writer, TimeSource time) {
         this.producer = producer;
-        this.sender = sender;
-        this.keys = keys;
+        this.writer = writer;
         this.time = time;
         this.startedNanos = time.monotonicNanos();
     }
 
     /**
-     * Queues a record, or counts an empty row.
+     * Queues a record.
      *
      * @param name what to call the record in a failure
-     * @throws BadRecordException when it has no usable key, or does not match the schema
+     * @throws BadRecordException when it cannot be encoded or placed
      */
-    void send(String name, byte[] text) {
-        boolean isBlank = encoder.isPresent() && new String(text, StandardCharsets.UTF_8).isBlank();
-        String key = isBlank ? null : keys.keyOf(text);
-        if (key == null) {
-            emptyRows++;
-            return;
-        }
-        if (key.isEmpty()) {
-            throw new BadRecordException("has an empty partition key");
-        }
-        byte[] data = encoded(text);
+    void send(String name, InputRecord record) {
+        RecordWriter.Sent written = writer.write(record);
         sent++;
-        int bytes = data.length + key.getBytes(StandardCharsets.UTF_8).length;
-        var unused = sender.apply(key, data).whenComplete((result, failure) -> ended(name, bytes, result, failure));
+        var unused = written.result().whenComplete((result, failure) -> ended(name, written.bytes(), result, failure));
     }
 
-    private byte[] encoded(byte[] text) {
-        try {
-            return encoder.isPresent() ? encoder.get().encode(text) : text;
-        } catch (io.millrace.formats.record.BadRecordException e) {
-            throw new BadRecordException("does not match the schema: " + e.getMessage());
-        }
+    /** Counts a record that could not be sent. */
+    void reject(String name, BadRecordException problem) {
+        sent++;
+        ended(name, 0, null, new IllegalArgumentException("it " + problem.getMessage()));
+    }
+
+    void countEmptyRow() {
+        emptyRows++;
     }
 
     /** Rows of a table that were left out, for they hold nothing. */

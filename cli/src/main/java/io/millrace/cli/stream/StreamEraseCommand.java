@@ -3,6 +3,8 @@ package io.millrace.cli.stream;
 import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.connection.ConnectionOptions;
+import io.millrace.cli.format.KeyFormatOptions;
+import io.millrace.cli.format.RegistryOptions;
 import io.millrace.cli.input.Confirmation;
 import io.millrace.cli.input.DocumentFile;
 import io.millrace.cli.option.OutputOption;
@@ -13,14 +15,18 @@ import io.millrace.cli.terminal.Human;
 import io.millrace.cli.terminal.Json;
 import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.client.ErasureClient;
+import io.millrace.common.error.MillraceException;
+import io.millrace.formats.key.KeyNotation;
+import io.millrace.formats.key.TopicKeys;
+import io.millrace.formats.record.RecordDecoder;
+import io.millrace.formats.registry.Registry;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +47,8 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  millrace stream erase orders --key customer-7 --dry-run",
             "  millrace stream erase orders --key customer-7 --key customer-9",
+            "  millrace stream erase orders --key 297 --key-format int",
+            "  millrace stream erase orders --key '{\"id\":7}' --key-format schema",
             "  millrace stream erase orders --keys-file forget.txt --yes"
         })
 final class StreamEraseCommand implements Callable<Integer> {
@@ -70,8 +78,14 @@ final class StreamEraseCommand implements Callable<Integer> {
                     "A text file with one key on each line, or - for standard input. Spaces around a key and empty lines are ignored.")
     private @Nullable String file;
 
-    @Option(names = "--hex", description = "The keys are binary, and are written in hexadecimal.")
+    @Option(names = "--hex", description = "The same as --key-format hex.")
     private boolean hex;
+
+    @Mixin
+    private final KeyFormatOptions keyFormat = new KeyFormatOptions();
+
+    @Mixin
+    private final RegistryOptions registryOptions = new RegistryOptions();
 
     @Option(
             names = "--with-aggregates",
@@ -89,8 +103,17 @@ final class StreamEraseCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        List<byte[]> keys = keys();
+        Set<String> keys = keys();
+        Optional<KeyNotation> notation = notation();
+        boolean hasSchema = notation.equals(Optional.of(KeyNotation.SCHEMA));
+        List<byte[]> plain = hasSchema ? List.of() : bytes(keys, notation.orElse(KeyNotation.TEXT));
         return connection.runOn(stream.name(), cluster -> {
+            Registry registry = registryOptions.open(
+                    cluster::registry, connection.terminal().in());
+            RecordDecoder decoder = new RecordDecoder(
+                    registry, connection.context().environment().time());
+            KeysToErase finder = new KeysToErase(
+                    connection, cluster, stream.name(), keyFormat.keys(stream.name(), decoder, registry));
             if (!dryRun) {
                 confirmation.ask(
                         connection.terminal(),
@@ -98,7 +121,18 @@ final class StreamEraseCommand implements Callable<Integer> {
                                 + "'?",
                         "nothing was erased");
             }
-            ErasureClient.Progress result = erase(cluster, keys);
+            List<byte[]> bytes = hasSchema ? finder.withSchema(keys) : plain;
+            if (bytes.isEmpty()) {
+                throw CommandFailure.refused("No record of '" + stream.name() + "' has such a key, and the keys have no"
+                        + " subject. If an erasure was interrupted, repeat it with --key-schema SUBJECT.");
+            }
+            ErasureClient.Progress result = erase(cluster, bytes);
+            Optional<String> doubt = result.erasedRecords() + result.keptAggregates() == 0
+                    ? finder.doubt(keys, notation)
+                    : Optional.empty();
+            if (doubt.isPresent()) {
+                throw CommandFailure.refused("No record has such a key, but " + doubt.get() + ".");
+            }
             Map<String, Object> json = Json.object();
             json.put("name", stream.name());
             json.put("dryRun", dryRun);
@@ -146,7 +180,7 @@ final class StreamEraseCommand implements Callable<Integer> {
         return lines;
     }
 
-    private List<byte[]> keys() throws IOException {
+    private Set<String> keys() throws IOException {
         Set<String> keys = new LinkedHashSet<>(given);
         String path = file;
         if (path != null) {
@@ -160,15 +194,23 @@ final class StreamEraseCommand implements Callable<Integer> {
             throw CommandFailure.usage(
                     path == null ? "Give the keys with --key or --keys-file." : "The file " + path + " has no keys.");
         }
-        return keys.stream().map(this::bytes).toList();
+        return keys;
     }
 
-    private byte[] bytes(String key) {
-        try {
-            return hex ? HexFormat.of().parseHex(key) : key.getBytes(StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException e) {
+    private Optional<KeyNotation> notation() {
+        Optional<KeyNotation> chosen = keyFormat.notation();
+        if (hex && chosen.orElse(KeyNotation.HEX) != KeyNotation.HEX) {
             throw CommandFailure.usage(
-                    "The key '" + key + "' is not hexadecimal; write two digits for each byte, or omit --hex.");
+                    "--hex cannot be combined with --key-format " + chosen.get().label() + ".");
+        }
+        return hex ? Optional.of(KeyNotation.HEX) : chosen;
+    }
+
+    private static List<byte[]> bytes(Set<String> keys, KeyNotation notation) {
+        try {
+            return keys.stream().map(key -> TopicKeys.bytes(key, notation)).toList();
+        } catch (MillraceException e) {
+            throw CommandFailure.usage(String.valueOf(e.getMessage()));
         }
     }
 }

@@ -27,7 +27,7 @@ class LastRecordsTest {
     private static List<Long> secondsSearched(ErrorCode code) {
         MillraceException failure = new MillraceException(code, "rejected");
         List<Long> windows = new ArrayList<>();
-        assertThatThrownBy(() -> LastRecords.find(1, Duration.ofMinutes(1), NOW, start -> {
+        assertThatThrownBy(() -> LastRecords.find(1, Duration.ofMinutes(1), NOW, record -> true, start -> {
                     windows.add((NOW.toEpochMilli() - start.timestampMillis()) / 1000);
                     throw failure;
                 }))

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -162,7 +163,7 @@ class RecordCommandsTest {
         cli.cluster.records.add(new ReadRecord("shardId-000000000000", number, "k", escape, 0));
 
         assertThat(cli.run("get", "orders")).isZero();
-        assertThat(cli.outLines().get(1)).endsWith("0xff01").contains("k·");
+        assertThat(cli.outLines().get(1)).endsWith("0xff01").contains(" 0x6b07 ");
         assertThat(cli.outLines().get(2)).endsWith("·[2Jhi·");
 
         assertThat(cli.run("get", "orders", "-o", "json")).isZero();
@@ -181,10 +182,75 @@ class RecordCommandsTest {
         cli.run("get", "orders", "--from", "2026-05-17T10:05:00Z");
         assertThat(cli.cluster.readerOptions.start().timestampMillis()).isEqualTo(1_779_012_300_000L);
 
-        assertThat(cli.run("get", "orders", "--from", "at:" + number)).isEqualTo(ExitCode.USAGE);
-        assertThat(cli.err).contains("add --shard");
+        assertThat(cli.run("get", "orders", "--from", "at:" + number)).isZero();
+        assertThat(cli.cluster.readerOptions.shardId()).contains("shardId-000000000001");
         assertThat(cli.run("get", "orders", "--from", "yesterday")).isEqualTo(ExitCode.USAGE);
         assertThat(cli.err).contains("'yesterday' is not a valid start position; use TRIM_HORIZON");
+    }
+
+    @Test
+    void getAndTailFilterBeforeTheyCountAndSayWhatTheyCouldNotCheck() {
+        cli.run("put", "orders", "{\"total\":1}", "{\"total\":200,\"city\":\"Zürich\"}", "plain", "--key", "a");
+        cli.run("put", "orders", "{\"total\":300}", "--key", "b");
+
+        assertThat(cli.run("get", "orders", "--where", ".total > 100", "-o", "raw"))
+                .isZero();
+        assertThat(cli.outLines()).hasSize(2);
+        assertThat(cli.err).contains("Found 2 of 4 records", "could not check 1 record", "the data is not JSON");
+        cli.run("get", "orders", "--grep", "ZÜRICH", "--key", "a", "--key", "c", "--limit", "1", "-o", "raw");
+        assertThat(cli.outLines()).singleElement().asString().contains("200");
+        cli.run("tail", "orders", "--key", "a", "-n", "1", "-o", "raw");
+        assertThat(cli.outLines()).containsExactly("plain");
+        cli.run("get", "orders", "--header", "trace");
+        assertThat(cli.out).isEmpty();
+        assertThat(cli.run("get", "orders", "--where", ".total = 1")).isEqualTo(ExitCode.USAGE);
+        assertThat(cli.run("get", "orders", "--key", "1,000", "--key-format", "int"))
+                .isEqualTo(ExitCode.USAGE);
+        assertThat(cli.err).contains("'1,000'", "without separators");
+    }
+
+    @Test
+    void getEndsBeforeATime() {
+        cli.run("put", "orders", "at 1000 ms", "at 1001 ms", "at 1002 ms", "--key", "a");
+
+        assertThat(cli.run("get", "orders", "--until", "1970-01-01T00:00:01.002Z", "-o", "raw"))
+                .isZero();
+        assertThat(cli.outLines()).containsExactly("at 1000 ms", "at 1001 ms");
+        assertThat(cli.run("get", "orders", "--from", "1h", "--until", "2h")).isEqualTo(ExitCode.USAGE);
+        assertThat(cli.err).contains("not after the start");
+    }
+
+    @Test
+    void aBadLineOfJsonIsReportedAndNeverBecomesATombstone() {
+        cli.input = """
+                \uFEFF{"key":"a","data":{"price":1.50}}
+                {"key":"b"}
+                {"key":null,"data":null,"headers":[{"name":"__dlq.errors.offset","value":"7"}]}
+                {"key":"c","data":"x","dataFormat":"schema"}
+                {"key":"d","dataBase64":"?"}
+
+                {"partitionKey":"e","dataBase64":"aGk="}
+                """;
+
+        assertThat(cli.run("put", "orders", "--input", "json")).isEqualTo(ExitCode.REFUSED);
+
+        assertThat(cli.cluster.records)
+                .extracting(RecordCommandsTest::text)
+                .containsExactly("a={\"price\":1.50}", "e=hi");
+        assertThat(cli.err)
+                .contains("line 2, which has no member", "line 3, which is a dead letter", "line 4, which was printed")
+                .contains("line 5, which has a data that is not valid Base64", "4 records of 6 could not be written");
+    }
+
+    @Test
+    void inputThatIsNotJsonLinesNamesItsFix() {
+        Map.of("{\n  \"data\": 1\n}", "jq -c", "arrivalTime,shard\n", "JSON Lines", "ARRIVED  SHARD\n", "-o json")
+                .forEach((input, fix) -> {
+                    cli.input = input;
+                    assertThat(cli.run("put", "orders", "--input", "json")).isEqualTo(ExitCode.REFUSED);
+                    assertThat(cli.err).contains(fix);
+                });
+        assertThat(cli.cluster.records).isEmpty();
     }
 
     @Test

@@ -14,18 +14,18 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.record.SequenceNumber;
-import io.millrace.console.records.Decoded;
 import io.millrace.console.records.Direction;
 import io.millrace.console.records.Found;
-import io.millrace.console.records.JsonFilter;
-import io.millrace.console.records.Payload;
 import io.millrace.console.records.RecordExport;
-import io.millrace.console.records.RecordFilter;
 import io.millrace.console.records.RecordSearch;
 import io.millrace.console.records.SearchStart;
 import io.millrace.console.records.SearchedShard;
 import io.millrace.console.records.ShardReader.Part;
-import io.millrace.formats.record.RecordDecoder;
+import io.millrace.formats.key.TopicKeys;
+import io.millrace.formats.search.Decoded;
+import io.millrace.formats.search.JsonFilter;
+import io.millrace.formats.search.Payload;
+import io.millrace.formats.search.RecordFilter;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.Base64;
@@ -56,21 +56,22 @@ final class RecordPages {
      * A step of a search.
      *
      * @param request `stream`, `shard` (a number) or `partition`, `offset`, `direction` (`forward`, `backward`), `from` (`oldest`, `end`, or milliseconds since
-     *     the epoch), `sequence`, `key`, `text`, `header`, `json`, `follow`; `positions` of the last answer to go on
+     *     the epoch), `sequence`, `key`, `keyFormat`, `text`, `header`, `json`, `follow`; `positions` of the last answer to go on
      */
     static ObjectNode search(Viewer viewer, Visible visible, TimeSource time, JsonNode request) {
         TopicLayout topic = TopicLayout.of(visible, text(request, "stream"));
-        RecordDecoder decoder = decoder(viewer, time);
-        Step step = step(viewer, visible, time, request, topic, decoder, MAX_RECORDS, record -> true);
+        ViewerFormats formats = formats(viewer, time, request);
+        Step step = step(viewer, visible, time, request, topic, formats, MAX_RECORDS, record -> true);
         step.json().set("may", visible.rights().onRecords(text(request, "stream")));
         step.json().put("fixed", topic.isFixed());
-        return step.json()
-                .set("records", Json.array(step.records(), record -> row(record, topic, Decoded.of(record, decoder))));
+        if (!request.path("positions").isArray()) {
+            step.json().set("subjects", RecordPuts.subjects(viewer, text(request, "stream")));
+        }
+        return step.json().set("records", Json.array(step.records(), record -> row(record, topic, formats)));
     }
 
-    /** Each page has its own, so that no viewer gets a schema that was fetched with another's permissions. */
-    private static RecordDecoder decoder(Viewer viewer, TimeSource time) {
-        return new RecordDecoder(new ViewerRegistry(viewer), time);
+    private static ViewerFormats formats(Viewer viewer, TimeSource time, JsonNode request) {
+        return ViewerFormats.of(viewer, time, text(request, "stream"), text(request, "keyFormat"));
     }
 
     /**
@@ -82,7 +83,8 @@ final class RecordPages {
         TopicLayout topic = TopicLayout.of(visible, text(request, "stream"));
         RecordExport export =
                 new RecordExport(text(request, "format"), request.path("first").asBoolean(), topic::position);
-        Step step = step(viewer, visible, time, request, topic, decoder(viewer, time), MAX_EXPORTED, export::add);
+        Step step =
+                step(viewer, visible, time, request, topic, formats(viewer, time, request), MAX_EXPORTED, export::add);
         return step.json().put("count", step.records().size()).put("text", export.text());
     }
 
@@ -95,7 +97,7 @@ final class RecordPages {
             TimeSource time,
             JsonNode request,
             TopicLayout topic,
-            RecordDecoder decoder,
+            ViewerFormats formats,
             int limit,
             Predicate<ReadRecord> wantsMore) {
         String stream = text(request, "stream");
@@ -104,11 +106,11 @@ final class RecordPages {
                 ? Direction.FORWARD
                 : Direction.BACKWARD;
         RecordFilter filter = new RecordFilter(
-                text(request, "key"),
+                formats.matcher(text(request, "key")),
                 text(request, "text"),
-                text(request, "header"),
+                text(request, "header").isEmpty() ? List.of() : List.of(text(request, "header")),
                 JsonFilter.parse(text(request, "json"), time.wallMillis()),
-                record -> Decoded.of(record, decoder));
+                formats::value);
         List<SearchedShard> shards = shards(visible, topic, request, sequence, filter);
         if (request.path("follow").asBoolean() && shards.size() > MAX_FOLLOWED) {
             throw new MillraceException(
@@ -172,9 +174,11 @@ final class RecordPages {
                 ? text(request, "shard")
                 : String.valueOf(SequenceNumber.parse(sequence).shardNumber());
         if (wanted.isEmpty()) {
-            return filter.key().isEmpty() || topic.mayHaveKafkaRecords()
+            return topic.mayHaveKafkaRecords()
                     ? all
-                    : all.stream().filter(filter::mayBeIn).toList();
+                    : all.stream()
+                            .filter(shard -> filter.mayBeIn(shard.range()))
+                            .toList();
         }
         List<SearchedShard> one = all.stream()
                 .filter(shard -> wanted.equals(String.valueOf(shard.number()))
@@ -219,8 +223,9 @@ final class RecordPages {
         return positions;
     }
 
-    private static ObjectNode row(ReadRecord record, TopicLayout topic, Decoded decoded) {
-        ObjectNode json = head(record);
+    private static ObjectNode row(ReadRecord record, TopicLayout topic, ViewerFormats formats) {
+        ObjectNode json = head(record, formats, PREVIEW_CHARACTERS);
+        Decoded decoded = formats.value(record);
         // An offset is a string, because JavaScript rounds large numbers.
         topic.position(record.sequenceNumber())
                 .ifPresent(position ->
@@ -238,12 +243,16 @@ final class RecordPages {
         return json;
     }
 
-    private static ObjectNode head(ReadRecord record) {
+    private static ObjectNode head(ReadRecord record, ViewerFormats formats, int keyCharacters) {
+        Optional<TopicKeys.Printed> key = formats.key(record);
         return Json.object()
                 .put("sequence", record.sequenceNumber().toString())
                 .put("sub", record.subSequenceNumber())
                 .put("shard", record.sequenceNumber().shardNumber())
-                .put("key", record.partitionKey())
+                .put(
+                        "key",
+                        QuotedText.shortened(key.map(TopicKeys.Printed::text).orElse(""), keyCharacters))
+                .put("keyFormat", key.map(it -> it.notation().label()).orElse(""))
                 .put("millis", record.arrivalMillis())
                 .put("size", record.data().length)
                 .put("isNull", record.value() == null);
@@ -258,7 +267,9 @@ final class RecordPages {
         ReadRecord stored = stored(viewer, visible, stream, sequence);
         List<ReadRecord> users = KplDeaggregator.userRecords(stored).orElse(List.of());
         ReadRecord record = user(stored, users, sub);
-        ObjectNode json = head(record);
+        ViewerFormats formats = ViewerFormats.of(viewer, time, stream, "");
+        ObjectNode json = head(record, formats, SHOWN_BYTES);
+        formats.key(record).ifPresent(key -> key.schemaId().ifPresent(id -> json.put("keySchemaId", id)));
         json.put("aggregated", users.size());
         Optional.ofNullable(record.explicitHashKey())
                 .ifPresent(hashKey -> json.put("explicitHashKey", hashKey.toString()));
@@ -272,7 +283,7 @@ final class RecordPages {
                     .put("cut", payload.state() == Payload.State.TRUNCATED)
                     .put("data", Base64.getEncoder().encodeToString(payload.bytes()));
         }
-        Decoded decoded = Decoded.of(record, decoder(viewer, time));
+        Decoded decoded = formats.value(record);
         json.put("undecodable", decoded.problem());
         decoded.json()
                 .ifPresent(text -> json.putObject("decoded")

@@ -238,6 +238,7 @@ final class Site {
                 viewer,
                 switch (request.path().substring(API.length())) {
                     case "search" -> RecordPages.search(viewer, visible, environment.time(), body);
+                    case "put" -> new RecordPuts(viewer, visible, environment.time(), body).put();
                     case "export" -> RecordPages.export(viewer, visible, environment.time(), body);
                     default -> throw noSuch(request);
                 });

@@ -66,6 +66,25 @@ final class TopicLayout {
         return topic.getPartitioning() == Partitioning.PARTITIONING_FIXED;
     }
 
+    int partitionCount() {
+        return topic.getPartitionsCount();
+    }
+
+    /** Returns the number of the shard to which a partition's new records go. */
+    int newestShard(int partition) {
+        List<PartitionShard> shards = topic.getPartitions(partition).getShardsList();
+        if (shards.isEmpty()) {
+            throw new MillraceException(
+                    ErrorCode.RESOURCE_IN_USE, "The partitions of topic " + topic.getName() + " are not ready yet.");
+        }
+        return number(shards.get(shards.size() - 1));
+    }
+
+    /** Returns the number of the partition that the user has typed. */
+    int number(String partition) {
+        return partition(partition).getNumber();
+    }
+
     /** Kafka producers choose shards with other hash functions, so their keys may be in any shard. */
     boolean mayHaveKafkaRecords() {
         return topic.getPartitioning() != Partitioning.PARTITIONING_UNSPECIFIED;

@@ -6,11 +6,13 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.formats.registry.Registry;
 import io.millrace.formats.registry.RegistryUnavailableException;
 import io.millrace.formats.schema.SchemaType;
+import io.millrace.proto.api.v1.DescribeSubjectRequest;
 import io.millrace.proto.api.v1.GetRegisteredSchemaRequest;
 import io.millrace.proto.api.v1.GetSchemaVersionRequest;
 import io.millrace.proto.api.v1.RegisteredSchema;
 import io.millrace.proto.api.v1.RegistryServiceGrpc;
 import io.millrace.proto.api.v1.SchemaVersion;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +56,18 @@ final class ViewerRegistry implements Registry {
         return call(RegistryServiceGrpc.getGetSchemaVersionMethod(), request)
                 .map(SchemaVersion::getSchema)
                 .map(ViewerRegistry::entry);
+    }
+
+    @Override
+    public List<Integer> versions(String subject) {
+        DescribeSubjectRequest request = DescribeSubjectRequest.newBuilder()
+                .setSubject(subject)
+                .setIncludeDeleted(true)
+                .build();
+        return call(RegistryServiceGrpc.getDescribeSubjectMethod(), request).stream()
+                .flatMap(description -> description.getVersionsList().stream())
+                .map(version -> version.getVersion())
+                .toList();
     }
 
     @Override

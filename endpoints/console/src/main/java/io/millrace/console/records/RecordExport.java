@@ -8,6 +8,7 @@ import io.millrace.client.ReadRecord;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.record.SequenceNumber;
+import io.millrace.formats.search.Payload;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;

@@ -5,6 +5,7 @@ import io.millrace.client.kpl.KplDeaggregator;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.formats.search.RecordFilter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -6,6 +6,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.record.SequenceNumber;
+import io.millrace.console.records.ShardReader.Part;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,6 +7,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.client.ReadRecord;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.record.SequenceNumber;
+import io.millrace.formats.search.Decoded;
+import io.millrace.formats.search.JsonFilter;
+import io.millrace.formats.search.Payload;
+import io.millrace.formats.search.RecordFilter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +45,8 @@ class RecordContentsTest {
     }
 
     private static RecordFilter.Verdict verdict(String expression, byte[] data) {
-        return new RecordFilter("", "", "", JsonFilter.parse(expression, 0)).test(record(data));
+        return new RecordFilter(Optional.empty(), "", List.of(), JsonFilter.parse(expression, 0), it -> Decoded.NONE)
+                .test(record(data));
     }
 
     private static String exported(String format, byte[] data) {
@@ -153,9 +158,13 @@ class RecordContentsTest {
         Decoded json = new Decoded(Optional.of(bytes("{\"id\":7}")), "");
         Decoded denied = new Decoded(Optional.empty(), "access is denied");
 
-        assertThat(new RecordFilter("", "id", "", JsonFilter.parse(".id == 7", 0), it -> json).test(binary))
+        assertThat(new RecordFilter(Optional.empty(), "id", List.of(), JsonFilter.parse(".id == 7", 0), it -> json)
+                        .test(binary))
                 .isEqualTo(RecordFilter.Verdict.of(true));
-        assertThat(new RecordFilter("", "", "", JsonFilter.parse(".id == 7", 0), it -> denied).test(binary))
+        assertThat(new RecordFilter(Optional.empty(), "", List.of(), JsonFilter.parse(".id == 7", 0), it -> denied)
+                        .test(binary))
+                .isEqualTo(RecordFilter.Verdict.skipped("access is denied"));
+        assertThat(new RecordFilter(Optional.empty(), "id", List.of(), Optional.empty(), it -> denied).test(binary))
                 .isEqualTo(RecordFilter.Verdict.skipped("access is denied"));
     }
 }

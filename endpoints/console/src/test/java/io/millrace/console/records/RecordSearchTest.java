@@ -4,14 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.ReadRecord;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HashKey;
 import io.millrace.console.records.Found.End;
 import io.millrace.console.records.RecordSearch.Budget;
+import io.millrace.formats.key.TopicKeys;
+import io.millrace.formats.record.RecordDecoder;
+import io.millrace.formats.registry.ClusterRegistry;
+import io.millrace.formats.registry.Registry;
+import io.millrace.formats.search.Decoded;
+import io.millrace.formats.search.JsonFilter;
+import io.millrace.formats.search.RecordFilter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -95,10 +105,10 @@ class RecordSearchTest {
         cluster.put(0, 1, "a", "Error: no disk");
         cluster.put(0, 2, "b", "ERROR again");
         cluster.put(0, 3, "a", "fine");
-        assertThat(all(cluster, Direction.FORWARD, new RecordFilter("", "error"), 10))
+        assertThat(all(cluster, Direction.FORWARD, filter("", "error"), 10))
                 .extracting(ReadRecord::partitionKey)
                 .containsExactly("a", "b");
-        assertThat(all(cluster, Direction.BACKWARD, new RecordFilter("a", ""), 10))
+        assertThat(all(cluster, Direction.BACKWARD, filter("a", ""), 10))
                 .extracting(ReadRecord::arrivalMillis)
                 .containsExactly(3L, 1L);
     }
@@ -109,7 +119,7 @@ class RecordSearchTest {
         cluster.shard(0);
         cluster.shard(1);
         List<SearchedShard> shards = cluster.shards().stream()
-                .filter(new RecordFilter("customer-7", "")::mayBeIn)
+                .filter(shard -> filter("customer-7", "").mayBeIn(shard.range()))
                 .toList();
         assertThat(shards)
                 .singleElement()
@@ -126,7 +136,7 @@ class RecordSearchTest {
         }
         clock.step = Duration.ofSeconds(1).toNanos();
         RecordSearch search = new RecordSearch(cluster, clock, new Budget(Duration.ofSeconds(3), Long.MAX_VALUE));
-        Found first = search.step(cluster.shards(), Direction.FORWARD, Map.of(0, 0L), new RecordFilter("", "no"), 5);
+        Found first = search.step(cluster.shards(), Direction.FORWARD, Map.of(0, 0L), filter("", "no"), 5);
         assertThat(first.end()).isEqualTo(End.BUDGET);
         assertThat(first.lookedAt()).isBetween(1L, 9L);
         assertThat(first.positions()).containsEntry(0, first.lookedAt());
@@ -147,7 +157,8 @@ class RecordSearchTest {
                         cluster.shards(),
                         Direction.FORWARD,
                         Map.of(0, 0L),
-                        new RecordFilter("", "", "", JsonFilter.parse(".a", 0)),
+                        new RecordFilter(
+                                Optional.empty(), "", List.of(), JsonFilter.parse(".a", 0), it -> Decoded.NONE),
                         100);
 
         assertThat(found)
@@ -184,5 +195,18 @@ class RecordSearchTest {
         Found rest = search.step(cluster.shards(), Direction.FORWARD, busy.positions(), RecordFilter.ALL, 10);
         assertThat(rest.records()).hasSize(6);
         assertThat(rest.end()).isEqualTo(End.ALL);
+    }
+
+    private RecordFilter filter(String key, String text) {
+        Registry none = new ClusterRegistry(() -> {
+            throw new MillraceException(ErrorCode.RESOURCE_NOT_FOUND, "There are no schemas.");
+        });
+        TopicKeys keys = new TopicKeys(new RecordDecoder(none, clock), none, "keys");
+        return new RecordFilter(
+                key.isEmpty() ? Optional.empty() : Optional.of(keys.matcher(List.of(key), Optional.empty())),
+                text,
+                List.of(),
+                Optional.empty(),
+                record -> Decoded.NONE);
     }
 }

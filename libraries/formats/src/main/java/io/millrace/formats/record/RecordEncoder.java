@@ -8,6 +8,7 @@ import io.millrace.formats.schema.AvroSchema;
 import io.millrace.formats.schema.JsonSchema;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.ProtobufSchema;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,11 @@ public final class RecordEncoder {
             throw new IllegalArgumentException("only a Protobuf schema has messages, but this one is " + schema.type());
         }
         this.prefix = Frame.prefix(id, message);
+    }
+
+    /** Returns whether encoded data names the schema and the message of this encoder. */
+    public boolean isFormatOf(byte[] data) {
+        return data.length >= prefix.length && Arrays.equals(data, 0, prefix.length, prefix, 0, prefix.length);
     }
 
     /** Encodes one JSON value. */

@@ -2,6 +2,7 @@ package io.millrace.formats.registry;
 
 import io.millrace.client.registry.RegisteredSchema;
 import io.millrace.client.registry.RegistryClient;
+import io.millrace.client.registry.VersionSummary;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.formats.schema.SchemaType;
@@ -38,6 +39,14 @@ public final class ClusterRegistry implements Registry {
     @Override
     public Optional<Entry> latest(String subject) {
         return find(registry -> registry.latest(subject).schema());
+    }
+
+    @Override
+    public List<Integer> versions(String subject) {
+        return call(registry -> registry.versions(subject, true)).stream()
+                .flatMap(List::stream)
+                .map(VersionSummary::version)
+                .toList();
     }
 
     @Override

@@ -26,6 +26,13 @@ public interface Registry {
 
     Optional<Entry> latest(String subject);
 
+    /** Returns the numbers of a subject's versions in ascending order, even of soft-deleted ones. The default expects no gaps. */
+    default List<Integer> versions(String subject) {
+        return IntStream.iterate(1, number -> version(subject, number).isPresent(), number -> number + 1)
+                .boxed()
+                .toList();
+    }
+
     /** Returns whether a schema is a version of a subject, even a soft-deleted one. The default expects version numbers without gaps. */
     default boolean isVersion(String subject, int id) {
         return IntStream.iterate(1, number -> number + 1)

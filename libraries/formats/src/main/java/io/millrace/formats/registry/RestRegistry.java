@@ -13,6 +13,7 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -93,12 +94,21 @@ public final class RestRegistry implements Registry {
 
     @Override
     public Optional<Entry> version(String subject, int version) {
-        return find(versions(subject) + version + "?deleted=true", 0);
+        return find(versionsPath(subject) + "/" + version + "?deleted=true", 0);
     }
 
     @Override
     public Optional<Entry> latest(String subject) {
-        return find(versions(subject) + "latest", 0);
+        return find(versionsPath(subject) + "/latest", 0);
+    }
+
+    @Override
+    public List<Integer> versions(String subject) {
+        return read(versionsPath(subject) + "?deleted=true", JsonNode::isArray).stream()
+                .flatMap(JsonNode::valueStream)
+                .map(JsonNode::asInt)
+                .sorted()
+                .toList();
     }
 
     @Override
@@ -108,8 +118,8 @@ public final class RestRegistry implements Registry {
                 .anyMatch(use -> use.path("subject").asText().equals(subject));
     }
 
-    private static String versions(String subject) {
-        return "/subjects/" + URLEncoder.encode(subject, StandardCharsets.UTF_8).replace("+", "%20") + "/versions/";
+    private static String versionsPath(String subject) {
+        return "/subjects/" + URLEncoder.encode(subject, StandardCharsets.UTF_8).replace("+", "%20") + "/versions";
     }
 
     /**

@@ -2,7 +2,7 @@
 // went wrong.
 import { readFileSync } from 'node:fs';
 import { accessible, act, browser, button, check, dialog, go, heading, panel, require, seen, signIn, tab, task, visitor } from './browser.mjs';
-import { filtersAndExports, managesDeliveries, managesTopics, seesKafkaGroups, seesSizesAndTraffic } from './data.mjs';
+import { filtersAndExports, managesDeliveries, managesTopics, seesKafkaGroups, seesSizesAndTraffic, usesKeys } from './data.mjs';
 
 const { url, admin, reader, outsider, stream, resharded, busy, sequence, provider } = task;
 
@@ -96,14 +96,8 @@ async function readsRecords(page) {
   const search = () => button(page, 'Search').click();
   const data = (text) => page.locator('td.data', { hasText: text });
   const fetched = (control) => Promise.all([page.waitForResponse(/\/api\/search$/), control.click()]);
-  // A search pauses after some seconds, which a slow machine can reach before the match.
   const searchFor = async (match) => {
     await fetched(button(page, 'Search'));
-    for (let part = 0; part < 20; part++) {
-      await match.or(button(page, 'Continue')).first().waitFor();
-      if (await match.isVisible()) return;
-      await fetched(button(page, 'Continue'));
-    }
     await match.waitFor();
   };
 
@@ -420,6 +414,7 @@ const people = [
   asVisitor(seesSizesAndTraffic, { cookies }),
   inTab(readsRecords),
   inTab(filtersAndExports),
+  inTab(usesKeys),
   inTab(managesDeliveries),
   inTab(changesStreams),
   () => inTab(reshards)().then(inTab(managesTopics)),

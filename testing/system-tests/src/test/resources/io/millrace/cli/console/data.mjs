@@ -118,6 +118,56 @@ export async function filtersAndExports(page) {
   });
 }
 
+export async function usesKeys(page) {
+  const rows = page.locator('.records > table > tbody > tr:not(.detail)');
+  const subject = (name, field) =>
+    call(page, 'RegistryService/RegisterSchema', {
+      subject: name,
+      source: { type: 'SCHEMA_TYPE_AVRO', text: JSON.stringify({ type: 'record', name: field, fields: [{ name: field, type: 'long' }] }) },
+    });
+
+  await check(page, 'records: a key with a schema is written, found and deleted', async () => {
+    await go(page, '/streams');
+    await act(page, button(page, 'Create a topic'), { Name: 'keyed', Partitions: '3' }, 'Create');
+    await heading(page, '3 partitions');
+    await rowOf(page, 'Partition 2').getByText('3 of 3 in sync').waitFor();
+    await subject('keyed-key', 'id');
+    await subject('keyed-value', 'total');
+    await go(page, '/streams/keyed/records');
+    for (const id of [1, 2, 3]) {
+      const fields = { 'Records with the same key': `{"id": ${id}}`, Data: '{"total": 5}', Headers: 'trace=a', 'Placement of keys': 'crc32' };
+      await act(page, button(page, 'Put a record'), fields, 'Put');
+      await rows.filter({ hasText: `{"id":${id}}` }).filter({ hasText: 'decoded' }).filter({ hasText: '1 header' }).waitFor();
+    }
+    await page.getByLabel('Key', { exact: true }).fill('{"id":2}');
+    await button(page, 'Search').click();
+    await seen(page, `get keyed --key '{"id":2}' --decode`);
+    await act(page, button(page, 'Put a record'), { 'Value format': 'null' }, 'Put');
+    await rows.filter({ hasText: 'null' }).waitFor();
+    const partitions = await rows.locator('td:nth-child(5)').allInnerTexts();
+    require(partitions.length === 2 && partitions[0] === partitions[1], `the key's records are in the partitions ${partitions}`);
+  });
+
+  await check(page, 'records: a search goes on by itself until it is stopped', async () => {
+    let steps = 0;
+    let isEndless = true;
+    // No step gets anywhere, as if the stream were very long.
+    await page.route('**/api/search', async (route) => {
+      const answer = await (await route.fetch()).json();
+      steps++;
+      await route.fulfill({ json: isEndless ? { ...answer, records: [], end: 'BUDGET', lookedAt: 1000, positions: answer.began } : answer });
+    });
+    await button(page, 'Search').click();
+    await seen(page, /Searching: so far ([3-9]|\d\d+),000 records/);
+    await button(page, 'Stop').click();
+    isEndless = false;
+    await button(page, 'Continue').click();
+    await seen(page, 'The search is complete.');
+    require(steps > 3 && (await rows.count()) === 2, `${steps} steps found ${await rows.count()} records`);
+    await page.unrouteAll({ behavior: 'ignoreErrors' });
+  });
+}
+
 export async function managesDeliveries(page) {
   await check(page, 'schemas: rejects a wrong one, creates, edits and deletes one', async () => {
     await go(page, '/schemas');

@@ -21,6 +21,7 @@ final class ProgressBar implements ProgressDisplay {
     private long drawnNanos;
     private int frames;
     private boolean closed;
+    private boolean isDrawn;
 
     ProgressBar(String label, Unit unit, PrintStream err, int width, TimeSource time) {
         this.label = label;
@@ -39,11 +40,21 @@ final class ProgressBar implements ProgressDisplay {
             return;
         }
         drawnNanos = now;
+        isDrawn = true;
         Duration elapsed = Duration.ofNanos(now - startedNanos);
         String line = total > 0 ? measured(done, total, elapsed) : SPINNER[frames++ % SPINNER.length] + " " + label;
         String text = EscapingStream.escaped(remark.isEmpty() ? line : line + "  " + remark);
         err.print(ERASE_LINE + (text.length() < width ? text : text.substring(0, width - 1)));
         err.flush();
+    }
+
+    @Override
+    public synchronized void clear() {
+        if (isDrawn) {
+            isDrawn = false;
+            err.print(ERASE_LINE);
+            err.flush();
+        }
     }
 
     @Override

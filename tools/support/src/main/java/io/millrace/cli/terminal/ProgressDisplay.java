@@ -28,6 +28,9 @@ public interface ProgressDisplay extends AutoCloseable {
      */
     void update(long done, long total, String remark);
 
+    /** Removes the display until the next update, so that other output can take its line. */
+    default void clear() {}
+
     /** Removes the display. */
     @Override
     void close();

@@ -1,4 +1,4 @@
-package io.millrace.console.records;
+package io.millrace.formats.search;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;

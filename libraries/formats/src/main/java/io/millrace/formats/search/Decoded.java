@@ -1,4 +1,4 @@
-package io.millrace.console.records;
+package io.millrace.formats.search;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.client.ReadRecord;

@@ -1,4 +1,4 @@
-package io.millrace.console.records;
+package io.millrace.formats.search;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -1,0 +1,22 @@
+package io.millrace.cli.record;
+
+import io.millrace.client.Partitioner;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** How {@code put} chooses partitions; at most one of these is given. */
+final class PlacementOptions {
+
+    @Option(
+            names = {"-p", "--partition"},
+            paramLabel = "N",
+            description = "Write all records to this partition of a Kafka topic.")
+    @Nullable Integer partition;
+
+    @Option(
+            names = "--partitioner",
+            paramLabel = "NAME",
+            description = "How keys choose their partition: java (Kafka's Java producer), crc32 (librdkafka and kcat) "
+                    + "or md5 (Kinesis clients). The default is the one that explains the topic's newest records.")
+    @Nullable Partitioner partitioner;
+}

@@ -1,0 +1,58 @@
+package io.millrace.cli.record;
+
+import io.millrace.cli.connection.Cluster;
+import io.millrace.client.PartitionOffsets;
+import io.millrace.client.ReadRecord;
+import io.millrace.common.error.MillraceException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Where {@code get} stops in each shard: at the end that it saw first, or at a time. Without those ends, a pipe that makes an application
+ * write to the same stream, as a replay of dead letters does, would go on forever. Not thread-safe.
+ */
+final class ReadEnds {
+
+    private final KafkaPositions positions;
+    private final Optional<Map<Integer, PartitionOffsets>> ends;
+    private final long untilMillis;
+
+    /**
+     * Asks for the present ends.
+     *
+     * @param partitions those that are read; none if the cluster does not report partitions
+     * @param untilMillis the arrival time of the first record that is left out
+     */
+    ReadEnds(Cluster cluster, String stream, KafkaPositions positions, Set<Integer> partitions, long untilMillis) {
+        this.positions = positions;
+        this.untilMillis = untilMillis;
+        ends = ends(cluster, stream, partitions);
+    }
+
+    private static Optional<Map<Integer, PartitionOffsets>> ends(
+            Cluster cluster, String stream, Set<Integer> partitions) {
+        try {
+            return partitions.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(cluster.topics().offsets(stream, partitions));
+        } catch (MillraceException unavailable) {
+            // A caller may be allowed only to subscribe. It reads each shard until it has caught up.
+            return Optional.empty();
+        }
+    }
+
+    /** Returns whether a record, and so every later one of its shard, is left out. */
+    boolean isPast(ReadRecord record) {
+        if (record.arrivalMillis() >= untilMillis) {
+            return true;
+        }
+        KafkaPositions.Position position =
+                ends.isEmpty() ? null : positions.of(record).orElse(null);
+        if (position == null) {
+            return false;
+        }
+        PartitionOffsets range = ends.orElseThrow().get(position.partition());
+        return range == null || position.offset() >= range.end();
+    }
+}

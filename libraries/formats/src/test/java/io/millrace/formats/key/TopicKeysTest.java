@@ -1,0 +1,228 @@
+package io.millrace.formats.key;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.client.ReadRecord;
+import io.millrace.client.RecordDetails;
+import io.millrace.common.batch.BatchRecord;
+import io.millrace.common.batch.RecordHeaders;
+import io.millrace.common.hash.HashKeyRange;
+import io.millrace.common.record.BinaryKeys;
+import io.millrace.common.record.SequenceNumber;
+import io.millrace.formats.record.RecordDecoder;
+import io.millrace.formats.registry.Registry;
+import io.millrace.formats.schema.SchemaType;
+import io.millrace.testkit.SimulatedEnvironment;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Random;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class TopicKeysTest {
+
+    private static final Optional<KeyNotation> ANY = Optional.empty();
+    private static final Optional<KeyNotation> SCHEMA = Optional.of(KeyNotation.SCHEMA);
+    private static final KeySample NO_SAMPLE = new KeySample(List.of());
+    private static final TopicKeys.Version UNNAMED = new TopicKeys.Version(OptionalInt.empty(), OptionalInt.empty());
+    private static final String ID = "{'name':'id','type':'long'}";
+
+    /** Version N of the only subject has the ID N. */
+    private final List<Registry.Entry> versions = new ArrayList<>();
+
+    private final Registry registry = new Registry() {
+        @Override
+        public Optional<Entry> byId(int id) {
+            return versions.stream().filter(entry -> entry.id() == id).findFirst();
+        }
+
+        @Override
+        public Optional<Entry> byGuid(UUID guid) {
+            return byId((int) guid.getLeastSignificantBits());
+        }
+
+        @Override
+        public Optional<Entry> version(String subject, int version) {
+            return byId(version);
+        }
+
+        @Override
+        public Optional<Entry> latest(String subject) {
+            return byId(versions.size());
+        }
+    };
+
+    private final TopicKeys keys =
+            new TopicKeys(new RecordDecoder(registry, new SimulatedEnvironment(1).time()), registry, "orders-key");
+
+    private void add(SchemaType type, String text) {
+        versions.add(new Registry.Entry(versions.size() + 1, type, text.replace('\'', '"'), List.of()));
+    }
+
+    private void addAvro(String... fields) {
+        add(SchemaType.AVRO, "{'type':'record','name':'Key','fields':[" + String.join(",", fields) + "]}");
+    }
+
+    private static byte[] hex(String digits) {
+        return HexFormat.of().parseHex(digits.replace(" ", ""));
+    }
+
+    static ReadRecord record(byte[] key, byte @Nullable [] value) {
+        BatchRecord stored = new BatchRecord(
+                ByteBuffer.wrap(key), value == null ? null : ByteBuffer.wrap(value), RecordHeaders.NONE, 1);
+        return new ReadRecord(
+                "shardId-000000000000",
+                new SequenceNumber(1, 0, 0),
+                0,
+                UTF_8.decode(BinaryKeys.partitionKey(ByteBuffer.wrap(key))).toString(),
+                null,
+                value == null ? new byte[0] : value,
+                1,
+                new RecordDetails(stored));
+    }
+
+    private static KeySample sample(byte[]... sampled) {
+        return new KeySample(Stream.of(sampled)
+                .map(key -> new KeySample.Entry(0, HashKeyRange.ALL, record(key, new byte[1])))
+                .toList());
+    }
+
+    private boolean matches(String typed, Optional<KeyNotation> notation, byte[] key) {
+        return keys.matcher(List.of(typed), notation).matches(record(key, new byte[1]));
+    }
+
+    @Test
+    void whateverIsPrintedReadsBackAndFindsOnlyItsKey() {
+        Random random = new Random(7);
+        for (int i = 0; i < 2000; i++) {
+            byte[] key = new byte[1 + random.nextInt(9)];
+            random.nextBytes(key);
+            for (int at = 0; at < key.length; at++) {
+                key[at] = (byte) (i % 2 == 0 ? key[at] : key[at] & 0x7f);
+            }
+            byte[] other = key.clone();
+            other[0] ^= 1;
+            for (KeyNotation wanted : KeyNotation.values()) {
+                TopicKeys.Printed printed = keys.print(key, List.of(), wanted);
+                assertThat(printed.text().chars()).noneMatch(Character::isISOControl);
+                assertThat(TopicKeys.bytes(printed.text(), printed.notation())).isEqualTo(key);
+                assertThat(matches(printed.text(), Optional.of(printed.notation()), key))
+                        .isTrue();
+                assertThat(matches(printed.text(), Optional.of(printed.notation()), other))
+                        .isFalse();
+                if (wanted != KeyNotation.BASE64) {
+                    assertThat(matches(printed.text(), ANY, key))
+                            .as(printed.toString())
+                            .isTrue();
+                }
+            }
+        }
+    }
+
+    @Test
+    void aKeyWithoutANotationDoesNotFindOthersThatMerelyLookAlike() {
+        assertThat(matches("007", ANY, hex("00000007"))).isFalse();
+        assertThat(matches("YWJj", ANY, "abc".getBytes(UTF_8))).isFalse();
+        assertThat(matches("AAAABw==", ANY, hex("00000007"))).isTrue();
+        assertThat(matches("7", Optional.of(KeyNotation.TEXT), hex("00000007"))).isFalse();
+    }
+
+    @Test
+    void aKeyIsTheSameInEachVersionIfNewMembersHaveTheirDefaults() {
+        addAvro(ID);
+        addAvro(ID, "{'name':'region','type':'string','default':'eu'}");
+        byte[] first = hex("00 00000001 0e");
+        byte[] second = hex("00 00000002 0e 04 6575");
+        byte[] other = hex("00 00000002 0e 04 7573");
+
+        for (String typed : List.of("{\"id\":7}", " { \"region\": \"eu\", \"id\": 7.0 }")) {
+            assertThat(keys.allEncodings(typed)).containsExactly(second, first);
+            assertThat(List.of(first, second)).allMatch(key -> matches(typed, ANY, key) && matches(typed, SCHEMA, key));
+            assertThat(matches(typed, SCHEMA, other)).isFalse();
+        }
+        assertThat(keys.allEncodings("{\"id\":7,\"region\":\"us\"}")).containsExactly(other);
+    }
+
+    @Test
+    void aVersionThatWouldChangeTheKeyIsLeftOut() {
+        addAvro(ID);
+        addAvro("{'name':'id','type':'string'}");
+
+        assertThat(keys.allEncodings("{\"id\":\"007\"}")).containsExactly(hex("00 00000002 06 303037"));
+    }
+
+    @Test
+    void writingNeedsAVersionIfSeveralCanExpressTheKey() {
+        addAvro(ID);
+        addAvro(ID, "{'name':'region','type':'string','default':'eu'}");
+        OptionalInt none = OptionalInt.empty();
+
+        assertThatThrownBy(() -> keys.encode("{\"id\":7}", UNNAMED, NO_SAMPLE))
+                .hasMessageContaining("1 (schema ID 1), 2 (schema ID 2)");
+        assertThatThrownBy(() -> keys.encode("{\"id\":7}", new TopicKeys.Version(OptionalInt.of(3), none), NO_SAMPLE))
+                .hasMessageContaining("choose the key version");
+        assertThat(keys.encode("{\"id\":7}", new TopicKeys.Version(OptionalInt.of(1), OptionalInt.of(2)), NO_SAMPLE))
+                .isEqualTo(hex("00 00000001 0e"));
+        assertThat(keys.encode("{\"id\":7}", new TopicKeys.Version(none, OptionalInt.of(2)), NO_SAMPLE))
+                .isEqualTo(hex("00 00000002 0e 04 6575"));
+        assertThatThrownBy(() -> keys.allEncodings("{\"ID\":7}")).hasMessageContaining("has no field 'ID'");
+    }
+
+    @Test
+    void aProtobufKeyIsWrittenAsTheMessageOfTheSampledKeys() {
+        add(
+                SchemaType.PROTOBUF,
+                "syntax = 'proto3'; message Order { int64 id = 1; string item = 2; } message Key { int64 id = 1; }");
+
+        assertThat(keys.encode("{\"id\":7}", UNNAMED, sample(hex("00 00000001 0202 0809"))))
+                .isEqualTo(hex("00 00000001 0202 0807"));
+    }
+
+    @Test
+    void keysThatAProducerEncodesDifferentlyAreFoundButNotWritten() {
+        add(SchemaType.JSON, "{'type':'object','properties':{'id':{'type':'integer'}}}");
+        byte[] spaced = "\0\0\0\0\1{\"id\": 7}".getBytes(UTF_8);
+
+        assertThat(matches("{\"id\":7}", SCHEMA, spaced)).isTrue();
+        assertThatThrownBy(() -> keys.encode("{\"id\":7}", UNNAMED, sample(spaced)))
+                .hasMessageContaining("key format hex");
+    }
+
+    @Test
+    void aStringKeyNeedsNoQuotes() {
+        add(SchemaType.AVRO, "'string'");
+        byte[] key = hex("00 00000001 06 616e6e");
+
+        assertThat(keys.print(key, List.of(), KeyNotation.SCHEMA).text()).isEqualTo("\"ann\"");
+        assertThat(List.of("ann", "\"ann\"")).allMatch(typed -> matches(typed, ANY, key));
+    }
+
+    @Test
+    void aSampleCastsDoubtOnAKeyInTheWrongNotation() {
+        addAvro(ID);
+        byte[] text = "ann".getBytes(UTF_8);
+        byte[] integer = hex("00000009");
+
+        assertThat(doubt("bea", ANY, integer)).contains(KeyNotation.INT);
+        assertThat(doubt("7", ANY, text, integer)).contains(KeyNotation.INT);
+        assertThat(doubt("{\"id\":7}", ANY, text, hex("00 00000001 0e"))).contains(KeyNotation.SCHEMA);
+        assertThat(doubt("0x00000007", ANY, integer)).contains(KeyNotation.HEX);
+        assertThat(doubt("7", Optional.of(KeyNotation.LONG), integer)).contains(KeyNotation.INT);
+        assertThat(doubt("bea", ANY, text, integer)).isEmpty();
+        assertThat(doubt("7", ANY, text)).isEmpty();
+        assertThat(doubt("7", Optional.of(KeyNotation.INT), integer)).isEmpty();
+        assertThat(doubt("7", Optional.of(KeyNotation.TEXT), integer)).isEmpty();
+    }
+
+    private Optional<KeyNotation> doubt(String typed, Optional<KeyNotation> chosen, byte[]... sampled) {
+        return keys.doubt(typed, chosen, sample(sampled)).map(TopicKeys.Printed::notation);
+    }
+}
