@@ -49,6 +49,11 @@ final class KafkaPositions {
                 .collect(Collectors.toSet());
     }
 
+    /** Returns the shards that are known so far. */
+    Set<String> shardIds() {
+        return Set.copyOf(shardStarts.keySet());
+    }
+
     /** Returns whether Kafka clients may write to the stream, as of the last call of {@link #of}. */
     boolean isFixed() {
         return fixed;

@@ -7,6 +7,8 @@ import io.millrace.client.ReaderOptions;
 import io.millrace.client.ShardDescription;
 import io.millrace.client.StreamReader;
 import io.millrace.client.TopicDescription;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.formats.key.KeySample;
 import java.time.Duration;
@@ -19,6 +21,9 @@ import java.util.stream.Collectors;
 public final class KeySamples {
 
     private static final Duration POLL = Duration.ofMillis(500);
+
+    /** A reader retries for as long as a shard or its tier is unavailable, which must not hold up a write forever. */
+    private static final int MAX_EMPTY_POLLS = 60;
 
     private final Cluster cluster;
     private final String stream;
@@ -72,8 +77,13 @@ public final class KeySamples {
         for (ReaderOptions options : new PartitionChoice(cluster, stream, partition).between(offset, range.end())) {
             try (StreamReader reader =
                     cluster.reader(stream, options.untilTip().withBufferBytes(KeySample.BYTES_PER_PARTITION))) {
-                while (!reader.isFinished()) {
-                    for (ReadRecord record : reader.poll(POLL)) {
+                for (int emptyPolls = 0; !reader.isFinished(); ) {
+                    List<ReadRecord> records = reader.poll(POLL);
+                    if (records.isEmpty() && ++emptyPolls == MAX_EMPTY_POLLS) {
+                        throw new MillraceException(
+                                ErrorCode.TIMEOUT, "partition " + partition.number() + " could not be read in time");
+                    }
+                    for (ReadRecord record : records) {
                         entries.add(new KeySample.Entry(
                                 partition.number(), ranges.getOrDefault(record.shardId(), HashKeyRange.ALL), record));
                         bytes += record.data().length;

@@ -15,6 +15,9 @@ import java.util.Set;
 final class ReadEnds {
 
     private final KafkaPositions positions;
+    /** A shard that is missing here may have had records before the controllers knew it, so it is read until it has caught up. */
+    private final Set<String> knownShards;
+
     private final Optional<Map<Integer, PartitionOffsets>> ends;
     private final long untilMillis;
 
@@ -27,6 +30,7 @@ final class ReadEnds {
     ReadEnds(Cluster cluster, String stream, KafkaPositions positions, Set<Integer> partitions, long untilMillis) {
         this.positions = positions;
         this.untilMillis = untilMillis;
+        knownShards = positions.shardIds();
         ends = ends(cluster, stream, partitions);
     }
 
@@ -48,11 +52,11 @@ final class ReadEnds {
             return true;
         }
         KafkaPositions.Position position =
-                ends.isEmpty() ? null : positions.of(record).orElse(null);
+                ends.isEmpty() || !knownShards.contains(record.shardId()) ? null : positions.of(record).orElse(null);
         if (position == null) {
             return false;
         }
         PartitionOffsets range = ends.orElseThrow().get(position.partition());
-        return range == null || position.offset() >= range.end();
+        return range != null && position.offset() >= range.end();
     }
 }
