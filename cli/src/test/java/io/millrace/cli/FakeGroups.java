@@ -4,6 +4,7 @@ import io.millrace.client.GroupAdmin;
 import io.millrace.client.GroupDescription;
 import io.millrace.client.GroupLag;
 import io.millrace.client.GroupPartition;
+import io.millrace.client.GroupReset;
 import io.millrace.client.ShardExplanation;
 import io.millrace.client.StartPosition;
 import io.millrace.common.error.ErrorCode;
@@ -130,6 +131,13 @@ public final class FakeGroups implements GroupAdmin {
         stopped(group);
         resetTo = new TreeMap<>(streams);
         return 2;
+    }
+
+    /** These servers are too old to report offsets. GroupResetIT has current ones. */
+    @Override
+    public GroupReset resetOffsets(
+            String group, Map<String, StartPosition> streams, GroupReset.Clock clock, boolean dryRun) {
+        throw new MillraceException(ErrorCode.UNSUPPORTED, "Method not found");
     }
 
     @Override

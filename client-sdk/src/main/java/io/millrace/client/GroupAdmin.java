@@ -61,6 +61,36 @@ public interface GroupAdmin {
     int resetGroup(String group, Map<String, StartPosition> streams);
 
     /**
+     * Resets a group as {@link #resetGroup} does, and reports the old and new offsets.
+     *
+     * @param group the name of the group
+     * @param streams the streams, each with its new start position
+     * @param clock what a time refers to. For {@code TIMESTAMP}, the caller also needs {@code kinesis:GetShardIterator}.
+     * @param dryRun true to check the reset and report its changes without making them
+     * @return the changes
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if the group has workers or held leases, and
+     *     with UNSUPPORTED if the servers are too old
+     */
+    default GroupReset resetOffsets(
+            String group, Map<String, StartPosition> streams, GroupReset.Clock clock, boolean dryRun) {
+        throw new UnsupportedOperationException("this client cannot report the changes of a reset");
+    }
+
+    /**
+     * Moves a group that has no workers to offsets, such as the {@link GroupReset#oldOffsets()} of a reset.
+     *
+     * @param group the name of the group
+     * @param offsets the offsets. One that has expired is replaced with the first retained one.
+     * @param dryRun true to check the reset and report its changes without making them
+     * @return the changes
+     * @throws io.millrace.common.error.MillraceException as {@link #resetOffsets} does, and with INVALID_ARGUMENT if an
+     *     offset is beyond the end
+     */
+    default GroupReset restoreOffsets(String group, List<GroupReset.Offset> offsets, boolean dryRun) {
+        throw new UnsupportedOperationException("this client cannot restore offsets");
+    }
+
+    /**
      * Deletes a group that has no workers, together with its checkpoints.
      *
      * @param group the name of the group

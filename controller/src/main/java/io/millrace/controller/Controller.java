@@ -39,6 +39,7 @@ import io.millrace.controller.calls.GroupEndpoints;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.coordination.api.CheckpointImports;
 import io.millrace.controller.coordination.api.GroupApi;
+import io.millrace.controller.coordination.api.GrpcOffsetSearch;
 import io.millrace.controller.coordination.api.GrpcShardMeter;
 import io.millrace.controller.coordination.api.KafkaGroupApi;
 import io.millrace.controller.coordination.api.NodeTransactionCalls;
@@ -319,7 +320,11 @@ public final class Controller implements AutoCloseable {
                         new ControllerQuorum(config.members(), channels),
                         face.balancer(),
                         config.settings().purges()),
-                new GroupApi(coordination, calls),
+                new GroupApi(
+                        coordination,
+                        calls,
+                        new GrpcOffsetSearch(channels, new GroupEndpoints(this::image, this::groupLeader)),
+                        env.time()),
                 new KafkaGroupApi(
                         coordination,
                         calls,

@@ -1,8 +1,6 @@
 package io.millrace.cli.group;
 
-import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.connection.ConnectionOptions;
-import io.millrace.cli.input.Start;
 import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Human;
@@ -10,16 +8,13 @@ import io.millrace.client.GroupDescription;
 import io.millrace.client.GroupLag;
 import io.millrace.client.GroupPartition;
 import io.millrace.client.ShardExplanation;
-import io.millrace.client.StartPosition;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,15 +25,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "group",
         description = "Inspect consumer groups and their lag, and reset or delete stopped groups.",
-        subcommands = SetOffsetCommand.class,
+        subcommands = {ResetCommand.class, SetOffsetCommand.class},
         synopsisSubcommandLabel = "COMMAND")
 public final class GroupCommand {
-
-    private final CommandContext context;
-
-    GroupCommand(CommandContext context) {
-        this.context = context;
-    }
 
     @Command(
             name = "list",
@@ -107,66 +96,6 @@ public final class GroupCommand {
             return output.print(
                     shards.stream().map(GroupViews::json).toList(),
                     () -> shards.isEmpty() ? List.of() : GroupViews.explanations(shards));
-        });
-    }
-
-    @Command(
-            name = "reset",
-            description =
-                    "Set a new start position for a stopped group, and discard its checkpoints for those streams.",
-            footer = {
-                "",
-                "The group must have no workers. --to accepts TRIM_HORIZON, LATEST, a time or an age.",
-                "",
-                "Examples:",
-                "  millrace group reset billing --to TRIM_HORIZON",
-                "  millrace group reset billing --stream orders --to 2026-05-17T10:05:00Z",
-                "  millrace group reset billing --to 15m"
-            })
-    int reset(
-            @Mixin ConnectionOptions connection,
-            @Mixin OutputOption output,
-            @Mixin GroupArgument group,
-            @Option(
-                            names = "--to",
-                            required = true,
-                            paramLabel = "START",
-                            converter = Start.Converter.class,
-                            description = "Start position: TRIM_HORIZON, LATEST, a time or an age.")
-                    Start start,
-            @Option(
-                            names = "--stream",
-                            paramLabel = "STREAM",
-                            description = "Reset only these streams (default: all streams that the group reads).")
-                    @Nullable List<String> streams)
-            throws IOException {
-        StartPosition position =
-                start.from(Instant.ofEpochMilli(context.environment().time().wallMillis()));
-        if (position.sequenceNumber() != null) {
-            throw CommandFailure.usage(
-                    "a group starts at TRIM_HORIZON, LATEST or a time; a sequence number applies to only one shard");
-        }
-        return connection.run(cluster -> {
-            Map<String, StartPosition> starts = new TreeMap<>();
-            List<String> chosen = streams == null || streams.isEmpty()
-                    ? List.copyOf(cluster.groups()
-                            .describeGroup(group.name())
-                            .streams()
-                            .keySet())
-                    : streams;
-            chosen.forEach(stream -> starts.put(stream, position));
-            int forgotten = cluster.groups().resetGroup(group.name(), starts);
-            return output.print(
-                    Map.of(
-                            "name",
-                            group.name(),
-                            "streams",
-                            List.copyOf(starts.keySet()),
-                            "forgottenCheckpoints",
-                            forgotten),
-                    () -> List.of("group '" + group.name() + "' starts at " + GroupViews.words(position) + " in "
-                            + String.join(", ", starts.keySet()) + "; "
-                            + Human.count(forgotten, "checkpoint") + " forgotten"));
         });
     }
 

@@ -13,6 +13,7 @@ import java.util.Arrays;
 public final class DocumentFile {
 
     private static final int MAX_BYTES = 1 << 20;
+    private static final int MAX_OF_LARGE = 32 << 20;
     private static final int MAX_OF_SAMPLE = 8 << 20;
 
     private DocumentFile() {}
@@ -24,9 +25,19 @@ public final class DocumentFile {
      * @param in standard input
      */
     public static String read(String file, InputStream in) throws IOException {
-        byte[] bytes = bytes(file, in, MAX_BYTES + 1);
-        if (bytes.length > MAX_BYTES) {
-            throw CommandFailure.usage(file + " is larger than 1 MiB; check that it is the right file");
+        return read(file, in, MAX_BYTES);
+    }
+
+    /** The same for a file of up to 32 MiB, such as one with an entry for every partition. */
+    public static String large(String file, InputStream in) throws IOException {
+        return read(file, in, MAX_OF_LARGE);
+    }
+
+    private static String read(String file, InputStream in, int most) throws IOException {
+        byte[] bytes = bytes(file, in, most + 1);
+        if (bytes.length > most) {
+            throw CommandFailure.usage(
+                    file + " is larger than " + (most >> 20) + " MiB; check that it is the right file");
         }
         return decode(file, bytes);
     }

@@ -38,7 +38,7 @@ public interface Start {
         @Override
         public Start convert(String text) {
             String word = text.toUpperCase(Locale.ROOT).replace('-', '_');
-            if (word.equals("TRIM_HORIZON") || word.equals("OLDEST")) {
+            if (word.equals("TRIM_HORIZON") || word.equals("OLDEST") || word.equals("EARLIEST")) {
                 return now -> StartPosition.trimHorizon();
             }
             if (word.equals("LATEST")) {

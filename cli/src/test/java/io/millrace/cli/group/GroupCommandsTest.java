@@ -118,6 +118,20 @@ class GroupCommandsTest {
     }
 
     @Test
+    void serversThatCannotPreviewAResetChangeNothing() {
+        assertThat(cli.run("group", "reset", "billing", "--to", "latest", "--dry-run"))
+                .isEqualTo(ExitCode.REFUSED);
+        assertThat(cli.err).contains("too old for --dry-run");
+        assertThat(cli.run("group", "reset", "billing", "--to", "1h", "--by", "timestamp"))
+                .isEqualTo(ExitCode.REFUSED);
+        assertThat(cli.run("group", "reset", "billing", "--to", "earliest", "--by", "timestamp"))
+                .isEqualTo(ExitCode.USAGE);
+        assertThat(cli.run("group", "reset", "billing", "--to", "earliest", "--to-file", "-"))
+                .isEqualTo(ExitCode.USAGE);
+        assertThat(cli.cluster.groups.resetTo).isEmpty();
+    }
+
+    @Test
     void importsWhatAwsPrintsOfALeaseTable() throws IOException {
         Path file = directory.resolve("billing.json");
         Files.writeString(

@@ -8,6 +8,7 @@ import io.millrace.proto.api.v1.BeginOutputRequest;
 import io.millrace.proto.api.v1.CheckpointRequest;
 import io.millrace.proto.api.v1.CommitOutputRequest;
 import io.millrace.proto.api.v1.DeleteGroupRequest;
+import io.millrace.proto.api.v1.ResetGroupOffsetsRequest;
 import io.millrace.proto.api.v1.ResetGroupRequest;
 import io.millrace.proto.api.v1.WorkerMessage;
 import io.millrace.proto.storage.v1.DefinitionState;
@@ -64,6 +65,9 @@ public final class DeliveryResources {
             return commit.getGroupName();
         }
         if (request instanceof ResetGroupRequest reset) {
+            return reset.getGroupName();
+        }
+        if (request instanceof ResetGroupOffsetsRequest reset) {
             return reset.getGroupName();
         }
         return request instanceof DeleteGroupRequest delete ? delete.getGroupName() : "";

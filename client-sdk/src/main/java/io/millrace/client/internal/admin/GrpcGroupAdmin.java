@@ -4,6 +4,7 @@ import io.millrace.client.GroupAdmin;
 import io.millrace.client.GroupDescription;
 import io.millrace.client.GroupLag;
 import io.millrace.client.GroupPartition;
+import io.millrace.client.GroupReset;
 import io.millrace.client.ShardExplanation;
 import io.millrace.client.StartPosition;
 import io.millrace.client.internal.net.BlockingCalls;
@@ -13,11 +14,14 @@ import io.millrace.proto.api.v1.DeleteGroupRequest;
 import io.millrace.proto.api.v1.DescribeGroupRequest;
 import io.millrace.proto.api.v1.ExplainGroupRequest;
 import io.millrace.proto.api.v1.GroupLagRequest;
+import io.millrace.proto.api.v1.GroupOffset;
 import io.millrace.proto.api.v1.GroupServiceGrpc;
 import io.millrace.proto.api.v1.GroupServiceGrpc.GroupServiceStub;
 import io.millrace.proto.api.v1.GroupStream;
 import io.millrace.proto.api.v1.ListGroupsRequest;
 import io.millrace.proto.api.v1.ListGroupsResponse;
+import io.millrace.proto.api.v1.ResetGroupOffsetsRequest;
+import io.millrace.proto.api.v1.ResetGroupOffsetsResponse;
 import io.millrace.proto.api.v1.ResetGroupRequest;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StartingPosition;
@@ -25,6 +29,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 
 /** {@link GroupAdmin} over gRPC. Holds no state. */
 public final class GrpcGroupAdmin extends ServiceCalls<GroupServiceStub> implements GroupAdmin {
@@ -97,13 +103,69 @@ public final class GrpcGroupAdmin extends ServiceCalls<GroupServiceStub> impleme
 
     @Override
     public int resetGroup(String group, Map<String, StartPosition> streams) {
-        ResetGroupRequest.Builder request = ResetGroupRequest.newBuilder().setGroupName(group);
-        streams.forEach((stream, start) -> request.addStreams(GroupStream.newBuilder()
-                .setStreamName(stream)
-                .setStart(StartingPosition.newBuilder()
-                        .setType(StartType.valueOf(start.kind().name()))
-                        .setTimestampMillis(start.timestampMillis()))));
-        return call(request.build(), GroupServiceStub::resetGroup).getForgottenLeaseCount();
+        return call(
+                        ResetGroupRequest.newBuilder()
+                                .setGroupName(group)
+                                .addAllStreams(starts(streams))
+                                .build(),
+                        GroupServiceStub::resetGroup)
+                .getForgottenLeaseCount();
+    }
+
+    private static List<GroupStream> starts(Map<String, StartPosition> streams) {
+        return streams.entrySet().stream()
+                .map(start -> GroupStream.newBuilder()
+                        .setStreamName(start.getKey())
+                        .setStart(StartingPosition.newBuilder()
+                                .setType(StartType.valueOf(
+                                        start.getValue().kind().name()))
+                                .setTimestampMillis(start.getValue().timestampMillis()))
+                        .build())
+                .toList();
+    }
+
+    @Override
+    public GroupReset resetOffsets(
+            String group, Map<String, StartPosition> streams, GroupReset.Clock clock, boolean dryRun) {
+        return reset(ResetGroupOffsetsRequest.newBuilder()
+                .setGroupName(group)
+                .addAllStreams(starts(streams))
+                .setByTimestamp(clock == GroupReset.Clock.TIMESTAMP)
+                .setDryRun(dryRun));
+    }
+
+    @Override
+    public GroupReset restoreOffsets(String group, List<GroupReset.Offset> offsets, boolean dryRun) {
+        ResetGroupOffsetsRequest.Builder request =
+                ResetGroupOffsetsRequest.newBuilder().setGroupName(group).setDryRun(dryRun);
+        for (GroupReset.Offset offset : offsets) {
+            GroupOffset.Builder entry = request.addOffsetsBuilder().setStreamName(offset.stream());
+            offset.offset().ifPresent(entry::setOffset);
+            if (offset.isShard()) {
+                entry.setShard(offset.number());
+            } else {
+                entry.setPartition(offset.number());
+            }
+        }
+        return reset(request);
+    }
+
+    private GroupReset reset(ResetGroupOffsetsRequest.Builder request) {
+        ResetGroupOffsetsResponse response = call(request.build(), GroupServiceStub::resetGroupOffsets);
+        return new GroupReset(
+                Optional.of(response.getKafkaProtocol()).filter(protocol -> !protocol.isEmpty()),
+                response.getChangesList().stream()
+                        .map(change -> new GroupReset.Change(
+                                change.getStreamName(),
+                                change.getNumber(),
+                                change.hasOldOffset() ? OptionalLong.of(change.getOldOffset()) : OptionalLong.empty(),
+                                change.hasNewOffset() ? OptionalLong.of(change.getNewOffset()) : OptionalLong.empty(),
+                                change.hasEndOffset() ? OptionalLong.of(change.getEndOffset()) : OptionalLong.empty(),
+                                change.getSkippedRecords(),
+                                change.getRepeatedRecords()))
+                        .toList(),
+                response.getForgottenLeaseCount(),
+                List.copyOf(response.getWarningsList()));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.millrace.controller.coordination.api;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ConstraintMessages;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -13,7 +14,9 @@ import io.millrace.controller.coordination.command.CoordinationOutcome.Answer;
 import io.millrace.controller.coordination.command.CoordinationOutcome.Refused;
 import io.millrace.controller.coordination.command.GroupRefusals;
 import io.millrace.controller.coordination.kafkastate.KafkaGroup;
+import io.millrace.controller.coordination.lag.GroupLag;
 import io.millrace.controller.coordination.session.CheckpointWrites;
+import io.millrace.controller.coordination.session.GroupView;
 import io.millrace.controller.coordination.session.WriteQueue;
 import io.millrace.proto.api.v1.BeginOutputRequest;
 import io.millrace.proto.api.v1.CheckpointRequest;
@@ -33,6 +36,8 @@ import io.millrace.proto.api.v1.GroupServiceGrpc;
 import io.millrace.proto.api.v1.ListGroupsRequest;
 import io.millrace.proto.api.v1.ListGroupsResponse;
 import io.millrace.proto.api.v1.OutputProducer;
+import io.millrace.proto.api.v1.ResetGroupOffsetsRequest;
+import io.millrace.proto.api.v1.ResetGroupOffsetsResponse;
 import io.millrace.proto.api.v1.ResetGroupRequest;
 import io.millrace.proto.api.v1.ResetGroupResponse;
 import io.millrace.proto.api.v1.WorkerMessage;
@@ -53,8 +58,12 @@ public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
 
     private final GroupBackend backend;
     private final AdminCalls calls;
+    private final GrpcOffsetSearch search;
+    private final TimeSource time;
 
-    public GroupApi(GroupBackend backend, AdminCalls calls) {
+    public GroupApi(GroupBackend backend, AdminCalls calls, GrpcOffsetSearch search, TimeSource time) {
+        this.search = search;
+        this.time = time;
         this.backend = backend;
         this.calls = calls;
     }
@@ -200,6 +209,59 @@ public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
     }
 
     @Override
+    public void resetGroupOffsets(ResetGroupOffsetsRequest request, StreamObserver<ResetGroupOffsetsResponse> caller) {
+        calls.readLater(GroupServiceGrpc.getResetGroupOffsetsMethod(), request, caller, this::resetOffsets);
+    }
+
+    private CompletableFuture<ResetGroupOffsetsResponse> resetOffsets(ResetGroupOffsetsRequest request) {
+        Optional<KafkaGroup> kafka = kafkaGroup(request.getGroupName());
+        if (kafka.isEmpty() && backend.state().group(request.getGroupName()).isEmpty()) {
+            throw GroupRefusals.groupNotFound(request.getGroupName(), backend.state())
+                    .exception();
+        }
+        ResetTargets targets = ResetTargets.of(request, kafka.isPresent());
+        long now = time.wallMillis();
+        return kafka.map(group -> resetPartitions(group, targets))
+                .orElseGet(() -> resetShards(request.getGroupName(), targets, now))
+                .thenApply(
+                        report -> report.addAllWarnings(targets.warnings(backend.image(), report.getChangesList(), now))
+                                .build());
+    }
+
+    private CompletableFuture<ResetGroupOffsetsResponse.Builder> resetPartitions(
+            KafkaGroup group, ResetTargets targets) {
+        KafkaGroupResets resets = new KafkaGroupResets(backend, search, group, targets);
+        return KafkaGroupApi.withMillraceErrors(() -> view(group.name()).thenCompose(view -> {
+            CompletableFuture<GroupLag> lag = new CompletableFuture<>();
+            backend.execute(() -> backend.lags().measure(view, lag::complete));
+            return lag.thenCompose(resets::reset).thenApply(report -> report.setKafkaProtocol(view.kafkaProtocol()));
+        }));
+    }
+
+    private CompletableFuture<GroupView> view(String group) {
+        return backend.ask(() -> backend.reports().describe(group).orElseThrow(() -> notFound(group)));
+    }
+
+    private CompletableFuture<ResetGroupOffsetsResponse.Builder> resetShards(
+            String group, ResetTargets targets, long nowMillis) {
+        return backend.ask(() -> backend.reports().workers(group))
+                .thenCompose(workers -> {
+                    if (!workers.isEmpty()) {
+                        throw GroupRefusals.hasWorkers(group, workers).exception();
+                    }
+                    return new ShardGroupResets(backend, group, targets, nowMillis).plan();
+                })
+                .thenCompose(plan -> targets.dryRun()
+                        ? CompletableFuture.completedFuture(plan.report())
+                        : stopped(
+                                CoordinationEntry.newBuilder()
+                                        .setResetGroup(plan.command())
+                                        .build(),
+                                group,
+                                done -> plan.report()));
+    }
+
+    @Override
     public void deleteGroup(DeleteGroupRequest request, StreamObserver<DeleteGroupResponse> caller) {
         calls.later(
                 GroupServiceGrpc.getDeleteGroupMethod(),
@@ -224,10 +286,14 @@ public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
     }
 
     private CompletableFuture<ResetGroupResponse> reset(KafkaGroup group, ResetGroupRequest request) {
-        return KafkaGroupApi.withMillraceErrors(() ->
-                        new KafkaGroupResets(backend).reset(group, GroupRequests.starts(request.getStreamsList())))
-                .thenApply(count -> ResetGroupResponse.newBuilder()
-                        .setForgottenLeaseCount(count)
+        ResetTargets targets = ResetTargets.of(
+                ResetGroupOffsetsRequest.newBuilder()
+                        .addAllStreams(request.getStreamsList())
+                        .build(),
+                true);
+        return resetPartitions(group, targets)
+                .thenApply(report -> ResetGroupResponse.newBuilder()
+                        .setForgottenLeaseCount(report.getForgottenLeaseCount())
                         .build());
     }
 

@@ -46,6 +46,9 @@ public final class CoordinationHandlers {
 
     /** The level that a command needs: a controller that does not know of what is in it would decide otherwise. */
     public static int featureLevel(CoordinationEntry command) {
+        if (command.getResetGroup().getCheckpointsCount() > 0) {
+            return FeatureLevels.RESTORED_CHECKPOINTS;
+        }
         if (command.getKafkaGroups().getCommandsList().stream()
                 .anyMatch(it -> it.getConfigure().getAuthorsCount() > 0)) {
             return FeatureLevels.CONFIG_AUTHORS;

@@ -23,7 +23,7 @@ public final class GroupRefusals {
     }
 
     /** Of a command that changes a group: those of the Kinesis Client Library are their own masters. */
-    static Refused groupNotFound(String group, CoordinationState state) {
+    public static Refused groupNotFound(String group, CoordinationState state) {
         return state.tables().table(group).isEmpty()
                 ? groupNotFound(group)
                 : new Refused(

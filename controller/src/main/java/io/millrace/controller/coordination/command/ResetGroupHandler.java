@@ -1,6 +1,7 @@
 package io.millrace.controller.coordination.command;
 
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.coordination.ConsumerGroup;
 import io.millrace.controller.coordination.CoordinationCodec;
@@ -9,6 +10,7 @@ import io.millrace.controller.coordination.Lease;
 import io.millrace.controller.coordination.LeasePosition;
 import io.millrace.controller.coordination.command.CoordinationOutcome.Refused;
 import io.millrace.proto.storage.v1.CoordinationRecord;
+import io.millrace.proto.storage.v1.LeasePositionState;
 import io.millrace.proto.storage.v1.ResetGroupCommand;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,11 +20,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The only way back (INV-8): everything that a stopped group knows of a stream is forgotten, and it starts elsewhere. */
-final class ResetGroupHandler {
+public final class ResetGroupHandler {
 
     private ResetGroupHandler() {}
 
-    static CoordinationOutcome decide(
+    /** Decides a reset. It changes nothing, so it also serves as a preview. */
+    public static CoordinationOutcome decide(
             CoordinationState state, MetadataImage image, long nowMillis, ResetGroupCommand command) {
         Map<String, LeasePosition> starts = GroupStarts.positions(command.getStreamsList(), nowMillis);
         Optional<ConsumerGroup> found = state.group(command.getGroup());
@@ -39,11 +42,37 @@ final class ResetGroupHandler {
                 return GroupRefusals.streamNotRead(group.name(), stream);
             }
         }
-        return reset(group, image, starts);
+        List<CoordinationRecord> restored = new ArrayList<>();
+        long epoch = state.nextEpoch();
+        for (StreamInfo stream : starts.keySet().stream()
+                .flatMap(name -> image.stream(name).stream())
+                .toList()) {
+            for (ShardInfo shard : stream.allShards()) {
+                LeasePositionState stored = command.getCheckpointsMap().get(shard.uid());
+                if (stored == null) {
+                    continue;
+                }
+                LeasePosition position = CoordinationCodec.decode(stored);
+                Lease lease =
+                        new Lease(shard.uid(), stream.uid(), shard.id(), Lease.NOBODY, epoch++, position, nowMillis);
+                Optional<Refused> refusal = CheckpointHandler.misplaced(image, lease, position);
+                if (refusal.isPresent()) {
+                    return refusal.get();
+                }
+                restored.add(CoordinationCodec.encode(group.name(), lease));
+            }
+        }
+        if (!restored.isEmpty()) {
+            restored.add(CoordinationRecord.newBuilder().setNextEpoch(epoch).build());
+        }
+        return reset(group, image, starts, restored);
     }
 
     private static CoordinationOutcome reset(
-            ConsumerGroup group, MetadataImage image, Map<String, LeasePosition> starts) {
+            ConsumerGroup group,
+            MetadataImage image,
+            Map<String, LeasePosition> starts,
+            List<CoordinationRecord> restored) {
         List<CoordinationRecord> records = new ArrayList<>();
         Set<Long> uids = starts.keySet().stream()
                 .flatMap(name -> image.stream(name).stream())
@@ -57,6 +86,7 @@ final class ResetGroupHandler {
             }
         }
         starts.forEach((stream, start) -> records.addAll(GroupStarts.finished(group.name(), stream, start, image)));
+        records.addAll(restored);
         records.add(CoordinationCodec.encode(
                 group.with(group.settings(), group.streams().plusAll(starts))));
         return new CoordinationOutcome.Accepted(records, new CoordinationOutcome.Answer.Forgotten(forgotten));

@@ -10,6 +10,7 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.limits.Limits;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.coordination.ConsumerGroup;
+import io.millrace.controller.coordination.CoordinationCodec;
 import io.millrace.controller.coordination.Forgettable;
 import io.millrace.controller.coordination.GroupSettings;
 import io.millrace.controller.coordination.Lease;
@@ -18,6 +19,7 @@ import io.millrace.controller.coordination.ReadMode;
 import io.millrace.controller.coordination.ShardStanding;
 import io.millrace.controller.coordination.ShardStandings;
 import io.millrace.controller.coordination.command.CoordinationOutcome.Answer;
+import io.millrace.proto.storage.v1.CoordinationEntry;
 import io.millrace.proto.storage.v1.LeaseMove;
 import java.time.Duration;
 import java.util.List;
@@ -406,6 +408,15 @@ class CoordinationHandlersTest {
         assertThat(prepared(0)).isEmpty();
         assertThat(prepare(0, 4, groups.at(0, 6), "late")).isEmpty();
         assertThat(prepared(0)).as("the group is past it").isEmpty();
+    }
+
+    @Test
+    void onlyAResetWithCheckpointsNeedsANewFeatureLevel() {
+        CoordinationEntry.Builder entry = CoordinationEntry.newBuilder();
+        entry.getResetGroupBuilder().setGroup(Groups.GROUP).addStreams(trimHorizon("s"));
+        assertThat(CoordinationHandlers.featureLevel(entry.build())).isEqualTo(FeatureLevels.BASE);
+        entry.getResetGroupBuilder().putCheckpoints(1, CoordinationCodec.encode(LeasePosition.SHARD_END));
+        assertThat(CoordinationHandlers.featureLevel(entry.build())).isEqualTo(FeatureLevels.RESTORED_CHECKPOINTS);
     }
 
     @Test

@@ -3,6 +3,8 @@ package io.millrace.access.service;
 import static io.millrace.access.service.ActionRules.rule;
 
 import com.google.protobuf.Message;
+import io.millrace.access.Permission;
+import io.millrace.access.ResourceNames;
 import io.millrace.access.service.PublicService.Handler;
 import io.millrace.proto.api.v1.BeginOutputRequest;
 import io.millrace.proto.api.v1.CheckpointRequest;
@@ -12,6 +14,7 @@ import io.millrace.proto.api.v1.DescribeGroupRequest;
 import io.millrace.proto.api.v1.ExplainGroupRequest;
 import io.millrace.proto.api.v1.GroupLagRequest;
 import io.millrace.proto.api.v1.GroupServiceGrpc;
+import io.millrace.proto.api.v1.ResetGroupOffsetsRequest;
 import io.millrace.proto.api.v1.ResetGroupRequest;
 import io.millrace.proto.api.v1.WorkerMessage;
 import java.util.List;
@@ -22,6 +25,8 @@ import java.util.function.Function;
 final class GroupActions {
 
     private static final List<String> JOIN = List.of("millrace:JoinGroup");
+
+    private static final String SEARCH = "kinesis:GetShardIterator";
 
     private static final List<ActionRule<?>> RULES = List.of(
             group("Work", "millrace:JoinGroup", GroupActions::joinedGroup)
@@ -34,6 +39,8 @@ final class GroupActions {
             group("GroupLag", "millrace:GroupLag", GroupLagRequest::getGroupName),
             group("ExplainGroup", "millrace:ExplainGroup", ExplainGroupRequest::getGroupName),
             group("ResetGroup", "millrace:ResetGroup", ResetGroupRequest::getGroupName),
+            group("ResetGroupOffsets", "millrace:ResetGroup", ResetGroupOffsetsRequest::getGroupName)
+                    .also(SEARCH, GroupActions::toSearchTimestamps),
             group("DeleteGroup", "millrace:DeleteGroup", DeleteGroupRequest::getGroupName));
 
     static final PublicService SERVICE = new PublicService(
@@ -46,6 +53,14 @@ final class GroupActions {
 
     private static <M extends Message> ActionRule<M> group(String method, String action, Function<M, String> name) {
         return rule(method, action, (request, names) -> names.group(name.apply(request)));
+    }
+
+    /** A search by timestamp tells something about records, so it needs what ListPartitionOffsets needs. */
+    private static List<Permission> toSearchTimestamps(ResetGroupOffsetsRequest request, ResourceNames names) {
+        return request.getStreamsList().stream()
+                .filter(stream -> request.getByTimestamp())
+                .map(stream -> new Permission(SEARCH, names.stream(stream.getStreamName())))
+                .toList();
     }
 
     private static String joinedGroup(WorkerMessage message) {

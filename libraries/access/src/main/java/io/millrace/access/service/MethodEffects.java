@@ -166,7 +166,7 @@ final class MethodEffects {
                     methods(
                             GroupServiceGrpc.SERVICE_NAME,
                             "Work Checkpoint BeginOutput CommitOutput ListGroups DescribeGroup GroupLag ExplainGroup"
-                                    + " ResetGroup DeleteGroup"),
+                                    + " ResetGroup ResetGroupOffsets DeleteGroup"),
                     methods(ImportServiceGrpc.SERVICE_NAME, "DescribeImports"),
                     methods(
                             KafkaGroupServiceGrpc.SERVICE_NAME,

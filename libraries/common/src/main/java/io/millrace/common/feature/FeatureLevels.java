@@ -251,6 +251,9 @@ public final class FeatureLevels {
     /** Deliveries get exact columns and can choose their envelope, and the names of columns may differ only in case. */
     public static final int EXACT_COLUMNS = 9;
 
+    /** A reset can give a consumer group checkpoints. */
+    public static final int RESTORED_CHECKPOINTS = 9;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 9;
 
