@@ -37,6 +37,12 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <!-- Only for the files of contexts, so users of the SDK do not get it. -->
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>org.pcollections</groupId>
       <artifactId>pcollections</artifactId>

@@ -19,6 +19,7 @@ import io.millrace.cli.server.DevCommand;
 import io.millrace.cli.server.ServerCommand;
 import io.millrace.cli.terminal.ExitCode;
 import io.millrace.common.env.SystemEnvironment;
+import io.millrace.common.file.ClusterContext;
 import io.millrace.examples.ExampleCommand;
 import io.millrace.server.Version;
 import java.util.List;
@@ -91,7 +92,7 @@ public final class MillraceCommand {
             return ExitCode.USAGE;
         }
         String[] args = words.toArray(String[]::new);
-        return commandLine(context, args)
+        return commandLine(context.without(ClusterContext.VARIABLE), args)
                 .setDefaultValueProvider(argument -> argument instanceof OptionSpec option
                                 && option.longestName().equals("--endpoint")
                         ? endpoint

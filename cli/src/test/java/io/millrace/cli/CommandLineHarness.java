@@ -12,6 +12,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -25,6 +26,7 @@ public final class CommandLineHarness implements AutoCloseable {
     public final FakeCluster cluster = new FakeCluster();
     Function<ConnectionOptions, Cluster> connector = options -> cluster;
     public TerminalTraits traits = TerminalTraits.NONE;
+    public final Map<String, String> variables = new HashMap<>();
     public String input = "";
     public String out = "";
     public String err = "";
@@ -77,7 +79,7 @@ public final class CommandLineHarness implements AutoCloseable {
                 new PrintStream(outBytes, true, StandardCharsets.UTF_8),
                 new PrintStream(errBytes, true, StandardCharsets.UTF_8),
                 traits);
-        int exit = commands.apply(new CommandContext(terminal, environment, connector))
+        int exit = commands.apply(new CommandContext(terminal, environment, connector, variables))
                 .execute(args);
         out = outBytes.toString(StandardCharsets.UTF_8);
         err = errBytes.toString(StandardCharsets.UTF_8);

@@ -157,6 +157,16 @@ public final class MillraceClientBuilder {
     }
 
     /**
+     * Sends no access key and no token, even if environment variables have one. A client certificate still identifies the caller.
+     *
+     * @return this builder
+     */
+    public MillraceClientBuilder anonymous() {
+        credentials = time -> CallerCredentials.none();
+        return this;
+    }
+
+    /**
      * Sets the timeout of a single data request. The default is 6 seconds. If a server does not respond to a read
      * within a quarter of this time, the read continues on another server.
      *

@@ -23,6 +23,9 @@ public final class Connections {
         } else if (options.get(MillraceOptions.TLS)) {
             builder.tls();
         }
+        if (options.get(MillraceOptions.ANONYMOUS)) {
+            builder.anonymous();
+        }
         options.getOptional(MillraceOptions.TOKEN_FILE).ifPresent(file -> builder.tokenFile(Path.of(file)));
         options.getOptional(MillraceOptions.ACCESS_KEY_ID)
                 .ifPresent(id -> builder.accessKey(id, options.get(MillraceOptions.SECRET_ACCESS_KEY)));

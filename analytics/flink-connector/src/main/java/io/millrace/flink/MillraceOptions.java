@@ -29,6 +29,9 @@ public final class MillraceOptions {
     public static final ConfigOption<String> ACCESS_KEY_ID = text("access-key-id");
     public static final ConfigOption<String> SECRET_ACCESS_KEY = text("secret-access-key");
     public static final ConfigOption<String> TOKEN_FILE = text("token-file");
+    /** Ignores the credentials in environment variables. */
+    public static final ConfigOption<Boolean> ANONYMOUS =
+            ConfigOptions.key("anonymous").booleanType().defaultValue(false);
 
     public static final ConfigOption<String> STREAM = text("stream");
     public static final ConfigOption<Reaction> ON_BAD_RECORD = choice("on-bad-record", Reaction.SKIP);
@@ -84,7 +87,7 @@ public final class MillraceOptions {
 
     /** The options that say how to connect. */
     public static final Set<ConfigOption<?>> CONNECTION =
-            Set.of(ENDPOINT, TLS, TLS_CA, TLS_CERT, TLS_KEY, ACCESS_KEY_ID, SECRET_ACCESS_KEY, TOKEN_FILE);
+            Set.of(ENDPOINT, TLS, TLS_CA, TLS_CERT, TLS_KEY, ACCESS_KEY_ID, SECRET_ACCESS_KEY, TOKEN_FILE, ANONYMOUS);
 
     /** The options that a table or a source has in addition. */
     public static final Set<ConfigOption<?>> SCAN =

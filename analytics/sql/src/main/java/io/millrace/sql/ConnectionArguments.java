@@ -1,5 +1,6 @@
 package io.millrace.sql;
 
+import io.millrace.common.file.ClusterContext;
 import io.millrace.common.net.Endpoint;
 import io.millrace.flink.MillraceOptions;
 import java.io.IOException;
@@ -11,11 +12,14 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.flink.configuration.ConfigOption;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options that say how to reach the cluster. They are those of the other commands. */
 final class ConnectionArguments {
@@ -28,6 +32,12 @@ final class ConnectionArguments {
             description =
                     "Address of any server in the cluster, or a comma-separated list. Can also be set with MILLRACE_ENDPOINT (default: ${DEFAULT-VALUE}).")
     private String endpoint = "";
+
+    @Option(names = "--context", paramLabel = "NAME", description = ClusterContext.DESCRIPTION)
+    private @Nullable String context;
+
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec command;
 
     @Option(
             names = "--access-key",
@@ -70,6 +80,48 @@ final class ConnectionArguments {
 
     /** Returns the connector's options, after checking that a server listens. */
     Map<String, String> connect() {
+        return connect(System.getenv());
+    }
+
+    Map<String, String> connect(Map<String, String> variables) {
+        CommandSpec spec = command;
+        try {
+            return ClusterContext.chosen(
+                            Optional.ofNullable(context),
+                            variables,
+                            option -> spec != null
+                                    && spec.commandLine().getParseResult().hasMatchedOption(option))
+                    .map(ConnectionArguments::withContext)
+                    .orElseGet(this::withOptions);
+        } catch (IllegalArgumentException e) {
+            throw new SqlFailure(SqlFailure.USAGE, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Map<String, String> withContext(ClusterContext context) {
+        Map<String, String> options = new HashMap<>();
+        options.put(
+                MillraceOptions.ENDPOINT.key(),
+                context.endpoints().stream().map(Endpoint::toString).collect(Collectors.joining(",")));
+        if (context.tls()) {
+            options.put(MillraceOptions.TLS.key(), "true");
+        }
+        putFile(options, MillraceOptions.TLS_CA, context.authorities().orElse(null));
+        putFile(options, MillraceOptions.TLS_CERT, context.certificate().orElse(null));
+        putFile(options, MillraceOptions.TLS_KEY, context.key().orElse(null));
+        putFile(options, MillraceOptions.TOKEN_FILE, context.tokenFile().orElse(null));
+        if (context.accessKeyId().isPresent()) {
+            options.put(
+                    MillraceOptions.ACCESS_KEY_ID.key(), context.accessKeyId().get());
+            options.put(MillraceOptions.SECRET_ACCESS_KEY.key(), context.secret());
+        } else if (context.tokenFile().isEmpty()) {
+            options.put(MillraceOptions.ANONYMOUS.key(), "true");
+        }
+        requireListener(context.endpoints(), "The address comes from " + context.file() + ".");
+        return options;
+    }
+
+    private Map<String, String> withOptions() {
         List<Endpoint> servers = parse("--endpoint", endpoint, Endpoint.GRPC_PORT);
         Map<String, String> options = new HashMap<>();
         options.put(

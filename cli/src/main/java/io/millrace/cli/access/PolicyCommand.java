@@ -12,7 +12,6 @@ import io.millrace.client.PolicySimulation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -100,7 +99,8 @@ public final class PolicyCommand {
             description = "Show whether a user is allowed to perform an action, and which statement decides it.",
             footer = {
                 "",
-                "Exits with 1 if the action is denied.",
+                "Exits with 1 if the action is denied. Here, --context KEY=VALUE gives the value of a condition key, such as"
+                        + " aws:SourceIp=10.0.0.7, and can be repeated.",
                 "",
                 "Examples:",
                 "  millrace policy simulate --user billing --action kinesis:GetRecords --resource arn:aws:kinesis:us-east-1:000000000000:stream/orders"
@@ -125,20 +125,12 @@ public final class PolicyCommand {
                             paramLabel = "ARN",
                             defaultValue = "*",
                             description = "Resource that the action applies to (default: ${DEFAULT-VALUE}).")
-                    String resource,
-            @Option(
-                            names = "--context",
-                            paramLabel = "KEY=VALUE",
-                            description = "Value of a condition key, such as aws:SourceIp=10.0.0.7. Can be repeated.")
-                    Map<String, String> context)
+                    String resource)
             throws IOException {
+        Map<String, String> conditionKeys = connection.takeConditionKeys();
         return connection.run(cluster -> {
-            PolicySimulation decided = cluster.access()
-                    .simulate(
-                            UserCommand.full(user),
-                            action,
-                            resource,
-                            Optional.ofNullable(context).orElse(Map.of()));
+            PolicySimulation decided =
+                    cluster.access().simulate(UserCommand.full(user), action, resource, conditionKeys);
             output.print(json(decided), () -> List.of(sentence(decided)));
             return decided.isAllowed() ? ExitCode.OK : ExitCode.REFUSED;
         });

@@ -6,6 +6,7 @@ import io.millrace.cli.input.EndpointConverter;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
 import io.millrace.cli.terminal.Terminal;
+import io.millrace.common.file.ClusterContext;
 import io.millrace.common.net.Endpoint;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Option;
 public final class HealthCommand implements Callable<Integer> {
 
     private final Terminal terminal;
+    private final String contextName;
 
     @Option(
             names = "--admin",
@@ -56,10 +58,16 @@ public final class HealthCommand implements Callable<Integer> {
 
     HealthCommand(CommandContext context) {
         terminal = context.terminal();
+        contextName = context.variables().getOrDefault(ClusterContext.VARIABLE, "");
     }
 
     @Override
     public Integer call() {
+        if (!contextName.isBlank()) {
+            terminal.err()
+                    .println(
+                            "This checks the server at " + admin + ", not the cluster of context " + contextName + ".");
+        }
         String page = "http://" + admin + (live ? "/health/live" : "/health/ready");
         try {
             HttpURLConnection call =

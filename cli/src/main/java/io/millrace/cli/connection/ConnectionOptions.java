@@ -1,5 +1,6 @@
 package io.millrace.cli.connection;
 
+import io.millrace.cli.input.Confirmation;
 import io.millrace.cli.input.DurationConverter;
 import io.millrace.cli.input.EndpointConverter;
 import io.millrace.cli.terminal.CommandFailure;
@@ -7,12 +8,17 @@ import io.millrace.cli.terminal.Terminal;
 import io.millrace.cli.terminal.Verbosity;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.file.ClusterContext;
 import io.millrace.common.net.Endpoint;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Mixin;
@@ -21,7 +27,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** The options of every command that talks to a cluster, and the way to it. */
-public final class ConnectionOptions {
+public final class ConnectionOptions implements Confirmation.Target {
 
     private static final Set<ErrorCode> NO_ANSWER = Set.of(
             ErrorCode.UNAVAILABLE,
@@ -49,6 +55,9 @@ public final class ConnectionOptions {
                     + "MILLRACE_ENDPOINT (default: ${DEFAULT-VALUE}).")
     private List<Endpoint> endpoints = List.of();
 
+    @Option(order = 102, names = "--context", paramLabel = "NAME", description = ClusterContext.DESCRIPTION)
+    private List<String> contexts = new ArrayList<>();
+
     @Option(
             order = 102,
             names = "--timeout",
@@ -73,17 +82,62 @@ public final class ConnectionOptions {
     @ArgGroup(exclusive = false)
     private @Nullable TlsOptions tls;
 
+    private @Nullable ClusterContext loaded;
+
     public ConnectionOptions(CommandContext context) {
         this.context = context;
     }
 
-    /** The servers that were named, else the one whose settings were given. */
-    public List<Endpoint> endpoints() {
+    /** Returns the context that {@code --context} or its variable names. */
+    Optional<ClusterContext> named() {
+        if (loaded == null) {
+            if (contexts.size() > 1) {
+                throw CommandFailure.usage("--context names " + String.join(" and ", contexts) + ". Name only one.");
+            }
+            try {
+                loaded = ClusterContext.chosen(contexts.stream().findFirst(), context.variables(), this::isGiven)
+                        .orElse(null);
+            } catch (IllegalArgumentException e) {
+                throw CommandFailure.usage(String.valueOf(e.getMessage()));
+            }
+        }
+        return Optional.ofNullable(loaded);
+    }
+
+    /**
+     * Takes the values of the form KEY=VALUE out of {@code --context}, for the command that had an option of this name first.
+     * No context has such a name.
+     */
+    public Map<String, String> takeConditionKeys() {
+        Map<String, String> keys = new LinkedHashMap<>();
+        contexts.stream()
+                .map(text -> text.split("=", 2))
+                .filter(parts -> parts.length == 2)
+                .forEach(parts -> keys.put(parts[0], parts[1]));
+        contexts = contexts.stream().filter(text -> !text.contains("=")).toList();
+        return keys;
+    }
+
+    private boolean isGiven(String option) {
         CommandSpec spec = command;
-        boolean isNamed = System.getenv().containsKey("MILLRACE_ENDPOINT")
-                || (spec != null && spec.commandLine().getParseResult().hasMatchedOption(ENDPOINT));
+        return spec != null && spec.commandLine().getParseResult().hasMatchedOption(option);
+    }
+
+    @Override
+    public String cluster() {
+        String servers = endpoints().stream().map(Endpoint::toString).collect(Collectors.joining(", "));
+        return named().map(it -> it.name() + " (" + servers + ")").orElse(servers);
+    }
+
+    /** The servers of the context, else those that were named, else the one whose settings were given. */
+    public List<Endpoint> endpoints() {
+        Optional<ClusterContext> named = named();
+        if (named.isPresent()) {
+            return named.get().endpoints();
+        }
+        boolean isNamed = context.variables().containsKey("MILLRACE_ENDPOINT") || isGiven(ENDPOINT);
         return credentials
-                .server(System.getenv())
+                .server(context.variables())
                 .filter(server -> !isNamed)
                 .map(server -> List.of(Endpoint.parse(server.advertisedEndpoint(), Endpoint.GRPC_PORT)))
                 .orElse(endpoints);
@@ -94,7 +148,7 @@ public final class ConnectionOptions {
     }
 
     Optional<TlsOptions> tls() {
-        return TlsOptions.resolve(tls, System.getenv());
+        return TlsOptions.resolve(tls, context.variables());
     }
 
     CredentialOptions credentials() {
@@ -122,6 +176,8 @@ public final class ConnectionOptions {
 
     /** Connects, works, disconnects; an answer that never came becomes a sentence with the endpoint. */
     public int run(Work work) throws IOException {
+        // An invalid context is reported before anything connects.
+        var unused = named();
         try (Cluster cluster = context.connector().apply(this)) {
             return work.on(cluster);
         } catch (MillraceException e) {
@@ -132,12 +188,21 @@ public final class ConnectionOptions {
         }
     }
 
+    /** Returns a line that names the file from which the endpoints come, or nothing. */
+    String origin() {
+        return named().map(it -> "\nThe address comes from " + it.file() + ".").orElse("");
+    }
+
     /** Servers with TLS hang up on whoever speaks without it, and cannot say why. */
     private String hint(MillraceException failure) {
         boolean hungUp = String.valueOf(failure.getMessage()).matches("(?s).*(reset by peer|losed).*");
+        Optional<ClusterContext> named = named();
+        if (named.isPresent()) {
+            return origin() + (hungUp && !named.get().tls() ? " If the server uses TLS, add tls-ca to it." : "");
+        }
         boolean speaksTls = tls().isPresent()
                 || credentials
-                        .server(System.getenv())
+                        .server(context.variables())
                         .flatMap(server -> server.tls().trustedCertificates())
                         .isPresent();
         return hungUp && !speaksTls ? "\nIf the server uses TLS, add --tls and --tls-ca FILE." : "";

@@ -20,6 +20,7 @@ import io.millrace.client.StreamReader;
 import io.millrace.client.TopicClient;
 import io.millrace.client.TransactionClient;
 import io.millrace.client.registry.RegistryClient;
+import io.millrace.common.file.ClusterContext;
 import io.millrace.common.net.Endpoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -46,24 +47,47 @@ public final class SdkCluster implements Cluster {
      * @throws CommandFailure when nobody listens at any of the endpoints, at once and not after the SDK's patience
      */
     public static Cluster connect(ConnectionOptions options) {
-        requireListener(options.endpoints(), options.timeout());
+        requireListener(options.endpoints(), options.timeout(), options.origin());
         MillraceClientBuilder builder = MillraceClient.builder()
                 .adminTimeout(options.timeout())
                 .requestTimeout(options.timeout())
                 .environment(options.context().environment());
         options.endpoints().forEach(endpoint -> builder.endpoint(endpoint.toString()));
+        options.named().ifPresentOrElse(context -> apply(context, builder), () -> apply(options, builder));
+        return new SdkCluster(builder.build());
+    }
+
+    /** Nothing comes from variables, whose credentials belong to another cluster. */
+    private static void apply(ClusterContext context, MillraceClientBuilder builder) {
+        if (context.certificate().isPresent()) {
+            builder.tls(
+                    context.authorities().orElseThrow(),
+                    context.certificate().get(),
+                    context.key().orElseThrow());
+        } else if (context.tls()) {
+            context.authorities().ifPresentOrElse(builder::tls, builder::tls);
+        }
+        builder.anonymous();
+        context.tokenFile().ifPresent(builder::tokenFile);
+        try {
+            context.accessKeyId().ifPresent(id -> builder.accessKey(id, context.secret()));
+        } catch (IllegalArgumentException e) {
+            throw CommandFailure.usage(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static void apply(ConnectionOptions options, MillraceClientBuilder builder) {
         options.tls()
                 .ifPresentOrElse(
                         tls -> tls.secure(builder),
                         () -> options.credentials()
-                                .server(System.getenv())
+                                .server(options.context().variables())
                                 .flatMap(server -> server.tls().trustedCertificates())
                                 .ifPresent(builder::tls));
-        options.credentials().prove(builder, System.getenv());
-        return new SdkCluster(builder.build());
+        options.credentials().prove(builder, options.context().variables());
     }
 
-    private static void requireListener(List<Endpoint> endpoints, Duration timeout) {
+    private static void requireListener(List<Endpoint> endpoints, Duration timeout, String origin) {
         Duration maxWait = timeout.compareTo(LONGEST_CONNECT) < 0 ? timeout : LONGEST_CONNECT;
         Set<String> reasons = new LinkedHashSet<>();
         for (Endpoint endpoint : endpoints) {
@@ -78,7 +102,7 @@ public final class SdkCluster implements Cluster {
                 reasons.add(String.valueOf(refused.getMessage()));
             }
         }
-        throw CommandFailure.unreachable(endpoints, String.join("; ", reasons));
+        throw CommandFailure.unreachable(endpoints, String.join("; ", reasons) + origin);
     }
 
     @Override

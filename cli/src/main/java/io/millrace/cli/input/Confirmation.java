@@ -4,10 +4,23 @@ import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Terminal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Asks before an action that cannot be undone. Scripts, whose input is not a terminal, are not asked. */
 public final class Confirmation {
+
+    /** The options of a command that say where it acts. */
+    public interface Target {
+
+        /** Names the cluster for a person. */
+        String cluster();
+    }
+
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec command;
 
     @Option(
             names = {"-y", "--yes"},
@@ -18,6 +31,13 @@ public final class Confirmation {
     public void ask(Terminal terminal, String question, String declined) throws IOException {
         if (yes || !terminal.traits().inIsTerminal()) {
             return;
+        }
+        if (command != null) {
+            for (CommandSpec mixin : command.mixins().values()) {
+                if (mixin.userObject() instanceof Target target) {
+                    terminal.err().println("This changes the cluster " + target.cluster() + ".");
+                }
+            }
         }
         terminal.err().print(question + " [y/N] ");
         terminal.err().flush();

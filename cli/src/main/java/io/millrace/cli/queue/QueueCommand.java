@@ -2,14 +2,13 @@ package io.millrace.cli.queue;
 
 import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.ConnectionOptions;
+import io.millrace.cli.input.Confirmation;
 import io.millrace.cli.input.DurationConverter;
-import io.millrace.cli.input.LineReader;
 import io.millrace.cli.input.Start;
 import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
 import io.millrace.cli.terminal.Human;
-import io.millrace.cli.terminal.Terminal;
 import io.millrace.client.QueueClient;
 import io.millrace.client.QueueDescription;
 import io.millrace.client.QueueSettings;
@@ -17,7 +16,6 @@ import io.millrace.client.QueueStats;
 import io.millrace.client.StartPosition;
 import io.millrace.common.error.MillraceException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -56,28 +54,6 @@ public final class QueueCommand {
 
         @Option(names = "--ordered", description = "Keep the order within each message group or partition key.")
         private boolean ordered;
-    }
-
-    /** The confirmation of a command that deletes messages. */
-    static final class Confirmation {
-
-        @Option(
-                names = {"-y", "--yes"},
-                description = "Do not ask for confirmation.")
-        private boolean yes;
-
-        void ask(Terminal terminal, String question) throws IOException {
-            if (yes || !terminal.traits().inIsTerminal()) {
-                return;
-            }
-            terminal.err().print(question + " [y/N] ");
-            terminal.err().flush();
-            byte[] line = new LineReader(terminal.in()).next();
-            String answer = line == null ? "" : new String(line, StandardCharsets.UTF_8).strip();
-            if (!answer.equalsIgnoreCase("y") && !answer.equalsIgnoreCase("yes")) {
-                throw CommandFailure.refused("nothing was deleted");
-            }
-        }
     }
 
     @Command(
@@ -221,7 +197,10 @@ public final class QueueCommand {
             @Mixin Confirmation confirm)
             throws IOException {
         return connection.run(cluster -> {
-            confirm.ask(connection.terminal(), "Delete all messages of queue '" + queue.name() + "'?");
+            confirm.ask(
+                    connection.terminal(),
+                    "Delete all messages of queue '" + queue.name() + "'?",
+                    "nothing was deleted");
             cluster.queues().purge(queue.name());
             return printState(output, queue, "purged");
         });
@@ -238,7 +217,10 @@ public final class QueueCommand {
             @Mixin Confirmation confirm)
             throws IOException {
         return connection.run(cluster -> {
-            confirm.ask(connection.terminal(), "Delete queue '" + queue.name() + "' with all its messages?");
+            confirm.ask(
+                    connection.terminal(),
+                    "Delete queue '" + queue.name() + "' with all its messages?",
+                    "nothing was deleted");
             cluster.queues().deleteQueue(queue.name());
             return printState(output, queue, "deleted");
         });

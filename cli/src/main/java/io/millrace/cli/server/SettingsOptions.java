@@ -1,6 +1,8 @@
 package io.millrace.cli.server;
 
+import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Verbosity;
+import io.millrace.common.file.ClusterContext;
 import io.millrace.server.config.ConfigLoader;
 import io.millrace.server.config.ServerConfig;
 import java.nio.file.Path;
@@ -28,6 +30,11 @@ public final class SettingsOptions {
     /** Loads them. */
     public ServerConfig load() {
         Map<String, String> environment = System.getenv();
+        String context = environment.getOrDefault(ClusterContext.VARIABLE, "");
+        if (!context.isBlank()) {
+            throw CommandFailure.usage("This command finds its cluster in a server's settings, so it would ignore "
+                    + ClusterContext.VARIABLE + "=" + context + ". Unset the variable.");
+        }
         Path given = file;
         return given == null ? ConfigLoader.load(environment) : ConfigLoader.load(given, environment);
     }

@@ -73,9 +73,9 @@ final class SqlRateAlarm implements Example {
         URI url = URI.create("http://127.0.0.1:" + pager.getAddress().getPort() + "/alarms");
         HttpClient http =
                 HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build();
-        Process query = new ProcessBuilder(launcher.toString(), "sql", "--endpoint", endpoint, "-e", QUERY)
-                .inheritIO()
-                .start();
+        ProcessBuilder sql = new ProcessBuilder(launcher.toString(), "sql", "--endpoint", endpoint, "-e", QUERY);
+        sql.environment().remove("MILLRACE_CONTEXT");
+        Process query = sql.inheritIO().start();
         var unusedExit = query.onExit()
                 .thenRun(() -> notification.completeExceptionally(
                         new IllegalStateException("the query ended with status " + query.exitValue())));
