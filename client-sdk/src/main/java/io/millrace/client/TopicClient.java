@@ -35,6 +35,11 @@ public interface TopicClient {
         throw new UnsupportedOperationException("this client cannot list topics");
     }
 
+    /** {@return the topics of {@link #list()} except those that hold the messages of standalone queues} */
+    default List<TopicDescription> listWithoutInternal() {
+        return list();
+    }
+
     /**
      * Returns the first and the end offset of partitions. The caller needs {@code kinesis:GetShardIterator}.
      *

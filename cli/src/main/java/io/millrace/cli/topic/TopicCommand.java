@@ -85,9 +85,17 @@ public final class TopicCommand {
             name = "list",
             description = "List all topics. Every stream is one.",
             footer = {"", "Examples:", "  millrace topic list", "  millrace topic list -o json"})
-    int list(@Mixin ConnectionOptions connection, @Mixin OutputOption output) throws IOException {
+    int list(
+            @Mixin ConnectionOptions connection,
+            @Mixin OutputOption output,
+            @Option(
+                            names = "--internal",
+                            description = "Also list the topics that hold the messages of standalone queues.")
+                    boolean internal)
+            throws IOException {
         return connection.run(cluster -> {
-            List<TopicDescription> topics = cluster.topics().list();
+            List<TopicDescription> topics =
+                    internal ? cluster.topics().list() : cluster.topics().listWithoutInternal();
             if (topics.isEmpty()) {
                 connection.remark("There are no topics yet. Create one with 'millrace topic create NAME'.");
             }

@@ -12,6 +12,7 @@ import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.metadata.TopicConfigs;
 import io.millrace.common.metadata.TopicIds;
+import io.millrace.common.queue.Queues;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.calls.AdminCalls.Change;
@@ -75,6 +76,9 @@ public final class TopicApi extends TopicServiceGrpc.TopicServiceImplBase {
     private DescribeTopicsResponse describe(DescribeTopicsRequest request) {
         MetadataImage image = image();
         Map<String, StreamInfo> streams = new TreeMap<>(request.getAll() ? image.streams() : Map.of());
+        if (request.getWithoutInternal()) {
+            streams.keySet().removeIf(name -> Queues.isOwnStream(image, name));
+        }
         request.getNamesList().forEach(name -> image.stream(name).ifPresent(stream -> streams.put(name, stream)));
         request.getIdsList()
                 .forEach(id -> TopicIds.find(image, TopicIds.fromBytes(id))

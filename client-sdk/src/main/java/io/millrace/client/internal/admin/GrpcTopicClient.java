@@ -79,6 +79,16 @@ public final class GrpcTopicClient extends ServiceCalls<TopicServiceStub> implem
     }
 
     @Override
+    public List<TopicDescription> listWithoutInternal() {
+        return descriptions(call(
+                DescribeTopicsRequest.newBuilder()
+                        .setAll(true)
+                        .setWithoutInternal(true)
+                        .build(),
+                TopicServiceStub::describeTopics));
+    }
+
+    @Override
     public Map<Integer, PartitionOffsets> offsets(String name, Collection<Integer> partitions) {
         Set<Integer> wanted = Set.copyOf(partitions);
         Map<Integer, PartitionOffsets> offsets = new TreeMap<>();
