@@ -1,16 +1,22 @@
 package io.millrace.cli.access;
 
+import io.millrace.access.acl.AclValidation;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Json;
 import io.millrace.cli.terminal.Table;
+import io.millrace.client.AccessClient;
 import io.millrace.client.AclBinding;
+import io.millrace.client.IdentityDescription;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.Acls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,6 +44,7 @@ public final class AclCommand {
         List<AclBinding> acls = options.bindings();
         return connection.run(cluster -> {
             cluster.access().createAcls(acls);
+            noteUnknownUsers(connection, cluster.access(), acls);
             return show(output, acls);
         });
     }
@@ -89,6 +96,25 @@ public final class AclCommand {
             connection.remark("Deleted " + deleted.size() + (deleted.size() == 1 ? " ACL." : " ACLs."));
             return show(output, deleted);
         });
+    }
+
+    /** An ACL may precede its user, but more often the name is misspelled. */
+    private static void noteUnknownUsers(ConnectionOptions connection, AccessClient access, List<AclBinding> acls) {
+        Set<String> existing;
+        try {
+            existing =
+                    access.identities().stream().map(IdentityDescription::name).collect(Collectors.toSet());
+        } catch (MillraceException e) {
+            // The ACLs are stored, and their author need not be allowed to list users.
+            return;
+        }
+        acls.stream()
+                .map(AclBinding::principal)
+                .distinct()
+                .filter(principal -> AclValidation.isUnknownUser(principal, existing))
+                .forEach(principal -> connection.remark("The ACLs are stored, but " + principal
+                        + " is not in `millrace user list`. Check the spelling, or create the user with"
+                        + " `millrace user password set NAME FILE`."));
     }
 
     private static int show(OutputOption output, List<AclBinding> acls) {

@@ -1,5 +1,6 @@
 package io.millrace.cli.access;
 
+import io.millrace.access.acl.AclValidation;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.input.DocumentFile;
 import io.millrace.cli.option.OutputOption;
@@ -7,8 +8,12 @@ import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Json;
 import io.millrace.cli.terminal.Table;
 import io.millrace.client.AccessClient;
+import io.millrace.client.AclBinding;
 import io.millrace.client.IdentityDescription;
 import io.millrace.common.auth.Callers;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.metadata.Acls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,7 +94,7 @@ public final class UserCommand {
 
     @Command(
             name = "list",
-            description = "List the users and groups with their policies.",
+            description = "List the users and groups with their policies and the number of ACLs that name them.",
             footer = {"", "Examples:", "  millrace user list"})
     int list(@Mixin ConnectionOptions connection, @Mixin OutputOption output) throws IOException {
         return connection.run(cluster -> {
@@ -97,9 +102,40 @@ public final class UserCommand {
             if (all.isEmpty()) {
                 connection.remark("There are no users. Access keys without a user have all permissions.");
             }
-            return output.print(
-                    all.stream().map(UserCommand::json).toList(), () -> all.isEmpty() ? List.of() : table(all));
+            Optional<Map<String, Long>> acls = aclCounts(connection, cluster.access());
+            Table table = Table.of("NAME", "POLICIES", "GROUPS", ">ACLS");
+            List<Map<String, Object>> entries = new ArrayList<>();
+            for (IdentityDescription identity : all) {
+                Optional<Long> count = acls.map(counts -> counts.getOrDefault(identity.name(), 0L));
+                table.row(
+                        identity.name(),
+                        String.join(", ", identity.policies()),
+                        String.join(", ", identity.groups()),
+                        count.map(String::valueOf).orElse("?"));
+                Map<String, Object> json = json(identity);
+                count.ifPresent(known -> json.put("acls", known));
+                entries.add(json);
+            }
+            return output.print(entries, () -> all.isEmpty() ? List.of() : table.lines());
         });
+    }
+
+    /** Returns the number of ACLs by identity, unless the caller cannot list them. */
+    private static Optional<Map<String, Long>> aclCounts(ConnectionOptions connection, AccessClient access) {
+        try {
+            Map<String, Long> counts =
+                    AclValidation.countByIdentity(access.acls().stream().map(AclBinding::principal));
+            if (counts.containsKey(Acls.WILDCARD)) {
+                connection.remark("The ACLs of User:* also apply to every user; `millrace acl list` shows them.");
+            }
+            return Optional.of(counts);
+        } catch (MillraceException e) {
+            if (e.code() != ErrorCode.ACCESS_DENIED && e.code() != ErrorCode.UNSUPPORTED) {
+                throw e;
+            }
+            connection.remark("The ACLs are not counted: " + e.getMessage());
+            return Optional.empty();
+        }
     }
 
     @Command(

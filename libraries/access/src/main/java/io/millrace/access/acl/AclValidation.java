@@ -8,7 +8,12 @@ import io.millrace.common.metadata.Acls;
 import io.millrace.proto.api.v1.Acl;
 import io.millrace.proto.storage.v1.AclState;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Checks a new ACL, and resolves its principal. An ACL that would not be enforced as it reads is rejected. */
 public final class AclValidation {
@@ -56,6 +61,32 @@ public final class AclValidation {
     /** Returns the user whom an ACL covers besides its identity, because they have the same name in Kafka. */
     public static Optional<String> secondUser(AclState acl) {
         return user(acl.getAcl()).flatMap(KafkaUsers::user).filter(user -> !user.equals(acl.getIdentity()));
+    }
+
+    /**
+     * Returns the identities that the principal of an ACL names, such as {@code user/alice}, or {@code *} for the wildcard.
+     *
+     * @throws MillraceException INVALID_ARGUMENT if it is not a valid principal
+     */
+    public static List<String> identities(String principal) {
+        Optional<String> user =
+                principal.startsWith(USER) ? KafkaUsers.user(principal.substring(USER.length())) : Optional.empty();
+        return Stream.concat(Stream.of(identity(principal)), user.stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns whether a principal can only mean a user, and there is no such user. */
+    public static boolean isUnknownUser(String principal, Set<String> existing) {
+        return identities(principal).stream()
+                .allMatch(name -> name.startsWith(Callers.USER) && !existing.contains(name));
+    }
+
+    /** Counts the ACLs of each identity, given the principal of each ACL. */
+    public static Map<String, Long> countByIdentity(Stream<String> principals) {
+        return principals
+                .flatMap(principal -> identities(principal).stream())
+                .collect(Collectors.groupingBy(name -> name, Collectors.counting()));
     }
 
     private static void checkResource(Acl acl) {
