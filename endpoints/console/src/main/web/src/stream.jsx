@@ -9,7 +9,7 @@ import { Action, Delete, Empty, Folded, Page, Panel, Stale, State, Table, Use, W
 import { DeliveryTable } from './deliveries.jsx';
 import { AddPartitions, CleaningNotice, Compaction, isFixed, KafkaPanel, PartitionTable, TierNotice } from './topic.jsx';
 import { useInternal } from './internal.jsx';
-import { Figure, Incomplete, known, TrafficCharts, UsageFigures } from './usage.jsx';
+import { atMost, Figure, Incomplete, known, TrafficCharts, UsageFigures } from './usage.jsx';
 
 /** Splits in the middle, for which the shard's exact range is needed. */
 async function splitRequest(stream, number) {
@@ -301,7 +301,7 @@ function ShardTable({ shards }) {
           <tr key={number}>
             <td>{number}</td>
             <td class="extra">{isOpen ? <State level="good">open</State> : <State>closed</State>}</td>
-            <td class="number">{known(usage?.storedRecords, count)}</td>
+            <td class="number">{atMost(usage) + known(usage?.storedRecords, count)}</td>
             <td class="number">{known(usage?.storedBytes, bytes)}</td>
             <td class="number extra">{known(usage?.writtenBytes, bytesPerSecond)}</td>
             <td class="number">{known(usage?.readBytes, bytesPerSecond)}</td>

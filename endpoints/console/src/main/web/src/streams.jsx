@@ -6,7 +6,7 @@ import { Behind } from './overview.jsx';
 import { Action, Empty, Page, Spark, Stale, State, Table, Use, Waiting } from './ui.jsx';
 import { InternalSwitch, InternalTag, useInternal } from './internal.jsx';
 import { CreateTopic } from './topic.jsx';
-import { Incomplete, known } from './usage.jsx';
+import { atMost, Incomplete, known } from './usage.jsx';
 
 export const MODES = [
   ['PROVISIONED', 'Provisioned: you set the number of shards'],
@@ -81,7 +81,7 @@ export function Streams() {
                 <td class="number extra">
                   {stream.mode === 'ON_DEMAND' && <span class="soft">on demand,</span>} {count(stream.shards)}
                 </td>
-                <td class="number extra">{known(stream.usage?.storedRecords, count)}</td>
+                <td class="number extra">{atMost(stream.usage) + known(stream.usage?.storedRecords, count)}</td>
                 <td class="number">{known(stream.usage?.storedBytes, bytes)}</td>
                 <td class="extra">
                   <Spark values={stream.history ?? []} />

@@ -2,7 +2,7 @@
 import { bytes, bytesPerSecond, count, duration, FOREVER, plural, word } from './format.js';
 import { navigate, streamPath } from './router.jsx';
 import { Action, Copy, Folded, Panel, State, Table } from './ui.jsx';
-import { known } from './usage.jsx';
+import { atMost, known } from './usage.jsx';
 
 const CONFIGURE = 'TopicService/ConfigureTopic';
 const UNLIMITED = '9223372036854775807';
@@ -111,7 +111,7 @@ export function PartitionTable({ stream, shards, onMore }) {
               </td>
               <td class="number">{partition.first ?? '–'}</td>
               <td class="number">{partition.end ?? '–'}</td>
-              <td class="number extra">{known(total(chain, 'storedRecords'), count)}</td>
+              <td class="number extra">{atMost(...chain.map((shard) => shard?.usage)) + known(total(chain, 'storedRecords'), count)}</td>
               <td class="number">{known(total(chain, 'storedBytes'), bytes)}</td>
               <td class="number extra">{known(total(chain, 'writtenBytes'), bytesPerSecond)}</td>
               <td class="soft extra">{leader}</td>

@@ -38,10 +38,15 @@ final class Usage {
      * What one replica retains.
      *
      * @param hasBytes false while the bytes of a shard have not been measured
+     * @param compacted true if the records are an upper bound, because they include those that compaction has removed
      */
-    record Size(long records, long bytes, boolean hasBytes) {
+    record Size(long records, long bytes, boolean hasBytes, boolean compacted) {
         Size plus(Size other) {
-            return new Size(records + other.records, bytes + other.bytes, hasBytes && other.hasBytes);
+            return new Size(
+                    records + other.records,
+                    bytes + other.bytes,
+                    hasBytes && other.hasBytes,
+                    compacted || other.compacted);
         }
     }
 
@@ -103,7 +108,7 @@ final class Usage {
     }
 
     private static Size size(ShardSize size) {
-        return new Size(size.getRecords(), size.getBytes(), size.hasBytes());
+        return new Size(size.getRecords(), size.getBytes(), size.hasBytes(), size.getCompacted());
     }
 
     synchronized List<Rates.Point> history(Collection<Long> streamUids) {

@@ -53,7 +53,10 @@ public final class UsageReport {
             ShardSize.Builder size = response.addSizesBuilder()
                     .setStreamUid(measured.shard().streamUid())
                     .setShardUid(measured.shard().uid())
-                    .setRecords(measured.shard().offsets().retained());
+                    .setRecords(measured.shard().offsets().retained())
+                    .setCompacted(view.image().stream(measured.shard().streamUid())
+                            .filter(stream -> stream.topic().isCompacted())
+                            .isPresent());
             measured.bytes().ifPresent(size::setBytes);
         }
         return response.build();
