@@ -1,6 +1,7 @@
 import { useContext, useState } from 'preact/hooks';
-import { call, get, usePoll } from './api.js';
-import { time, word } from './format.js';
+import { Acls } from './acls.jsx';
+import { call, get, post, usePoll } from './api.js';
+import { count, time, word } from './format.js';
 import { Search } from './streams.jsx';
 import { Action, Command, Copy, Delete, Empty, Field, Me, Page, Panel, Stale, State, Table, Waiting } from './ui.jsx';
 
@@ -31,6 +32,46 @@ function changes(user, values) {
   ];
 }
 
+function Password({ user, reload }) {
+  const { kafkaName: name, hasPassword, mayPassword: may } = user;
+  const request = ({ password, again }) => {
+    if (password !== again) throw new Error('The two passwords differ. Type them again.');
+    return { user: name, password };
+  };
+  return (
+    <>
+      <Action
+        may={may.set}
+        label="Set password"
+        kind="small"
+        title={`Set the password of ${name}`}
+        text={`Kafka clients and clients of the schema registry sign in with it.${hasPassword ? ' It replaces the current password.' : ''}`}
+        via={(body) => post('password', body)}
+        fields={[
+          { name: 'password', label: 'New password', type: 'password', required: true },
+          { name: 'again', label: 'Repeat it', type: 'password', required: true },
+        ]}
+        request={request}
+        command={() => `user password set ${word(name)} password.txt`}
+        submit="Set the password"
+        onDone={reload}
+      />
+      <Action
+        may={may.remove && hasPassword}
+        label="Delete password"
+        kind="small quiet-danger"
+        title={`Delete the password of ${name}`}
+        text="This ends the connections that used it."
+        run="AccessService/AlterPasswords"
+        request={() => ({ user: name, removeAll: true })}
+        command={() => `user password delete ${word(name)}`}
+        submit="Delete the password"
+        onDone={reload}
+      />
+    </>
+  );
+}
+
 function Users({ data, reload }) {
   const create = (
     <Action
@@ -38,8 +79,9 @@ function Users({ data, reload }) {
       label="Create a user"
       kind="small"
       title="Create a user"
+      text="A user without policies or ACLs has no permissions of its own."
       run="AccessService/PutIdentity"
-      fields={userFields({ policies: ['ReadOnly'], groups: [] }, data.policies)}
+      fields={userFields({ policies: [], groups: [] }, data.policies)}
       request={({ name, policies, groups }) => ({ identity: { name: identity(name), policies: split(policies), groups: split(groups) } })}
       command={({ name, policies, groups }) => `user create ${word(name || 'NAME')}${flags('policy', split(policies))}${flags('group', split(groups))}`}
       submit="Create"
@@ -49,11 +91,13 @@ function Users({ data, reload }) {
   return (
     <Panel title="Users" aside={create}>
       {data.identities.length ? (
-        <Table label="Users" head={['Name', 'Policies', '-User groups', 'Actions']}>
+        <Table label="Users" head={['Name', 'Policies', '>ACLs', '-Password', '-User groups', 'Actions']}>
           {data.identities.map((user) => (
             <tr key={user.name}>
               <td>{shown(user.name)}</td>
               <td class="text">{user.policies.join(', ') || <span class="soft">none</span>}</td>
+              <td class="number">{user.acls === undefined ? '?' : count(user.acls)}</td>
+              <td class="extra">{user.kafkaName && (user.hasPassword ? 'set' : <span class="soft">{user.hasPassword === false ? 'none' : '?'}</span>)}</td>
               <td class="extra">{user.groups.join(', ')}</td>
               <td class="buttons">
                 <Action
@@ -68,6 +112,7 @@ function Users({ data, reload }) {
                   submit="Change"
                   onDone={reload}
                 />
+                {user.kafkaName && <Password user={user} reload={reload} />}
                 <Delete
                   what="user"
                   name={shown(user.name)}
@@ -288,7 +333,7 @@ export function Access() {
   return (
     <Page title="Access">
       <div class="tools">
-        <Search label="Find a user, key or policy" onChange={setText} />
+        <Search label="Find a user, ACL, key or policy" onChange={setText} />
       </div>
       <Stale error={data && error} />
       {!data ? (
@@ -296,6 +341,7 @@ export function Access() {
       ) : (
         <>
           <Users data={data} reload={reload} />
+          {data.acls ? <Acls data={data} reload={reload} /> : <p class="notice soft">ACLs and passwords are not shown, because you lack millrace:DescribeAcls.</p>}
           {data.keys && <Keys data={data} reload={reload} />}
           {data.policies && <Policies data={data} reload={reload} />}
           {data.may.simulate && <Simulate />}

@@ -6,6 +6,7 @@ import { Behind, GroupRows, GroupState } from './overview.jsx';
 import { More, Search } from './streams.jsx';
 import { Action, Delete, Empty, Page, Panel, Stale, State, Table, Waiting } from './ui.jsx';
 import { partitionPath } from './topic.jsx';
+import { LastReset, Reset } from './reset.jsx';
 import { InternalSwitch, useInternal } from './internal.jsx';
 
 export function Groups() {
@@ -42,12 +43,6 @@ export function Groups() {
   );
 }
 
-const STARTS = [
-  ['TRIM_HORIZON', 'The oldest record'],
-  ['LATEST', 'The next new record'],
-  ['AT_TIMESTAMP', 'A time'],
-];
-
 const START_NAMES = { TRIM_HORIZON: 'the oldest record', LATEST: 'the records written after its first worker started' };
 
 const LEASES = {
@@ -59,15 +54,6 @@ const LEASES = {
   LEASE_NO_WORKER: ['bad', 'no worker'],
   LEASE_STREAM_MISSING: ['bad', 'no such stream'],
 };
-
-function startOf({ start, when }) {
-  return start === 'AT_TIMESTAMP' ? { type: start, timestampMillis: new Date(when).getTime() } : { type: start };
-}
-
-function startArgument({ start, when }) {
-  if (start !== 'AT_TIMESTAMP') return start;
-  return when ? new Date(when).toISOString() : 'TIME';
-}
 
 /** Whether the group catches up. Who is a few seconds behind keeps up: workers store how far they are now and then. */
 function pace({ millis, drainMillis }) {
@@ -201,6 +187,7 @@ function Partitions({ group, reload }) {
 
 export function Group({ name }) {
   const { data: group, error, reload } = usePoll('group', { name });
+  const [last, setLast] = useState();
   const trail = [['Consumer groups', '/groups']];
   if (!group)
     return (
@@ -209,30 +196,14 @@ export function Group({ name }) {
       </Page>
     );
   const { lag, may } = group;
-  const several = group.streams.length > 1;
+  const showReset = (reset) => {
+    setLast({ name, reset });
+    reload();
+  };
   const isStopped = group.state === 'GROUP_STOPPED';
   const actions = isStopped ? (
     <>
-      <Action
-        may={may.reset}
-        label="Reset"
-        title={`Reset ${name}`}
-        text="This discards its checkpoints. Its workers will start at the position that you choose."
-        destroys={name}
-        run="GroupService/ResetGroup"
-        fields={[
-          { name: 'stream', label: 'Stream', value: '', options: [['', 'All its streams'], ...group.streams.map((one) => [one, one])], when: () => several },
-          { name: 'start', label: 'Start at', value: 'TRIM_HORIZON', options: STARTS },
-          { name: 'when', label: 'Time', type: 'datetime-local', required: true, when: ({ start }) => start === 'AT_TIMESTAMP' },
-        ]}
-        request={(values) => ({
-          groupName: name,
-          streams: (values.stream ? [values.stream] : group.streams).map((streamName) => ({ streamName, start: startOf(values) })),
-        })}
-        command={(values) => `group reset ${word(name)} --to ${startArgument(values)}${values.stream ? ` --stream ${word(values.stream)}` : ''}`}
-        submit="Reset the consumer group"
-        onDone={reload}
-      />
+      <Reset group={group} onDone={showReset} />
       <Delete
         what="consumer group"
         name={name}
@@ -283,6 +254,7 @@ export function Group({ name }) {
           {problem}
         </p>
       ))}
+      {last?.name === name && <LastReset group={group} reset={last.reset} onDone={showReset} />}
       {group.kafkaProtocol ? <Partitions group={group} reload={reload} /> : <Shards group={group} />}
       <Panel title="Workers">
         {group.workersList.length ? (

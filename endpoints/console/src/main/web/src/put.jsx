@@ -78,7 +78,7 @@ export function PutRecord({ may, stream, isTopic, isEmpty, subjects, form, onDon
         { name: 'partitioner', label: 'Placement of keys', options: PARTITIONERS, when: ({ partition }) => isTopic && !partition },
       ]}
       request={wanted}
-      perform={(request) => post('put', request)}
+      via={(request) => post('put', request)}
       command={command}
       submit="Put"
       onDone={onDone}

@@ -178,10 +178,12 @@ export function Field({ label, hint, children }) {
 
 /**
  * A window that does one thing. `fields` are { name, label, value, type, options, hint }, with `when` only for some values of the others;
- * `request` and `command` make the call and the command line, or several of them, from their values; so may `run`, for the name of the call. `perform` sends a request that is not one call of the public API. With `destroys`, that name has to be
- * typed.
+ * `request` and `command` make the call and the command line, or several of them, from their values; so may `run`, for the name of the call. With `destroys`, that name has to be
+ * typed. `via` sends the request instead of `run`. With `Preview`, which gets the `values` and reports through `onReady` whether it shows
+ * what they do, nothing is sent before it does.
  */
-function Dialog({ title, text, fields = [], destroys, submit, run, perform, request, command, onDone, onClose }) {
+function Dialog({ title, text, fields = [], destroys, submit, run, via, Preview, request, command, onDone, onClose }) {
+  const [isPreviewed, setPreviewed] = useState(!Preview);
   const ref = useRef();
   const [values, setValues] = useState(Object.fromEntries(fields.map((field) => [field.name, field.value ?? ''])));
   const [typed, setTyped] = useState('');
@@ -194,8 +196,7 @@ function Dialog({ title, text, fields = [], destroys, submit, run, perform, requ
     setBusy(true);
     setError(undefined);
     try {
-      const body = await request(values);
-      const answer = await (perform ? perform(body) : call(typeof run === 'function' ? run(values) : run, body));
+      const answer = await (via ? via(await request(values)) : call(typeof run === 'function' ? run(values) : run, await request(values)));
       onDone?.(answer, values);
       onClose();
     } catch (refusal) {
@@ -206,7 +207,7 @@ function Dialog({ title, text, fields = [], destroys, submit, run, perform, requ
   const set = (name) => (event) => setValues({ ...values, [name]: event.target.value });
   const lines = [command(values)].flat();
   return (
-    <dialog ref={ref} onClose={onClose} aria-labelledby={id}>
+    <dialog ref={ref} class={Preview && 'wide'} onClose={onClose} aria-labelledby={id}>
       <form onSubmit={send}>
         <h2 id={id}>{title}</h2>
         {text && <p>{text}</p>}
@@ -230,12 +231,13 @@ function Dialog({ title, text, fields = [], destroys, submit, run, perform, requ
                 min={field.min}
                 max={field.max}
                 required={field.required}
-                autocomplete="off"
+                autocomplete={field.type === 'password' ? 'new-password' : 'off'}
                 spellcheck={false}
               />
             )}
           </Field>
         ))}
+        {Preview && <Preview values={values} request={request} onReady={setPreviewed} />}
         {destroys && (
           <Field label={<>Type <b>{destroys}</b> to confirm</>}>
             <input value={typed} onInput={(event) => setTyped(event.target.value)} autocomplete="off" spellcheck={false} />
@@ -258,7 +260,7 @@ function Dialog({ title, text, fields = [], destroys, submit, run, perform, requ
           <button type="button" onClick={onClose}>
             Cancel
           </button>
-          <button class={destroys ? 'danger' : 'primary'} disabled={isBusy || (destroys && typed !== destroys)}>
+          <button class={destroys ? 'danger' : 'primary'} disabled={isBusy || !isPreviewed || (destroys && typed !== destroys)}>
             {submit}
           </button>
         </footer>

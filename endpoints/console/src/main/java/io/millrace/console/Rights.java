@@ -42,7 +42,7 @@ record Rights(Viewer viewer) {
 
     private static final Map<String, String> ON_GROUP = Map.of(
             "reset",
-            "GroupService/ResetGroup",
+            "GroupService/ResetGroupOffsets",
             "remove",
             "GroupService/DeleteGroup",
             "commit",
@@ -51,9 +51,12 @@ record Rights(Viewer viewer) {
     private static final Map<String, String> ON_ACCESS = Map.of(
             "putPolicy", "AccessService/PutPolicy",
             "removePolicy", "AccessService/DeletePolicy",
+            "createAcl", "AccessService/CreateAcls",
+            "removeAcl", "AccessService/DeleteAcls",
             "simulate", "AccessService/SimulatePolicy");
 
     private static final String SETTINGS = "AdminService/UpdateStreamSettings";
+    private static final String ALTER_PASSWORDS = "AccessService/AlterPasswords";
     private static final String PUT_IDENTITY = "AccessService/PutIdentity";
 
     ObjectNode onStreams() {
@@ -123,6 +126,17 @@ record Rights(Viewer viewer) {
 
     ObjectNode onKey(String id) {
         return may(Map.of("remove", "AccountService/DeleteAccessKey"), named("id", id));
+    }
+
+    ObjectNode onPassword(String user) {
+        ObjectNode set = named("user", user);
+        set.putArray("set").addObject();
+        return Json.object()
+                .put("set", PublicCalls.may(viewer, ALTER_PASSWORDS, set))
+                .put(
+                        "remove",
+                        PublicCalls.may(
+                                viewer, ALTER_PASSWORDS, named("user", user).put("removeAll", true)));
     }
 
     ObjectNode onIdentity(String name) {

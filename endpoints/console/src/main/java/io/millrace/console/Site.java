@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.Channel;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.env.Environment;
+import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.proto.api.v1.AccessServiceGrpc;
@@ -38,6 +39,7 @@ final class Site {
     private final Sessions sessions;
     private final Origins origins;
     private final SignIn signIn;
+    private final RandomSource salts;
     private final Samples samples;
     private final Viewer server;
     private final StaticFiles files = new StaticFiles();
@@ -67,6 +69,7 @@ final class Site {
         EndedSessions ended =
                 new EndedSessions(guard, session -> server.call(AccessServiceGrpc.getEndSessionMethod(), session));
         sessions = new Sessions(guard, ended, environment.time(), environment.random("console-nonces"));
+        salts = environment.random("console-salts");
         origins = new Origins(settings.advertisedHost(), settings.url());
         signIn = new SignIn(guard, sessions, origins, environment.random("console"));
     }
@@ -239,6 +242,7 @@ final class Site {
                 switch (request.path().substring(API.length())) {
                     case "search" -> RecordPages.search(viewer, visible, environment.time(), body);
                     case "put" -> new RecordPuts(viewer, visible, environment.time(), body).put();
+                    case "password" -> AccessPage.setPassword(viewer, body, salts);
                     case "export" -> RecordPages.export(viewer, visible, environment.time(), body);
                     default -> throw noSuch(request);
                 });

@@ -19,7 +19,7 @@ final class BrowserScript {
     /** @param task the script's only argument; the path of the browser is added to it */
     static Program start(String name, ObjectNode task) throws IOException {
         Path home = NpmPackage.install("playwright-core");
-        for (String file : List.of("browser.mjs", "data.mjs", name + ".mjs")) {
+        for (String file : List.of("browser.mjs", "data.mjs", "operations.mjs", name + ".mjs")) {
             try (InputStream in = BrowserScript.class.getResourceAsStream("console/" + file)) {
                 Files.copy(in, home.resolve(file), StandardCopyOption.REPLACE_EXISTING);
             }

@@ -270,7 +270,21 @@ class ConsoleIT {
                     .toList();
             assertThat(exit).as(browser.logTail()).isZero();
             assertThat(tests).hasSizeGreaterThan(1);
-            return tests;
+            return Stream.concat(
+                            tests.stream(),
+                            Stream.of(dynamicTest("a password from the console works", this::signInAsKim)))
+                    .toList();
+        }
+    }
+
+    private void signInAsKim() throws Exception {
+        Map<String, String> login = Map.of(
+                "security.protocol", "SASL_PLAINTEXT",
+                "sasl.mechanism", "SCRAM-SHA-512",
+                "sasl.jaas.config",
+                        "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"kim\" password=\"correct hörse\";");
+        try (var kafka = cluster.kafka().admin(login)) {
+            assertThat(kafka.describeCluster().nodes().get()).isNotEmpty();
         }
     }
 

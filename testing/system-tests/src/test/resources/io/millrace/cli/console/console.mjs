@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { accessible, act, browser, button, check, dialog, go, heading, panel, require, seen, signIn, tab, task, visitor } from './browser.mjs';
 import { filtersAndExports, managesDeliveries, managesTopics, seesKafkaGroups, seesSizesAndTraffic, usesKeys } from './data.mjs';
+import { managesAclsAndPasswords, resetsAKafkaGroup } from './operations.mjs';
 
 const { url, admin, reader, outsider, stream, resharded, busy, sequence, provider } = task;
 
@@ -294,6 +295,8 @@ async function mayOnlyLook(page) {
       return `${answer.status} ${(await answer.json()).code}`;
     }, stream);
     require(status === '403 ACCESS_DENIED', `the call was answered ${status}`);
+    const password = await page.request.post(`${url}/api/password`, { data: { user: 'outsider', password: 'mine now' }, headers: { origin: url } });
+    require(password.status() === 403, `setting a password was answered ${password.status()}`);
   });
 
   await check(page, 'a read-only user sees the errors of a delivery, but cannot retry them', async () => {
@@ -420,6 +423,7 @@ const people = [
   () => inTab(reshards)().then(inTab(managesTopics)),
   inTab(redrivesDeadLetters),
   () => inTab(looksAfterGroups)().then(inTab(givesRights)),
+  () => inTab(resetsAKafkaGroup)().then(inTab(managesAclsAndPasswords)),
   asVisitor(hasAPhone, { cookies, colorScheme: 'dark', viewport: { width: 390, height: 844 } }),
   () => asVisitor(mayOnlyLook)().then(asVisitor(comesFromTheProvider)),
 ];

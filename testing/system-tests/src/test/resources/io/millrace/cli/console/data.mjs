@@ -7,7 +7,7 @@ const link = (page, name) => page.getByRole('link', { name, exact: true });
 const rowOf = (page, name) => page.getByRole('row').filter({ has: link(page, name) });
 
 /** Calls the public API as the signed-in user. */
-async function call(page, name, data) {
+export async function call(page, name, data) {
   const answer = await page.request.post(`${url}/api/call/${name}`, { data, headers: { origin: url } });
   const body = await answer.json();
   require(answer.ok() && !body.error, `${name}: ${JSON.stringify(body)}`);
@@ -301,6 +301,7 @@ export async function managesTopics(page) {
     await page.getByRole('group', { name: 'Topic configs', exact: true }).getByText('60 min').waitFor();
     await act(page, button(page, 'Compact'), { 'to confirm': 'prices' }, 'Change');
     await panel(page, 'Settings').getByText('on, keeps the latest record of each key').waitFor();
+    await rowOf(page, 'Partition 0').getByText('at most 4').waitFor();
   });
 
   await check(page, 'records: from an offset, across the shards of a partition', async () => {
