@@ -29,7 +29,7 @@ public final class KeyFormatOptions {
     public Optional<KeyNotation> notation() {
         if (subject.isPresent() && notation.orElse(KeyNotation.SCHEMA) != KeyNotation.SCHEMA) {
             throw CommandFailure.usage("--key-schema cannot be combined with --key-format "
-                    + notation.get().label() + ".");
+                    + notation.orElseThrow().label() + ".");
         }
         return subject.isPresent() ? Optional.of(KeyNotation.SCHEMA) : notation;
     }

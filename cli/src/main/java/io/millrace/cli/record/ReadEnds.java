@@ -51,8 +51,9 @@ final class ReadEnds {
         if (record.arrivalMillis() >= untilMillis) {
             return true;
         }
-        KafkaPositions.Position position =
-                ends.isEmpty() || !knownShards.contains(record.shardId()) ? null : positions.of(record).orElse(null);
+        KafkaPositions.Position position = ends.isEmpty() || !knownShards.contains(record.shardId())
+                ? null
+                : positions.of(record).orElse(null);
         if (position == null) {
             return false;
         }

@@ -91,7 +91,12 @@ final class RecordWriter {
         if (value != null && headers.isEmpty() && TextFile.isUtf8(key) && text.length() <= MAX_PARTITION_KEY_LENGTH) {
             return new Sent(bytes, producer.send(text, value));
         }
-        return new Sent(bytes, producer.send(new NewRecord(key, value, headers)));
+        return new Sent(bytes, producer.send(newRecord(key, value, headers)));
+    }
+
+    @SuppressWarnings("NullAway") // Java 17 does not let NullAway see that the array of another module may be null.
+    private static NewRecord newRecord(byte[] key, byte @Nullable [] value, List<Header> headers) {
+        return new NewRecord(key, value, headers);
     }
 
     /** Records from one partition stay together, and so in order. */

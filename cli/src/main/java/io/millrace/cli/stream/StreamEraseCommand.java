@@ -200,8 +200,8 @@ final class StreamEraseCommand implements Callable<Integer> {
     private Optional<KeyNotation> notation() {
         Optional<KeyNotation> chosen = keyFormat.notation();
         if (hex && chosen.orElse(KeyNotation.HEX) != KeyNotation.HEX) {
-            throw CommandFailure.usage(
-                    "--hex cannot be combined with --key-format " + chosen.get().label() + ".");
+            throw CommandFailure.usage("--hex cannot be combined with --key-format "
+                    + chosen.orElseThrow().label() + ".");
         }
         return hex ? Optional.of(KeyNotation.HEX) : chosen;
     }

@@ -64,8 +64,9 @@ final class RecordPages {
         Step step = step(viewer, visible, time, request, topic, formats, MAX_RECORDS, record -> true);
         step.json().set("may", visible.rights().onRecords(text(request, "stream")));
         step.json().put("fixed", topic.isFixed());
-        if (!request.path("positions").isArray() && step.json().path("may").path("put").asBoolean()) {
- step.json().set("subjects", RecordPuts.subjects(viewer, text(request, "stream")));
+        if (!request.path("positions").isArray()
+                && step.json().path("may").path("put").asBoolean()) {
+            step.json().set("subjects", RecordPuts.subjects(viewer, text(request, "stream")));
         }
         return step.json().set("records", Json.array(step.records(), record -> row(record, topic, formats)));
     }

@@ -326,7 +326,11 @@ class KeysIT {
         List<String> keys = IntStream.range(0, 12).mapToObj(n -> "k" + n).toList();
         for (String key : keys) {
             run("put", "mixed", "v", "--key", key, "--header", "h=1");
-            assertThat(command.err).matches(key.equals("k0") ? "(?s).*no keys yet.*--partitioner java.*" : "(?s).*");
+            if (key.equals("k0")) {
+                assertThat(command.err).contains("no keys yet", "--partitioner java");
+            } else {
+                assertThat(command.err).doesNotContain("no keys yet");
+            }
         }
         KeyPlacement placement = KeyPlacement.of(
                 cluster.client().topics().describe("mixed"),
