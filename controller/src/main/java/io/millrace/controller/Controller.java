@@ -46,6 +46,7 @@ import io.millrace.controller.coordination.api.NodeTransactionCalls;
 import io.millrace.controller.coordination.api.ShareGroupApi;
 import io.millrace.controller.coordination.api.TableApi;
 import io.millrace.controller.coordination.api.TransactionApi;
+import io.millrace.controller.coordination.table.ItemExpiry;
 import io.millrace.controller.encryption.DataKeyKeeper;
 import io.millrace.controller.encryption.EncryptingProposer;
 import io.millrace.controller.encryption.EncryptionSettings;
@@ -230,6 +231,7 @@ public final class Controller implements AutoCloseable {
         List<Timers.Timer> ticks = List.of(
                 env.timers().every(config.settings().tick(), this::tickSoon),
                 env.timers().every(Coordination.TICK, coordination::lookSoon),
+                env.timers().every(ItemExpiry.INTERVAL, coordination::expireItemsSoon),
                 env.timers().every(Coordination.MEASURE, coordination::measureSoon));
         running = Optional.of(new Running(
                 face,

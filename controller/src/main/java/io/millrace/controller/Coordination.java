@@ -24,6 +24,7 @@ import io.millrace.controller.coordination.session.GroupCoordinator;
 import io.millrace.controller.coordination.session.GroupReports;
 import io.millrace.controller.coordination.session.ItemWrites;
 import io.millrace.controller.coordination.session.WriteQueue;
+import io.millrace.controller.coordination.table.ItemExpiry;
 import io.millrace.controller.coordination.transaction.TransactionCoordinator;
 import io.millrace.controller.process.DataGroupCommand;
 import io.millrace.controller.process.GroupCommander;
@@ -59,6 +60,7 @@ final class Coordination implements GroupBackend, CoordinationLog {
     private final MetadataStateMachine machine;
     private final MetadataProposer proposer;
     private final Executor thread;
+    private final TimeSource time;
     private final GroupCoordinator coordinator;
     private final KafkaCoordinator kafka;
     private final TransactionCoordinator transactions;
@@ -86,6 +88,7 @@ final class Coordination implements GroupBackend, CoordinationLog {
         this.machine = machine;
         this.proposer = proposer;
         this.thread = thread;
+        this.time = time;
         coordinator = new GroupCoordinator(this, time::monotonicNanos, settings.workersPerGroup());
         checkpoints = new WriteQueue<>(this, new CheckpointWrites(coordinator::changed));
         BiConsumer<Duration, Runnable> later = (delay, task) -> {
@@ -190,6 +193,24 @@ final class Coordination implements GroupBackend, CoordinationLog {
     /** Measures the groups for their gauges. */
     void measureSoon() {
         execute(() -> measurements.measure(coordinator.leads() ? reports.measuredNames() : List.of()));
+    }
+
+    /** Removes the items of lease tables whose time to live has ended. A failure is made up for by the next call. */
+    void expireItemsSoon() {
+        execute(() -> {
+            List<WrittenItem> due = coordinator.leads() ? ItemExpiry.due(state().tables(), time.wallMillis()) : List.of();
+            if (!due.isEmpty()) {
+                itemWrites.offer(due, new WriteQueue.Reply<>() {
+                    @Override
+                    public void answered(List<ItemResult> results) {}
+
+                    @Override
+                    public void failed(MillraceException reason) {
+                        LOG.debug("Expired items of lease tables were not removed", reason);
+                    }
+                });
+            }
+        });
     }
 
     /** Leadership has changed, maybe. */

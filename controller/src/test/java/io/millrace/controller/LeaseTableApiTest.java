@@ -10,10 +10,13 @@ import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.metadata.StreamInfo;
+import io.millrace.controller.coordination.table.ItemExpiry;
+import io.millrace.proto.api.v1.AttributeChange;
 import io.millrace.proto.api.v1.AttributeTest;
 import io.millrace.proto.api.v1.AttributeValue;
 import io.millrace.proto.api.v1.Attributes;
 import io.millrace.proto.api.v1.Condition;
+import io.millrace.proto.api.v1.Conditions;
 import io.millrace.proto.api.v1.CreateStreamRequest;
 import io.millrace.proto.api.v1.CreateTableRequest;
 import io.millrace.proto.api.v1.DeleteGroupRequest;
@@ -28,6 +31,7 @@ import io.millrace.proto.api.v1.GroupSummary;
 import io.millrace.proto.api.v1.ItemKey;
 import io.millrace.proto.api.v1.ItemQuery;
 import io.millrace.proto.api.v1.ItemScan;
+import io.millrace.proto.api.v1.ItemUpdate;
 import io.millrace.proto.api.v1.ItemWrite;
 import io.millrace.proto.api.v1.ItemWriteResult;
 import io.millrace.proto.api.v1.LeaseDescription;
@@ -40,12 +44,16 @@ import io.millrace.proto.api.v1.ShardExplanation;
 import io.millrace.proto.api.v1.TableIndex;
 import io.millrace.proto.api.v1.TableServiceGrpc;
 import io.millrace.proto.api.v1.TableServiceGrpc.TableServiceBlockingStub;
+import io.millrace.proto.api.v1.UpdateTableRequest;
 import io.millrace.proto.api.v1.WriteItemsRequest;
+import io.millrace.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -285,5 +293,108 @@ class LeaseTableApiTest {
                         .getState())
                 .as("nobody renews")
                 .isEqualTo(GroupState.GROUP_STOPPED);
+    }
+
+    private static ItemWrite.Builder expiring(String key, long second) {
+        return ItemWrite.newBuilder()
+                .setPut(Attributes.newBuilder()
+                        .putValues("leaseKey", text(key))
+                        .putValues(
+                                "until",
+                                AttributeValue.newBuilder()
+                                        .setN(Long.toString(second))
+                                        .build()));
+    }
+
+    private void write(ItemWrite.Builder write) {
+        var unused = tables(1)
+                .writeItems(WriteItemsRequest.newBuilder()
+                        .setTableName("billing")
+                        .addWrites(write)
+                        .build());
+    }
+
+    private void expireBy(String attribute) {
+        var unused = tables(1)
+                .updateTable(UpdateTableRequest.newBuilder()
+                        .setTableName("billing")
+                        .setExpiryAttribute(attribute)
+                        .build());
+    }
+
+    private List<String> keys() {
+        return read(ReadItemsRequest.newBuilder().setScan(ItemScan.getDefaultInstance())).getItemsList().stream()
+                .map(item -> item.getValuesOrThrow("leaseKey").getS())
+                .toList();
+    }
+
+    @Test
+    void itemsAreRemovedWhenTheirTimeToLiveHasEnded() throws IOException {
+        start().ready();
+        var unused = tables(1).createTable(TABLE);
+        long now = cluster.env.time().wallMillis() / 1000;
+        write(expiring("past", now - 1));
+        write(expiring("future", now + 3600));
+        write(expiring("ancient", now - Duration.ofDays(6 * 365).toSeconds()));
+        put("text", Map.of("until", Long.toString(now - 1)));
+        cluster.env.runFor(ItemExpiry.INTERVAL);
+        assertThat(keys()).hasSize(4);
+
+        expireBy("until");
+        cluster.env.runFor(ItemExpiry.INTERVAL);
+
+        Await.until("the expired item is gone", () -> !keys().contains("past"));
+        assertThat(keys()).containsExactly("ancient", "future", "text");
+    }
+
+    @Test
+    void whatAnEarlierVersionWouldDecideOtherwiseWaitsForItsLevel() throws IOException {
+        start().madeAtLevel(FeatureLevels.TABLE_EXPRESSIONS - 1).ready();
+        var unused = tables(1).createTable(TABLE);
+        put("a", Map.of());
+        ItemKey.Builder key = ItemKey.newBuilder().setAttribute("leaseKey").setValue("a");
+        Condition.Builder less = Condition.newBuilder()
+                .setTest(AttributeTest.newBuilder().setAttribute("x").setLess(text("b")));
+        Condition.Builder nested = Condition.newBuilder()
+                .setTest(AttributeTest.newBuilder().addPath("x").addPath("y").setExists(true));
+        Function<AttributeChange.Builder, ItemWrite.Builder> update = change ->
+                ItemWrite.newBuilder().setUpdate(ItemUpdate.newBuilder().setKey(key).addChanges(change));
+        List<Runnable> calls = List.of(
+                () -> tables(1)
+                        .createTable(CreateTableRequest.newBuilder()
+                                .setTableName("ranged")
+                                .addAllKeyAttributes(List.of("stream", "shard"))
+                                .build()),
+                () -> expireBy("until"),
+                () -> write(expiring("a", 1)
+                        .setCondition(Condition.newBuilder()
+                                .setAny(Conditions.newBuilder().addConditions(less)))),
+                () -> write(expiring("a", 1).setCondition(nested)),
+                () -> write(expiring("a", 1).setCondition(Condition.newBuilder().setNot(nested))),
+                () -> write(update.apply(
+                        AttributeChange.newBuilder().setAttribute("x").setPutIfAbsent(text("b")))),
+                () -> write(update.apply(
+                        AttributeChange.newBuilder().addPath("x").addPath("y").setRemove(true))));
+
+        for (Runnable call : calls) {
+            assertThat(refusal(call)).hasMessageContaining("finalize-upgrade");
+        }
+        var finalized = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
+        calls.forEach(Runnable::run);
+    }
+
+    @Test
+    void aPathCountsTowardTheDepthOfItsValue() throws IOException {
+        start().ready();
+        var unused = tables(1).createTable(TABLE);
+        AttributeChange.Builder change = AttributeChange.newBuilder()
+                .addAllPath(Collections.nCopies(13, "x"))
+                .setPut(AttributeValue.newBuilder().setM(Attributes.newBuilder().putValues("y", text("z"))));
+        ItemUpdate.Builder update = ItemUpdate.newBuilder()
+                .setKey(ItemKey.newBuilder().setAttribute("leaseKey").setValue("a"))
+                .addChanges(change);
+
+        assertThat(refusal(() -> write(ItemWrite.newBuilder().setUpdate(update))))
+                .hasMessageContaining("Nesting Levels");
     }
 }

@@ -33,7 +33,7 @@ final class SafeFields {
             CreateQueueRequest name tags
             CreateStreamRequest stream_name shard_count retention_seconds tags max_record_size_kib mode
             CreateStreamRequest warm_throughput_mibps record_distribution
-            CreateTableRequest table_name key_attribute deletion_protection
+            CreateTableRequest table_name key_attribute key_attributes deletion_protection
             DeadLetterSources restricted queue_names
             DeleteAccessKeyRequest id
             DeleteDeliveryRequest name
@@ -166,7 +166,7 @@ final class SafeFields {
             UpdateStreamModeRequest stream_name mode
             UpdateStreamSettingsRequest stream_name max_record_size_kib encryption_key_id
             UpdateStreamSettingsRequest warm_throughput_mibps record_distribution
-            UpdateTableRequest table_name remove_index deletion_protection
+            UpdateTableRequest table_name remove_index deletion_protection expiry_attribute
             WatchStreamMapRequest stream_name
             WriteItemsRequest table_name
             """;

@@ -1,5 +1,6 @@
 package io.millrace.kinesislibs;
 
+import io.millrace.testkit.Await;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
@@ -55,6 +57,7 @@ final class LeaseCalls implements AutoCloseable {
         lock();
         workerMetrics();
         reads();
+        otherReaders();
         note(
                 "delete the table",
                 () -> dynamo.deleteTable(r -> r.tableName(TABLE))
@@ -387,5 +390,141 @@ final class LeaseCalls implements AutoCloseable {
     @Override
     public void close() {
         dynamo.close();
+    }
+
+    // ---- other readers: range keys, comparisons and nested attributes ----
+
+    private static final String STATE = "state-of-other-readers";
+    private static final Map<String, AttributeValue> VALUES = Map.of(
+            ":9", number(9),
+            ":10", number(10),
+            ":11", number(11),
+            ":a", text("a"),
+            ":b", text("b"),
+            ":s", text("s"),
+            ":N", text("N"),
+            ":high", text("\u00e9"),
+            ":map", AttributeValue.fromM(Map.of()));
+
+    private static @Nullable Map<String, AttributeValue> valuesIn(String expression) {
+        Map<String, AttributeValue> used = new TreeMap<>(VALUES);
+        used.keySet().removeIf(name -> !expression.contains(name));
+        return used.isEmpty() ? null : used;
+    }
+
+    private static Map<String, AttributeValue> place(String hash, String range) {
+        return Map.of("rk", text(range), "hk", text(hash));
+    }
+
+    private void otherReaders() {
+        note(
+                "make a table with a range key",
+                () -> dynamo.createTable(r -> r.tableName(STATE)
+                                .billingMode("PAY_PER_REQUEST")
+                                .keySchema(key("hk", KeyType.HASH), key("rk", KeyType.RANGE))
+                                .attributeDefinitions(
+                                        AttributeDefinition.builder().attributeName("hk").attributeType("S").build(),
+                                        AttributeDefinition.builder().attributeName("rk").attributeType("S").build()))
+                        .tableDescription()
+                        .keySchema());
+        Await.until("the table is active", () -> dynamo.describeTable(r -> r.tableName(STATE)).table().tableStatusAsString().equals("ACTIVE"));
+        for (String key : List.of("s/b", "s/a", "s/ba", "s/c", "sa/a", "s\0\0a/b", "s/a\0\0b")) {
+            dynamo.putItem(r -> r.tableName(STATE).item(place(key.split("/", -1)[0], key.split("/", -1)[1])));
+        }
+        note("count the items", () -> dynamo.scan(r -> r.tableName(STATE).select("COUNT"))
+                .count());
+        note("get by half a key", () -> dynamo.getItem(r -> r.tableName(STATE).key(Map.of("hk", text("s")))));
+        note("put half a key", () -> dynamo.putItem(r -> r.tableName(STATE).item(Map.of("hk", text("s")))));
+        updates();
+        conditions();
+        queries();
+        note("delete one", () -> sorted(dynamo.deleteItem(
+                        r -> r.tableName(STATE).key(place("s", "b")).returnValues("ALL_OLD"))
+                .attributes()));
+        dynamo.deleteTable(r -> r.tableName(STATE));
+    }
+
+    private void updates() {
+        for (String update : List.of(
+                "SET m.x = :a",
+                "SET m = :map, n = :10, t = :b",
+                "SET m.x = :map, m.y = :9",
+                "SET m.x.z = if_not_exists(m.x.z, :a), m.y = if_not_exists(m.y, :11)",
+                "SET m.x = :map, m.x.z = :b",
+                "SET m.x.z = :b, m = :map",
+                "SET n.x = :a",
+                "SET rk = :b",
+                "SET m.gone = :a",
+                "REMOVE m.gone, m.never SET u = :a")) {
+            note(update, () -> nested(AttributeValue.fromM(dynamo.updateItem(r -> r.tableName(STATE)
+                            .key(place("s", "a"))
+                            .updateExpression(update)
+                            .expressionAttributeValues(valuesIn(update))
+                            .returnValues("ALL_NEW"))
+                    .attributes())));
+        }
+    }
+
+    private static Object nested(AttributeValue value) {
+        Map<String, Object> members = new TreeMap<>();
+        value.m().forEach((name, member) -> members.put(name, nested(member)));
+        return value.hasM() ? members : value;
+    }
+
+    private void conditions() {
+        List<String> conditions = new ArrayList<>(List.of(
+                "t < :high",
+                "t > :10",
+                "absent < :10",
+                "absent <> :10",
+                "NOT absent < :10",
+                "NOT n = :10 OR t = :b",
+                "NOT (n = :10 OR t = :b)",
+                "n BETWEEN :9 AND :10 AND t = :b",
+                "n between :11 and :11",
+                "n IN (:9, :10)",
+                "n IN (:9, :11)",
+                "begins_with(t, :b)",
+                "begins_with(t, :a)",
+                "attribute_type(n, :N)",
+                "attribute_type(t, :N)",
+                "attribute_type(t, :a)",
+                "m.x.z = :a",
+                "m.y < :10",
+                "attribute_exists(m.x.z)",
+                "attribute_not_exists(n.x.z)"));
+        for (String operator : List.of("<", "<=", ">", ">=", "<>")) {
+            List.of(":9", ":10", ":11").forEach(value -> conditions.add("n " + operator + " " + value));
+        }
+        for (String condition : conditions) {
+            note(condition, () -> dynamo.updateItem(r -> r.tableName(STATE)
+                            .key(place("s", "a"))
+                            .updateExpression("REMOVE absent")
+                            .conditionExpression(condition)
+                            .expressionAttributeValues(valuesIn(condition)))
+                    .hasAttributes());
+        }
+    }
+
+    private void queries() {
+        for (String query : List.of(
+                "hk = :s",
+                "hk = :s AND rk = :b",
+                "rk = :b AND hk = :s",
+                "rk > :b AND hk = :s",
+                "hk = :s AND begins_with(rk, :b)",
+                "hk = :s AND rk BETWEEN :a AND :b",
+                "hk = :s AND t = :b",
+                "rk = :b")) {
+            note(query, () -> dynamo
+                    .queryPaginator(r -> r.tableName(STATE)
+                            .limit(2)
+                            .keyConditionExpression(query)
+                            .expressionAttributeValues(valuesIn(query)))
+                    .items()
+                    .stream()
+                    .map(item -> item.get("rk"))
+                    .toList());
+        }
     }
 }

@@ -7,7 +7,7 @@ import io.millrace.testkit.Tool;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Each call that the KCL makes for its leases is answered as DynamoDB's protocol wants it, here as by dynalite. */
+/** Each call that the KCL and other readers make for their leases is answered as DynamoDB's protocol wants it, here as by dynalite. */
 class LeaseTableIT {
 
     @Test
@@ -19,7 +19,7 @@ class LeaseTableIT {
             expected = calls.run();
         }
         try (LeaseCalls calls = new LeaseCalls(KinesisServers.shared().url(0))) {
-            assertThat(calls.run()).isEqualTo(expected);
+            assertThat(calls.run()).containsExactlyElementsOf(expected);
         }
     }
 }

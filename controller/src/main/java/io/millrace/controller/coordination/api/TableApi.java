@@ -15,6 +15,7 @@ import io.millrace.controller.coordination.command.ItemResult;
 import io.millrace.controller.coordination.command.TableRefusals;
 import io.millrace.controller.coordination.session.WriteQueue;
 import io.millrace.controller.coordination.table.LeaseTable;
+import io.millrace.controller.coordination.table.TableFeatures;
 import io.millrace.proto.api.v1.CreateTableRequest;
 import io.millrace.proto.api.v1.DeleteTableRequest;
 import io.millrace.proto.api.v1.DescribeTableRequest;
@@ -145,6 +146,7 @@ public final class TableApi extends TableServiceGrpc.TableServiceImplBase {
 
     private CompletableFuture<WriteItemsResponse> write(WriteItemsRequest request) {
         List<WrittenItem> writes = TableRequests.writes(request);
+        requireLevel(TableFeatures.areUsed(writes));
         CompletableFuture<WriteItemsResponse> answer = new CompletableFuture<>();
         backend.execute(() -> backend.itemWrites().offer(writes, new WriteQueue.Reply<>() {
             @Override
@@ -161,11 +163,18 @@ public final class TableApi extends TableServiceGrpc.TableServiceImplBase {
     }
 
     private CompletableFuture<TableDescription> change(TableCommand command) {
+        requireLevel(TableFeatures.areUsed(command));
         CompletableFuture<TableDescription> result = new CompletableFuture<>();
         backend.execute(() -> backend.propose(
                 CoordinationEntry.newBuilder().setTable(command).build(),
                 new DecidedAnswer<>(result, answer -> TableMessages.description(((Answer.Table) answer).table()))));
         return result;
+    }
+
+    private void requireLevel(boolean isNeeded) {
+        if (isNeeded) {
+            backend.image().cluster().require(FeatureLevels.TABLE_EXPRESSIONS, TableFeatures.NAME);
+        }
     }
 
     private LeaseTable table(String name) {

@@ -1,12 +1,14 @@
 package io.millrace.controller.coordination.api;
 
 import io.millrace.controller.coordination.command.ItemResult;
+import io.millrace.controller.coordination.table.ItemKeys;
 import io.millrace.controller.coordination.table.LeaseTable;
 import io.millrace.proto.api.v1.AttributeList;
 import io.millrace.proto.api.v1.AttributeValue;
 import io.millrace.proto.api.v1.Attributes;
 import io.millrace.proto.api.v1.Blobs;
 import io.millrace.proto.api.v1.CreateTableRequest;
+import io.millrace.proto.api.v1.ItemKey;
 import io.millrace.proto.api.v1.ItemWrite;
 import io.millrace.proto.api.v1.ItemWriteResult;
 import io.millrace.proto.api.v1.ProvisionedUnits;
@@ -17,6 +19,7 @@ import io.millrace.proto.api.v1.Texts;
 import io.millrace.proto.api.v1.WriteItemsResponse;
 import io.millrace.proto.storage.v1.AttributeState;
 import io.millrace.proto.storage.v1.AttributesState;
+import io.millrace.proto.storage.v1.ItemKeyState;
 import io.millrace.proto.storage.v1.TableState;
 import java.util.List;
 
@@ -29,8 +32,12 @@ final class TableMessages {
         TableState definition = table.definition();
         CreateTableRequest.Builder made = CreateTableRequest.newBuilder()
                 .setTableName(table.name())
-                .setKeyAttribute(definition.getKeyAttribute())
                 .setDeletionProtection(definition.getDeletionProtection());
+        if (definition.getRangeAttribute().isEmpty()) {
+            made.setKeyAttribute(definition.getKeyAttribute());
+        } else {
+            made.addAllKeyAttributes(ItemKeys.attributes(definition));
+        }
         if (definition.getReadUnits() > 0) {
             made.setProvisioned(ProvisionedUnits.newBuilder()
                     .setRead(definition.getReadUnits())
@@ -48,6 +55,16 @@ final class TableMessages {
                 .setCreatedMillis(definition.getCreatedMillis())
                 .setItemCount(table.items().size())
                 .setSizeBytes(table.bytes())
+                .setExpiryAttribute(definition.getExpiryAttribute())
+                .build();
+    }
+
+    static ItemKey key(ItemKeyState key) {
+        return ItemKey.newBuilder()
+                .setAttribute(key.getAttribute())
+                .setValue(key.getValue())
+                .setSecondAttribute(key.getSecondAttribute())
+                .setSecondValue(key.getSecondValue())
                 .build();
     }
 

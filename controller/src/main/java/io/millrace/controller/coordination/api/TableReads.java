@@ -4,8 +4,11 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.controller.coordination.command.TableRefusals;
 import io.millrace.controller.coordination.table.ItemConditions;
+import io.millrace.controller.coordination.table.ItemKeys;
 import io.millrace.controller.coordination.table.ItemPage;
 import io.millrace.controller.coordination.table.LeaseTable;
+import io.millrace.proto.api.v1.AttributeTest;
+import io.millrace.proto.api.v1.Condition;
 import io.millrace.proto.api.v1.ItemKey;
 import io.millrace.proto.api.v1.ItemQuery;
 import io.millrace.proto.api.v1.ItemScan;
@@ -16,8 +19,11 @@ import io.millrace.proto.api.v1.ReadItemsResponse;
 import io.millrace.proto.storage.v1.AttributeTestState;
 import io.millrace.proto.storage.v1.AttributesState;
 import io.millrace.proto.storage.v1.ConditionState;
+import io.millrace.proto.storage.v1.ConditionsState;
 import io.millrace.proto.storage.v1.ItemState;
 import io.millrace.proto.storage.v1.TableIndexState;
+import io.millrace.proto.storage.v1.TableState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -54,25 +60,36 @@ final class TableReads {
     }
 
     private static ReadItemsResponse one(LeaseTable table, ItemKey key) {
-        if (!key.getAttribute().equals(table.definition().getKeyAttribute())) {
-            throw invalid(TableRefusals.otherKey().message());
-        }
         ReadItemsResponse.Builder response = ReadItemsResponse.newBuilder().setScannedCount(1);
-        table.item(key.getValue())
+        table.item(stored(table, key))
                 .map(ItemState::getAttributes)
                 .map(TableMessages::attributes)
                 .ifPresent(response::addItems);
         return response.build();
     }
 
+    private static String stored(LeaseTable table, ItemKey key) {
+        TableState definition = table.definition();
+        // Released clients may ask for an empty key, which no item has.
+        if (definition.getRangeAttribute().isEmpty()
+                && key.getAttribute().equals(definition.getKeyAttribute())
+                && key.getSecondAttribute().isEmpty()) {
+            return key.getValue();
+        }
+        return ItemKeys.item(definition, TableRequests.key(key))
+                .map(item -> ItemKeys.stored(definition, item))
+                .orElseThrow(() -> invalid(TableRefusals.otherKey().message()));
+    }
+
     private static ReadItemsResponse query(LeaseTable table, ReadItemsRequest request) {
-        ItemQuery query = request.getQuery();
-        Optional<TableIndexState> index = table.index(query.getIndexName());
-        if (!query.getIndexName().isEmpty() && index.isEmpty()) {
-            throw invalid("The table does not have the specified index: " + query.getIndexName());
+        String indexName = request.getQuery().getIndexName();
+        Optional<TableIndexState> index = table.index(indexName);
+        if (!indexName.isEmpty() && index.isEmpty()) {
+            throw invalid("The table does not have the specified index: " + indexName);
         }
         String keyAttribute = table.definition().getKeyAttribute();
         String hash = index.map(TableIndexState::getHashAttribute).orElse(keyAttribute);
+        ItemQuery query = hashFirst(request.getQuery(), hash);
         if (!query.getAttribute().equals(hash)) {
             throw invalid("Query condition missed key schema element: " + hash);
         }
@@ -81,15 +98,50 @@ final class TableReads {
                         .setAttribute(hash)
                         .setEquals(TableRequests.value(query.getValue())))
                 .build();
+        String range = index.map(TableIndexState::getRangeAttribute)
+                .orElse(table.definition().getRangeAttribute());
+        ConditionsState.Builder all = ConditionsState.newBuilder().addConditions(equals);
+        if (query.hasRange()) {
+            all.addConditions(requireOnly(range, TableRequests.condition(query.getRange())));
+        }
+        ConditionState wanted = ConditionState.newBuilder().setAll(all).build();
+        List<String> keys = new ArrayList<>(List.of(hash, range));
+        keys.addAll(ItemKeys.attributes(table.definition()));
         UnaryOperator<AttributesState> shown = index.filter(TableIndexState::getKeysOnly)
-                .<UnaryOperator<AttributesState>>map(it -> item -> keys(item, List.of(hash, keyAttribute)))
+                .<UnaryOperator<AttributesState>>map(it -> item -> keys(item, keys))
                 .orElse(UnaryOperator.identity());
-        return page(table, request, item -> ItemConditions.hold(equals, item.getAttributes()), shown);
+        return page(table, request, item -> ItemConditions.hold(wanted, item.getAttributes()), shown);
+    }
+
+    /** A caller that does not know the table cannot tell which of two equalities is that of the hash key. */
+    private static ItemQuery hashFirst(ItemQuery query, String hash) {
+        AttributeTest second = query.getRange().getTest();
+        if (!second.hasEquals() || !second.getAttribute().equals(hash)) {
+            return query;
+        }
+        AttributeTest.Builder first =
+                AttributeTest.newBuilder().setAttribute(query.getAttribute()).setEquals(query.getValue());
+        return query.toBuilder()
+                .setAttribute(hash)
+                .setValue(second.getEquals())
+                .setRange(Condition.newBuilder().setTest(first))
+                .build();
+    }
+
+    private static ConditionState requireOnly(String range, ConditionState condition) {
+        List<ConditionState> parts = condition.hasAll() ? condition.getAll().getConditionsList() : List.of(condition);
+        for (ConditionState part : parts) {
+            if (!part.hasTest() || !part.getTest().getAttribute().equals(range)) {
+                throw invalid("Query key condition not supported: besides the hash key, it can test only the range key"
+                        + (range.isEmpty() ? ", and there is none." : " " + range + "."));
+            }
+        }
+        return condition;
     }
 
     private static AttributesState keys(AttributesState item, List<String> names) {
         AttributesState.Builder keys = AttributesState.newBuilder();
-        names.forEach(name -> keys.putValues(name, item.getValuesOrThrow(name)));
+        names.stream().filter(item::containsValues).forEach(name -> keys.putValues(name, item.getValuesOrThrow(name)));
         return keys.build();
     }
 
@@ -109,11 +161,19 @@ final class TableReads {
             UnaryOperator<AttributesState> shown) {
         Optional<ConditionState> filter =
                 request.hasFilter() ? Optional.of(TableRequests.condition(request.getFilter())) : Optional.empty();
+        String after = request.hasExclusiveStart()
+                ? stored(table, request.getExclusiveStart())
+                : request.getExclusiveStartKey();
         ItemPage page = ItemPage.of(
                 table,
-                new ItemPage.Wanted(request.getExclusiveStartKey(), belongs, filter, Math.max(0, request.getLimit())));
-        return ReadItemsResponse.newBuilder()
-                .addAllItems(page.items().stream()
+                new ItemPage.Wanted(after, belongs, filter, Math.max(0, request.getLimit())));
+        ReadItemsResponse.Builder response = ReadItemsResponse.newBuilder();
+        if (!table.definition().getRangeAttribute().isEmpty()) {
+            table.item(page.lastKey())
+                    .map(last -> TableMessages.key(ItemKeys.of(table.definition(), last.getAttributes())))
+                    .ifPresent(response::setLastEvaluated);
+        }
+        return response.addAllItems(page.items().stream()
                         .map(shown)
                         .map(TableMessages::attributes)
                         .toList())

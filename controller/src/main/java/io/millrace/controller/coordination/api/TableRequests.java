@@ -53,13 +53,16 @@ final class TableRequests {
     private static final int MAX_DEPTH = 12;
     private static final int MAX_DIGITS = 38;
     private static final int MAX_MAGNITUDE = 126;
+    private static final List<String> TYPES = List.of("S", "N", "B", "BOOL", "NULL", "SS", "NS", "BS", "L", "M");
 
     private TableRequests() {}
 
     static TableState table(CreateTableRequest request) {
+        List<String> key = keyAttributes(request);
         TableState.Builder table = TableState.newBuilder()
                 .setName(name("table_name", request.getTableName()))
-                .setKeyAttribute(attribute(request.getKeyAttribute()))
+                .setKeyAttribute(key.get(0))
+                .setRangeAttribute(key.size() > 1 ? key.get(1) : "")
                 .setDeletionProtection(request.getDeletionProtection())
                 .setReadUnits(request.getProvisioned().getRead())
                 .setWriteUnits(request.getProvisioned().getWrite());
@@ -69,6 +72,17 @@ final class TableRequests {
         }
         request.getIndexesList().forEach(index -> table.addIndexes(index(index)));
         return table.build();
+    }
+
+    private static List<String> keyAttributes(CreateTableRequest request) {
+        List<String> both = request.getKeyAttributesList();
+        if (both.isEmpty()) {
+            return List.of(attribute(request.getKeyAttribute()));
+        }
+        if (both.size() != 2 || both.get(0).equals(both.get(1)) || !request.getKeyAttribute().isEmpty()) {
+            throw invalid("A key has either one attribute, or a hash attribute and a different range attribute.");
+        }
+        return both.stream().map(TableRequests::attribute).toList();
     }
 
     private static TableIndexState index(TableIndex index) {
@@ -86,6 +100,9 @@ final class TableRequests {
             case ADD_INDEX -> command.setAddIndex(index(request.getAddIndex()));
             case REMOVE_INDEX -> command.setRemoveIndex(request.getRemoveIndex());
             case DELETION_PROTECTION -> command.setDeletionProtection(request.getDeletionProtection());
+            case EXPIRY_ATTRIBUTE ->
+                command.setExpiryAttribute(
+                        request.getExpiryAttribute().isEmpty() ? "" : attribute(request.getExpiryAttribute()));
             case PROVISIONED ->
                 command.setUnits(UnitsState.newBuilder()
                         .setRead(request.getProvisioned().getRead())
@@ -118,33 +135,48 @@ final class TableRequests {
         return written.build();
     }
 
-    private static ItemKeyState key(ItemKey key) {
+    static ItemKeyState key(ItemKey key) {
         return ItemKeyState.newBuilder()
                 .setAttribute(key.getAttribute())
                 .setValue(key.getValue())
+                .setSecondAttribute(key.getSecondAttribute())
+                .setSecondValue(key.getSecondValue())
                 .build();
     }
 
     private static ItemUpdateState update(ItemUpdate update) {
         ItemUpdateState.Builder state = ItemUpdateState.newBuilder().setKey(key(update.getKey()));
-        Set<String> changed = new HashSet<>();
+        Set<List<String>> changed = new HashSet<>();
+        Set<List<String>> passed = new HashSet<>();
         for (AttributeChange change : update.getChangesList()) {
-            if (!changed.add(attribute(change.getAttribute()))) {
-                throw invalid("Two document paths overlap with each other; attribute " + change.getAttribute()
+            List<String> path = path(change.getAttribute(), change.getPathList());
+            boolean overlaps = passed.contains(path);
+            for (int length = 1; length <= path.size(); length++) {
+                overlaps |= changed.contains(path.subList(0, length));
+                passed.add(path.subList(0, length));
+            }
+            if (overlaps) {
+                throw invalid("Two document paths overlap with each other; attribute " + String.join(".", path)
                         + " is changed twice.");
             }
-            state.addChanges(change(change));
+            changed.add(path);
+            state.addChanges(change(change, path));
         }
         return state.build();
     }
 
-    private static AttributeChangeState change(AttributeChange change) {
-        AttributeChangeState.Builder state = AttributeChangeState.newBuilder().setAttribute(change.getAttribute());
+    /** The path counts toward a value's depth, or repeated updates could nest an item without end. */
+    private static AttributeChangeState change(AttributeChange change, List<String> path) {
+        AttributeChangeState.Builder state =
+                AttributeChangeState.newBuilder().setAttribute(path.get(0)).addAllNested(path.subList(1, path.size()));
+        int depth = state.getNestedCount();
         return switch (change.getChangeCase()) {
-            case PUT -> state.setPut(value(change.getPut())).build();
+            case PUT -> state.setPut(value(change.getPut(), depth)).build();
+            case PUT_IF_ABSENT ->
+                state.setPutIfAbsent(value(change.getPutIfAbsent(), depth)).build();
             case ADD -> state.setAdd(number(change.getAdd())).build();
             case REMOVE -> state.setRemove(true).build();
-            case CHANGE_NOT_SET -> throw invalid("Specify what to do with attribute " + change.getAttribute() + ".");
+            case CHANGE_NOT_SET -> throw invalid("Specify what to do with attribute " + path.get(0) + ".");
         };
     }
 
@@ -159,6 +191,7 @@ final class TableRequests {
             case TEST -> state.setTest(test(condition.getTest())).build();
             case ALL -> state.setAll(conditions(condition.getAll(), depth)).build();
             case ANY -> state.setAny(conditions(condition.getAny(), depth)).build();
+            case NOT -> state.setNot(condition(condition.getNot(), depth + 1)).build();
             case KIND_NOT_SET -> throw invalid("A condition is empty.");
         };
     }
@@ -175,14 +208,53 @@ final class TableRequests {
     }
 
     private static AttributeTestState test(AttributeTest test) {
-        AttributeTestState.Builder state = AttributeTestState.newBuilder().setAttribute(attribute(test.getAttribute()));
+        List<String> path = path(test.getAttribute(), test.getPathList());
+        AttributeTestState.Builder state =
+                AttributeTestState.newBuilder().setAttribute(path.get(0)).addAllNested(path.subList(1, path.size()));
         return switch (test.getExpectedCase()) {
             case EQUALS -> state.setEquals(value(test.getEquals())).build();
             case EXISTS -> state.setExists(test.getExists()).build();
             case DIFFERS -> state.setDiffers(value(test.getDiffers())).build();
-            case EXPECTED_NOT_SET ->
-                throw invalid("Specify the expected value of attribute " + test.getAttribute() + ".");
+            case LESS -> state.setLess(ordered(test.getLess())).build();
+            case AT_MOST -> state.setAtMost(ordered(test.getAtMost())).build();
+            case GREATER -> state.setGreater(ordered(test.getGreater())).build();
+            case AT_LEAST -> state.setAtLeast(ordered(test.getAtLeast())).build();
+            case BEGINS_WITH -> state.setBeginsWith(prefix(test.getBeginsWith())).build();
+            case TYPE -> state.setType(type(test.getType())).build();
+            case EXPECTED_NOT_SET -> throw invalid("Specify the expected value of attribute " + path.get(0) + ".");
         };
+    }
+
+    private static AttributeState ordered(AttributeValue value) {
+        if (!value.hasS() && !value.hasN() && !value.hasB()) {
+            throw invalid("Incorrect operand type for operator or function; only S, N and B have an order.");
+        }
+        return value(value);
+    }
+
+    private static AttributeState prefix(AttributeValue value) {
+        if (!value.hasS() && !value.hasB()) {
+            throw invalid("Incorrect operand type for operator or function; begins_with takes S or B.");
+        }
+        return value(value);
+    }
+
+    private static String type(String name) {
+        if (!TYPES.contains(name)) {
+            throw invalid("Invalid attribute type name found; type: " + shortened(name) + ", valid types: " + TYPES);
+        }
+        return name;
+    }
+
+    private static List<String> path(String attribute, List<String> path) {
+        if (path.isEmpty()) {
+            return List.of(attribute(attribute));
+        }
+        if (!attribute.isEmpty()) {
+            throw invalid("Specify either the attribute " + shortened(attribute) + " or a path.");
+        }
+        requireDepth(path.size() - 1);
+        return path.stream().map(TableRequests::attribute).toList();
     }
 
     static AttributeState value(AttributeValue value) {

@@ -4,6 +4,7 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.coordination.CoordinationState;
+import io.millrace.controller.coordination.table.TableFeatures;
 import io.millrace.proto.storage.v1.CoordinationEntry;
 import io.millrace.proto.storage.v1.LeaseMove;
 import io.millrace.proto.storage.v1.StoredCheckpoint;
@@ -48,6 +49,10 @@ public final class CoordinationHandlers {
     public static int featureLevel(CoordinationEntry command) {
         if (command.getResetGroup().getCheckpointsCount() > 0) {
             return FeatureLevels.RESTORED_CHECKPOINTS;
+        }
+        if (TableFeatures.areUsed(command.getTable())
+                || TableFeatures.areUsed(command.getWriteItems().getWritesList())) {
+            return FeatureLevels.TABLE_EXPRESSIONS;
         }
         if (command.getKafkaGroups().getCommandsList().stream()
                 .anyMatch(it -> it.getConfigure().getAuthorsCount() > 0)) {

@@ -85,6 +85,7 @@ final class TableHandler {
                 next.clearIndexes();
             }
             case DELETION_PROTECTION -> next.setDeletionProtection(command.getDeletionProtection());
+            case EXPIRY_ATTRIBUTE -> next.setExpiryAttribute(command.getExpiryAttribute());
             case UNITS ->
                 next.setReadUnits(command.getUnits().getRead())
                         .setWriteUnits(command.getUnits().getWrite());

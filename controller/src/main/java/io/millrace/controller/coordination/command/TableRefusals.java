@@ -17,7 +17,7 @@ public final class TableRefusals {
         return new Refused(
                 ErrorCode.LIMIT_EXCEEDED,
                 "Lease tables can hold at most " + limit
-                        + ", because they are meant only for leases of the Kinesis Client Library."
+                        + ", because they are meant only for the leases and checkpoints of Kinesis readers."
                         + " Delete the tables of applications that no longer exist.");
     }
 
@@ -43,6 +43,11 @@ public final class TableRefusals {
                 ErrorCode.VALIDATION,
                 "One or more parameter values were invalid: Cannot update attribute " + attribute
                         + ". This attribute is part of the key");
+    }
+
+    static Refused noPath() {
+        return new Refused(
+                ErrorCode.VALIDATION, "The document path provided in the update expression is invalid for update");
     }
 
     static Refused noNumber() {

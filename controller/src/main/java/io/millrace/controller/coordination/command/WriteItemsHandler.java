@@ -5,15 +5,16 @@ import io.millrace.controller.coordination.command.CoordinationOutcome.Accepted;
 import io.millrace.controller.coordination.command.CoordinationOutcome.Answer;
 import io.millrace.controller.coordination.command.CoordinationOutcome.Refused;
 import io.millrace.controller.coordination.table.ItemConditions;
+import io.millrace.controller.coordination.table.ItemKeys;
 import io.millrace.controller.coordination.table.ItemUpdates;
 import io.millrace.controller.coordination.table.LeaseTable;
 import io.millrace.controller.coordination.table.LeaseTables;
-import io.millrace.proto.storage.v1.AttributeState;
 import io.millrace.proto.storage.v1.AttributesState;
 import io.millrace.proto.storage.v1.CoordinationRecord;
 import io.millrace.proto.storage.v1.ItemGone;
 import io.millrace.proto.storage.v1.ItemKeyState;
 import io.millrace.proto.storage.v1.ItemState;
+import io.millrace.proto.storage.v1.TableState;
 import io.millrace.proto.storage.v1.WriteItemsCommand;
 import io.millrace.proto.storage.v1.WrittenItem;
 import java.util.ArrayList;
@@ -47,14 +48,12 @@ final class WriteItemsHandler {
         if (table.isEmpty()) {
             return ItemResult.refused(TableRefusals.notFound(write.getTable()));
         }
-        String attribute = table.get().definition().getKeyAttribute();
+        TableState definition = table.get().definition();
         return switch (write.getChangeCase()) {
-            case PUT -> {
-                AttributeState key = write.getPut().getValuesMap().get(attribute);
-                yield key == null || key.getS().isEmpty()
-                        ? ItemResult.refused(TableRefusals.missingKey(attribute))
-                        : change(table.get(), key.getS(), write);
-            }
+            case PUT ->
+                ItemKeys.missing(definition, write.getPut())
+                        .map(attribute -> ItemResult.refused(TableRefusals.missingKey(attribute)))
+                        .orElseGet(() -> change(table.get(), write.getPut(), write));
             case UPDATE -> change(table.get(), write.getUpdate().getKey(), write);
             case DELETE -> change(table.get(), write.getDelete(), write);
             case CHANGE_NOT_SET ->
@@ -64,13 +63,14 @@ final class WriteItemsHandler {
     }
 
     private ItemResult change(LeaseTable table, ItemKeyState key, WrittenItem write) {
-        return key.getAttribute().equals(table.definition().getKeyAttribute())
-                        && !key.getValue().isEmpty()
-                ? change(table, key.getValue(), write)
-                : ItemResult.refused(TableRefusals.otherKey());
+        return ItemKeys.item(table.definition(), key)
+                .map(keyed -> change(table, keyed, write))
+                .orElseGet(() -> ItemResult.refused(TableRefusals.otherKey()));
     }
 
-    private ItemResult change(LeaseTable table, String key, WrittenItem write) {
+    /** @param keyed has the attributes of the key */
+    private ItemResult change(LeaseTable table, AttributesState keyed, WrittenItem write) {
+        String key = ItemKeys.stored(table.definition(), keyed);
         Optional<AttributesState> before = table.item(key).map(ItemState::getAttributes);
         AttributesState seen = before.orElse(AttributesState.getDefaultInstance());
         if (write.hasCondition() && !ItemConditions.hold(write.getCondition(), seen)) {
@@ -85,20 +85,23 @@ final class WriteItemsHandler {
             }
             return ItemResult.written(before, Optional.empty());
         }
-        return write.hasPut() ? store(table, key, before, write.getPut()) : update(table, key, before, write);
+        return write.hasPut()
+                ? store(table, key, before, write.getPut())
+                : update(table, key, before, before.orElse(keyed), write);
     }
 
-    private ItemResult update(LeaseTable table, String key, Optional<AttributesState> before, WrittenItem write) {
-        String attribute = table.definition().getKeyAttribute();
+    private ItemResult update(
+            LeaseTable table, String key, Optional<AttributesState> before, AttributesState item, WrittenItem write) {
+        List<String> ofKey = ItemKeys.attributes(table.definition());
         var changes = write.getUpdate().getChangesList();
         for (var change : changes) {
-            if (change.getAttribute().equals(attribute)) {
-                return ItemResult.refused(TableRefusals.keyChanged(attribute));
+            if (ofKey.contains(change.getAttribute())) {
+                return ItemResult.refused(TableRefusals.keyChanged(change.getAttribute()));
             }
         }
-        AttributesState item = before.orElseGet(() -> AttributesState.newBuilder()
-                .putValues(attribute, AttributeState.newBuilder().setS(key).build())
-                .build());
+        if (!ItemUpdates.havePaths(item, changes)) {
+            return ItemResult.refused(TableRefusals.noPath());
+        }
         return ItemUpdates.apply(item, changes)
                 .map(after -> store(table, key, before, after))
                 .orElseGet(() -> ItemResult.refused(TableRefusals.noNumber()));

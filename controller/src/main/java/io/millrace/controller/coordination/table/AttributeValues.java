@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
 /** How values of attributes compare and add up: numbers by value, sets without order. */
@@ -63,6 +64,33 @@ final class AttributeValues {
         return a.keySet().equals(b.keySet())
                 && a.entrySet().stream()
                         .allMatch(entry -> same(entry.getValue(), b.getOrDefault(entry.getKey(), entry.getValue())));
+    }
+
+    /** Returns whether two values have an order, and the result of their comparison passes a test. */
+    static boolean ordered(AttributeState a, AttributeState b, IntPredicate test) {
+        if (a.getValueCase() != b.getValueCase()) {
+            return false;
+        }
+        return a.hasN()
+                ? test.test(new BigDecimal(a.getN()).compareTo(new BigDecimal(b.getN())))
+                : (a.hasS() || a.hasB())
+                        && test.test(ByteString.unsignedLexicographicalComparator().compare(bytes(a), bytes(b)));
+    }
+
+    static boolean beginsWith(AttributeState value, AttributeState prefix) {
+        return value.getValueCase() == prefix.getValueCase() && bytes(value).startsWith(bytes(prefix));
+    }
+
+    private static ByteString bytes(AttributeState value) {
+        return value.hasS() ? value.getSBytes() : value.getB();
+    }
+
+    /** Returns the name of a value's type in DynamoDB. */
+    static String type(AttributeState value) {
+        if (value.hasTruth()) {
+            return "BOOL";
+        }
+        return value.hasNothing() ? "NULL" : value.getValueCase().name();
     }
 
     static String sum(String a, String b) {

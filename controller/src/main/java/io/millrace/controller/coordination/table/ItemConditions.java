@@ -21,6 +21,7 @@ public final class ItemConditions {
             case TEST -> holds(condition.getTest(), item);
             case ALL -> !anyIs(false, condition.getAll(), item);
             case ANY -> anyIs(true, condition.getAny(), item);
+            case NOT -> !hold(condition.getNot(), item);
             case KIND_NOT_SET ->
                 throw new IllegalArgumentException("a condition was written by a newer version; upgrade this server");
         };
@@ -37,10 +38,19 @@ public final class ItemConditions {
 
     private static boolean holds(AttributeTestState test, AttributesState item) {
         AttributeState value = item.getValuesMap().get(test.getAttribute());
+        for (String name : test.getNestedList()) {
+            value = value == null ? null : value.getM().getValuesMap().get(name);
+        }
         return switch (test.getExpectedCase()) {
             case EQUALS -> value != null && AttributeValues.same(value, test.getEquals());
             case EXISTS -> test.getExists() == (value != null);
             case DIFFERS -> value == null || !AttributeValues.same(value, test.getDiffers());
+            case LESS -> value != null && AttributeValues.ordered(value, test.getLess(), order -> order < 0);
+            case AT_MOST -> value != null && AttributeValues.ordered(value, test.getAtMost(), order -> order <= 0);
+            case GREATER -> value != null && AttributeValues.ordered(value, test.getGreater(), order -> order > 0);
+            case AT_LEAST -> value != null && AttributeValues.ordered(value, test.getAtLeast(), order -> order >= 0);
+            case BEGINS_WITH -> value != null && AttributeValues.beginsWith(value, test.getBeginsWith());
+            case TYPE -> value != null && AttributeValues.type(value).equals(test.getType());
             case EXPECTED_NOT_SET ->
                 throw new IllegalArgumentException("a test was written by a newer version; upgrade this server");
         };

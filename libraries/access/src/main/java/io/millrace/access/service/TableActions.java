@@ -26,9 +26,12 @@ final class TableActions {
     private static final List<String> WRITES =
             List.of("dynamodb:PutItem", "dynamodb:UpdateItem", "dynamodb:DeleteItem");
 
+    private static final List<String> UPDATES = List.of("dynamodb:UpdateTable", "dynamodb:UpdateTimeToLive");
+
     private static final List<ActionRule<?>> RULES = List.of(
             table("CreateTable", "dynamodb:CreateTable", CreateTableRequest::getTableName),
-            table("UpdateTable", "dynamodb:UpdateTable", UpdateTableRequest::getTableName),
+            table("UpdateTable", UPDATES.get(0), UpdateTableRequest::getTableName)
+                    .choosing(UPDATES, request -> List.of(UPDATES.get(request.hasExpiryAttribute() ? 1 : 0))),
             table("DeleteTable", "dynamodb:DeleteTable", DeleteTableRequest::getTableName),
             table("DescribeTable", "dynamodb:DescribeTable", DescribeTableRequest::getTableName),
             rule("ListTables", "dynamodb:ListTables", (request, names) -> "*"),

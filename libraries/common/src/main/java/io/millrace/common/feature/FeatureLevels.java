@@ -254,6 +254,9 @@ public final class FeatureLevels {
     /** A reset can give a consumer group checkpoints. */
     public static final int RESTORED_CHECKPOINTS = 9;
 
+    /** Lease tables can have range keys and a time to live, and their writes can compare values and reach into maps. */
+    public static final int TABLE_EXPRESSIONS = 9;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 9;
 

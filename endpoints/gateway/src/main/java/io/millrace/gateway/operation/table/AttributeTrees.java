@@ -106,7 +106,7 @@ final class AttributeTrees {
     }
 
     /**
-     * The key of an item, which has one attribute.
+     * The key of an item, which has one or two attributes.
      *
      * @throws AwsException for another one
      */
@@ -114,16 +114,17 @@ final class AttributeTrees {
         if (!tree.isObject()) {
             throw wrong();
         }
-        for (Map.Entry<String, JsonNode> attribute : tree.properties()) {
-            AttributeValue value = value(attribute.getValue());
-            if (tree.size() == 1 && value.hasS()) {
-                return ItemKey.newBuilder()
-                        .setAttribute(attribute.getKey())
-                        .setValue(value.getS())
-                        .build();
-            }
+        Map<String, AttributeValue> values = attributes(tree).getValuesMap();
+        List<String> names = List.copyOf(values.keySet());
+        if (names.isEmpty() || names.size() > 2 || !values.values().stream().allMatch(AttributeValue::hasS)) {
+            throw Failures.validation("The provided key element does not match the schema");
         }
-        throw Failures.validation("The provided key element does not match the schema");
+        List<String> texts = values.values().stream().map(AttributeValue::getS).toList();
+        ItemKey.Builder key = ItemKey.newBuilder().setAttribute(names.get(0)).setValue(texts.get(0));
+        if (names.size() == 2) {
+            key.setSecondAttribute(names.get(1)).setSecondValue(texts.get(1));
+        }
+        return key.build();
     }
 
     static ObjectNode tree(Attributes attributes) {

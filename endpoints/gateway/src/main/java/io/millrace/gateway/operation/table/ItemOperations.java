@@ -11,9 +11,9 @@ import io.millrace.gateway.operation.backend.Backend;
 import io.millrace.gateway.operation.backend.Failures;
 import io.millrace.gateway.operation.backend.Input;
 import io.millrace.gateway.operation.backend.NamedOperation;
-import io.millrace.proto.api.v1.AttributeValue;
 import io.millrace.proto.api.v1.Attributes;
 import io.millrace.proto.api.v1.Condition;
+import io.millrace.proto.api.v1.ItemKey;
 import io.millrace.proto.api.v1.ItemQuery;
 import io.millrace.proto.api.v1.ItemScan;
 import io.millrace.proto.api.v1.ItemUpdate;
@@ -25,7 +25,6 @@ import io.millrace.proto.api.v1.ReturnedItem;
 import io.millrace.proto.api.v1.TableServiceGrpc;
 import io.millrace.proto.api.v1.WriteItemsRequest;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -171,16 +170,8 @@ final class ItemOperations {
         if (input.has("ScanIndexForward") && !input.flag("ScanIndexForward")) {
             throw Failures.validation("ScanIndexForward false is not supported.");
         }
-        Map.Entry<String, AttributeValue> key =
-                Expressions.equality(new Expressions(input, "KeyConditionExpression").condition());
-        return read(
-                input,
-                context,
-                ReadItemsRequest.newBuilder()
-                        .setQuery(ItemQuery.newBuilder()
-                                .setIndexName(input.text("IndexName"))
-                                .setAttribute(key.getKey())
-                                .setValue(key.getValue())));
+        ItemQuery.Builder query = KeyConditions.query(new Expressions(input, "KeyConditionExpression").condition());
+        return read(input, context, ReadItemsRequest.newBuilder().setQuery(query.setIndexName(input.text("IndexName"))));
     }
 
     private CompletionStage<ObjectNode> scan(Input input, RequestContext context) {
@@ -195,17 +186,26 @@ final class ItemOperations {
     }
 
     private CompletionStage<ObjectNode> read(Input input, RequestContext context, ReadItemsRequest.Builder request) {
-        refuse(input, "ProjectionExpression", "AttributesToGet", "Select");
+        refuse(input, "ProjectionExpression", "AttributesToGet");
+        String select = input.text("Select");
+        if (!List.of("", "COUNT", input.has("IndexName") ? "ALL_PROJECTED_ATTRIBUTES" : "ALL_ATTRIBUTES")
+                .contains(select)) {
+            throw Failures.validation("Select " + select + " is not supported there; use COUNT, or leave it out.");
+        }
         request.setTableName(TableNames.of(input, context)).setLimit(input.number("Limit", 0));
         if (input.has("FilterExpression")) {
             request.setFilter(new Expressions(input, "FilterExpression").condition());
         }
         if (input.has("ExclusiveStartKey")) {
-            request.setExclusiveStartKey(
-                    AttributeTrees.key(input.tree().get("ExclusiveStartKey")).getValue());
+            ItemKey start = AttributeTrees.key(input.tree().get("ExclusiveStartKey"));
+            if (start.getSecondAttribute().isEmpty()) {
+                request.setExclusiveStartKey(start.getValue());
+            } else {
+                request.setExclusiveStart(start);
+            }
         }
         return backend.call(context, TableServiceGrpc.getReadItemsMethod(), request.build())
-                .thenApply(ItemOperations::page);
+                .thenApply(page -> select.equals("COUNT") ? page(page).without("Items") : page(page));
     }
 
     /** A place to go on is the key of an item alone, in an index too. */
@@ -216,7 +216,12 @@ final class ItemOperations {
         output.set("Items", items);
         output.put("Count", items.size());
         output.put("ScannedCount", page.getScannedCount());
-        if (!page.getLastEvaluatedKey().isEmpty()) {
+        if (page.hasLastEvaluated()) {
+            ItemKey last = page.getLastEvaluated();
+            ObjectNode key = output.putObject("LastEvaluatedKey");
+            key.putObject(last.getAttribute()).put("S", last.getValue());
+            key.putObject(last.getSecondAttribute()).put("S", last.getSecondValue());
+        } else if (!page.getLastEvaluatedKey().isEmpty()) {
             output.putObject("LastEvaluatedKey")
                     .putObject(page.getKeyAttribute())
                     .put("S", page.getLastEvaluatedKey());
@@ -227,7 +232,7 @@ final class ItemOperations {
     private static void refuse(Input input, String... members) {
         Stream.of(members).filter(input::has).findFirst().ifPresent(member -> {
             throw Failures.validation(
-                    member + " is not supported there: tables are for leases of the Kinesis Client Library.");
+                    member + " is not supported there: tables are for the leases and checkpoints of Kinesis readers.");
         });
     }
 }

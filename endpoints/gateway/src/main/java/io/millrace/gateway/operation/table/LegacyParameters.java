@@ -42,9 +42,14 @@ final class LegacyParameters {
             case "NOT_NULL" -> test.setExists(true).build();
             case "EQ" -> test.setEquals(compared(rule)).build();
             case "NE" -> test.setDiffers(compared(rule)).build();
+            case "LT" -> test.setLess(compared(rule)).build();
+            case "LE" -> test.setAtMost(compared(rule)).build();
+            case "GT" -> test.setGreater(compared(rule)).build();
+            case "GE" -> test.setAtLeast(compared(rule)).build();
+            case "BEGINS_WITH" -> test.setBeginsWith(compared(rule)).build();
             default ->
                 throw Failures.validation("ComparisonOperator " + operator
-                        + " is not supported; lease tables support EQ, NE, NULL and NOT_NULL.");
+                        + " is not supported; lease tables support EQ, NE, LT, LE, GT, GE, BEGINS_WITH, NULL and NOT_NULL.");
         };
     }
 

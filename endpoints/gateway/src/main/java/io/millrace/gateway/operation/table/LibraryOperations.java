@@ -37,7 +37,7 @@ public final class LibraryOperations {
     private static Operation missing(String operation) {
         return new NamedOperation(operation, (input, context) -> {
             throw Failures.validation(operation + " is not supported: Millrace provides DynamoDB tables only for"
-                    + " leases of the Kinesis Client Library, not as a database.");
+                    + " the leases and checkpoints of Kinesis readers, not as a database.");
         });
     }
 }

@@ -16,6 +16,7 @@ import io.millrace.proto.api.v1.DescribeTableRequest;
 import io.millrace.proto.api.v1.ListTablesRequest;
 import io.millrace.proto.api.v1.ListTablesResponse;
 import io.millrace.proto.api.v1.ProvisionedUnits;
+import io.millrace.proto.api.v1.TableDescription;
 import io.millrace.proto.api.v1.TableIndex;
 import io.millrace.proto.api.v1.TableServiceGrpc;
 import io.millrace.proto.api.v1.UpdateTableRequest;
@@ -40,6 +41,8 @@ final class TableOperations {
                 new NamedOperation("UpdateTable", this::update),
                 new NamedOperation("DeleteTable", this::delete),
                 new NamedOperation("DescribeTable", this::describe),
+                new NamedOperation("UpdateTimeToLive", this::updateExpiry),
+                new NamedOperation("DescribeTimeToLive", this::describeExpiry),
                 new NamedOperation("ListTables", this::list));
     }
 
@@ -47,10 +50,12 @@ final class TableOperations {
         refuse(input, "LocalSecondaryIndexes", "StreamSpecification");
         CreateTableRequest.Builder table = CreateTableRequest.newBuilder()
                 .setTableName(TableNames.of(input, context))
-                .setKeyAttribute(key(input, input.structures("KeySchema"), "HASH"))
                 .setDeletionProtection(input.flag("DeletionProtectionEnabled"));
-        if (input.structures("KeySchema").size() > 1) {
-            throw unsupported("A table with a range key");
+        List<Input> schema = input.structures("KeySchema");
+        if (schema.size() > 1) {
+            table.addKeyAttributes(key(input, schema, "HASH")).addKeyAttributes(key(input, schema, "RANGE"));
+        } else {
+            table.setKeyAttribute(key(input, schema, "HASH"));
         }
         input.structures("GlobalSecondaryIndexes").forEach(index -> table.addIndexes(index(input, index)));
         if (input.has("ProvisionedThroughput")) {
@@ -139,13 +144,36 @@ final class TableOperations {
     }
 
     private CompletionStage<ObjectNode> describe(Input input, RequestContext context) {
+        return description(input, context).thenApply(table -> output("Table", TableTrees.of(table, ACTIVE, context)));
+    }
+
+    private CompletionStage<TableDescription> description(Input input, RequestContext context) {
         return backend.call(
-                        context,
-                        TableServiceGrpc.getDescribeTableMethod(),
-                        DescribeTableRequest.newBuilder()
-                                .setTableName(TableNames.of(input, context))
-                                .build())
-                .thenApply(table -> output("Table", TableTrees.of(table, ACTIVE, context)));
+                context,
+                TableServiceGrpc.getDescribeTableMethod(),
+                DescribeTableRequest.newBuilder()
+                        .setTableName(TableNames.of(input, context))
+                        .build());
+    }
+
+    private CompletionStage<ObjectNode> updateExpiry(Input input, RequestContext context) {
+        Input wanted = input.structure("TimeToLiveSpecification");
+        UpdateTableRequest request = UpdateTableRequest.newBuilder()
+                .setTableName(TableNames.of(input, context))
+                .setExpiryAttribute(wanted.flag("Enabled") ? wanted.text("AttributeName") : "")
+                .build();
+        return backend.call(context, TableServiceGrpc.getUpdateTableMethod(), request)
+                .thenApply(table -> output("TimeToLiveSpecification", wanted.tree()));
+    }
+
+    private CompletionStage<ObjectNode> describeExpiry(Input input, RequestContext context) {
+        return description(input, context).thenApply(table -> {
+            ObjectNode expiry = NamedOperation.output().put("TimeToLiveStatus", "DISABLED");
+            if (!table.getExpiryAttribute().isEmpty()) {
+                expiry.put("TimeToLiveStatus", "ENABLED").put("AttributeName", table.getExpiryAttribute());
+            }
+            return output("TimeToLiveDescription", expiry);
+        });
     }
 
     private CompletionStage<ObjectNode> list(Input input, RequestContext context) {
@@ -184,6 +212,6 @@ final class TableOperations {
     }
 
     private static AwsException unsupported(String what) {
-        return Failures.validation(what + " is not supported: tables are for leases of the Kinesis Client Library.");
+        return Failures.validation(what + " is not supported: tables are for the leases and checkpoints of Kinesis readers.");
     }
 }

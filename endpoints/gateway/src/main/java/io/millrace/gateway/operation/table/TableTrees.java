@@ -9,6 +9,7 @@ import io.millrace.proto.api.v1.TableDescription;
 import io.millrace.proto.api.v1.TableIndex;
 import java.math.BigDecimal;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /** A table as DynamoDB describes it. */
@@ -33,8 +34,10 @@ final class TableTrees {
         tree.putObject("BillingModeSummary")
                 .put("BillingMode", table.hasProvisioned() ? "PROVISIONED" : "PAY_PER_REQUEST");
         tree.set("ProvisionedThroughput", units(table.getProvisioned()));
-        Set<String> keys = new LinkedHashSet<>(Set.of(table.getKeyAttribute()));
-        schema(tree, table.getKeyAttribute(), "");
+        List<String> own =
+                table.getKeyAttributesCount() > 0 ? table.getKeyAttributesList() : List.of(table.getKeyAttribute(), "");
+        Set<String> keys = new LinkedHashSet<>(own);
+        schema(tree, own.get(0), own.get(1));
         for (TableIndex index : table.getIndexesList()) {
             keys.add(index.getHashAttribute());
             keys.add(index.getRangeAttribute());

@@ -230,9 +230,10 @@ class LibraryOperationsTest {
             delimiter = '|',
             value = {
                 "size(x) = :v | function size is not supported",
-                "x > :v | '>' is not supported",
-                "NOT x = :v | 'x' is not supported",
-                "x.y = :v | '.' is not supported",
+                "x LIKE :v | 'LIKE' is not supported",
+                "x > y | in place of 'y'",
+                "x.y[0] = :v | elements of a list",
+                "NOT NOT NOT NOT NOT NOT NOT NOT NOT x = :v | levels of parentheses and NOT",
                 "x = :missing | attribute value: :missing",
                 "#n = :v | attribute name: #n",
                 "x = :v AND | ends too early",
@@ -245,6 +246,17 @@ class LibraryOperationsTest {
                         + "\",\"ExpressionAttributeValues\":{\":v\":{\"S\":\"1\"}}}");
         assertThat(json(response).path("__type").asText()).isEqualTo("ValidationException");
         assertThat(json(response).path("message").asText()).contains(reason);
+        assertThat(writes).isEmpty();
+    }
+
+    @Test
+    void anExpressionCannotMultiplyALargeValue() throws Exception {
+        HttpResponse<byte[]> response = dynamoDb(
+                "DeleteItem",
+                "{\"TableName\":\"billing\",\"Key\":{\"leaseKey\":{\"S\":\"a\"}},\"ConditionExpression\":\"x IN ("
+                        + ":v,".repeat(20) + ":v)\",\"ExpressionAttributeValues\":{\":v\":{\"S\":\""
+                        + "a".repeat(100_000) + "\"}}}");
+        assertThat(json(response).path("message").asText()).contains("counted once for each use");
         assertThat(writes).isEmpty();
     }
 
