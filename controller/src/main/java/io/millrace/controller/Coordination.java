@@ -198,7 +198,8 @@ final class Coordination implements GroupBackend, CoordinationLog {
     /** Removes the items of lease tables whose time to live has ended. A failure is made up for by the next call. */
     void expireItemsSoon() {
         execute(() -> {
-            List<WrittenItem> due = coordinator.leads() ? ItemExpiry.due(state().tables(), time.wallMillis()) : List.of();
+            List<WrittenItem> due =
+                    coordinator.leads() ? ItemExpiry.due(state().tables(), time.wallMillis()) : List.of();
             if (!due.isEmpty()) {
                 itemWrites.offer(due, new WriteQueue.Reply<>() {
                     @Override

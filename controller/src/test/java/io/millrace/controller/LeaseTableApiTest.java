@@ -357,8 +357,8 @@ class LeaseTableApiTest {
                 .setTest(AttributeTest.newBuilder().setAttribute("x").setLess(text("b")));
         Condition.Builder nested = Condition.newBuilder()
                 .setTest(AttributeTest.newBuilder().addPath("x").addPath("y").setExists(true));
-        Function<AttributeChange.Builder, ItemWrite.Builder> update = change ->
-                ItemWrite.newBuilder().setUpdate(ItemUpdate.newBuilder().setKey(key).addChanges(change));
+        Function<AttributeChange.Builder, ItemWrite.Builder> update = change -> ItemWrite.newBuilder()
+                .setUpdate(ItemUpdate.newBuilder().setKey(key).addChanges(change));
         List<Runnable> calls = List.of(
                 () -> tables(1)
                         .createTable(CreateTableRequest.newBuilder()

@@ -121,6 +121,10 @@ final class CallerGuard implements AutoCloseable {
         return sessions;
     }
 
+    boolean acceptsTokens() {
+        return tokens.isPresent();
+    }
+
     RoleIssuer roleIssuer() {
         return new RoleIssuer(sessions, gatewayCallers(), keys, tokens, logging, failed);
     }

@@ -72,6 +72,7 @@ final class DeliveryRole implements AutoCloseable {
                         config.delivery().allowedHosts(),
                         config.delivery().functions(),
                         config.delivery().memory().bytes(),
+                        config.delivery().maxFreshness(),
                         config.delivery().iceberg().settings(),
                         names::of,
                         delivery -> EndpointKeys.open(delivery, sealing.get()),

@@ -12,8 +12,11 @@ import io.millrace.gateway.auth.Credentials;
 import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.KinesisOperations;
 import io.millrace.gateway.operation.Operation;
+import io.millrace.gateway.operation.sts.PlaceholderRoles;
 import io.millrace.gateway.operation.sts.RoleOperations;
+import io.millrace.gateway.operation.sts.Roles;
 import io.millrace.proto.api.v1.Caller;
+import io.millrace.server.config.GatewayAuthentication;
 import io.millrace.server.config.GatewayConfig;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.grpc.InProcessEndpoint;
@@ -62,13 +65,10 @@ final class GatewayRole implements AutoCloseable {
                 endpoint.channel(),
                 context.environment(),
                 () -> live.limits().callRates(),
-                config.gateway().subscriptionLife());
+                config.gateway().subscriptionLife(),
+                config.gateway().strict());
         List<Operation> unary = new ArrayList<>(operations.unary());
-        unary.addAll(new RoleOperations(
-                        guard.roleIssuer(),
-                        config.security().maxRoleSession(),
-                        context.environment().timers())
-                .all());
+        unary.addAll(roleOperations(config, context, guard));
         try {
             gateway = KinesisGateway.start(
                     settings(config, tls, logged(authenticator(config.gateway(), context, guard), guard)),
@@ -99,6 +99,22 @@ final class GatewayRole implements AutoCloseable {
         endpoint.close();
     }
 
+    /** Where any credentials are accepted, only a server that can verify tokens has real sessions to give. */
+    private static List<Operation> roleOperations(ServerConfig config, ServerContext context, CallerGuard guard) {
+        boolean acceptsAny = config.gateway().authentication() == GatewayAuthentication.NONE;
+        RoleOperations real = new RoleOperations(
+                guard.roleIssuer(),
+                config.security().maxRoleSession(),
+                context.environment().timers());
+        PlaceholderRoles placeholders =
+                new PlaceholderRoles(context.environment().time());
+        return List.of(
+                acceptsAny ? placeholders.operation(Roles.WITH_KEY) : real.operation(Roles.WITH_KEY),
+                (acceptsAny && !guard.acceptsTokens())
+                        ? placeholders.operation(Roles.WITH_TOKEN)
+                        : real.operation(Roles.WITH_TOKEN));
+    }
+
     private static GatewaySettings settings(ServerConfig config, Optional<TlsFiles> tls, Authenticator authenticator) {
         GatewayConfig gateway = config.gateway();
         return new GatewaySettings(
@@ -110,6 +126,7 @@ final class GatewayRole implements AutoCloseable {
                                 gateway.tlsPort(), keys, config.tls().maxConnectionAge())),
                 gateway.accountId(),
                 gateway.region(),
+                gateway.followRegion(),
                 authenticator,
                 gateway.origins(),
                 GatewaySettings.Limits.DEFAULT);

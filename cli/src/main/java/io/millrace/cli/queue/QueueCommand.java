@@ -54,6 +54,12 @@ public final class QueueCommand {
 
         @Option(names = "--ordered", description = "Keep the order within each message group or partition key.")
         private boolean ordered;
+
+        @Option(
+                names = "--sqs",
+                description =
+                        "Use the defaults of SQS: there is no limit on receives, and a name that ends in .fifo makes the queue ordered.")
+        private boolean sqs;
     }
 
     @Command(
@@ -63,6 +69,7 @@ public final class QueueCommand {
                 "",
                 "Examples:",
                 "  millrace queue create mail --max-receives 5",
+                "  millrace queue create jobs.fifo --sqs",
                 "  millrace queue create billing --stream orders --from oldest --ordered"
             })
     int create(
@@ -82,11 +89,20 @@ public final class QueueCommand {
             throw CommandFailure.usage(
                     "a queue cannot start at a sequence number; set --from to a time, TRIM_HORIZON or LATEST");
         }
-        QueueSettings settings = options.settings().withOrdered(kind.ordered);
+        if (kind.sqs && !kind.stream.isEmpty()) {
+            throw CommandFailure.usage("--sqs makes a standalone queue, so it cannot be combined with --stream");
+        }
+        QueueSettings settings = kind.sqs
+                ? SqsDefaults.settings(queue.name(), kind.ordered, options)
+                : options.settings().withOrdered(kind.ordered);
         return connection.run(cluster -> {
             QueueDescription created = kind.stream.isEmpty()
                     ? cluster.queues().create(queue.name(), settings)
                     : cluster.queues().createOverStream(queue.name(), kind.stream, start, settings);
+            if (!kind.sqs && kind.stream.isEmpty()) {
+                SqsDefaults.differences(queue.name(), kind.ordered, options)
+                        .forEach(connection.terminal().err()::println);
+            }
             return output.print(QueueViews.json(created), () -> List.of("queue '" + queue.name() + "' is created"));
         });
     }

@@ -58,6 +58,18 @@ final class QueueOptions {
             description = "Ordered standalone queues: derive missing deduplication IDs from the bodies.")
     private @Nullable Boolean contentDeduplication;
 
+    boolean hasMaxReceives() {
+        return maxReceives != null;
+    }
+
+    boolean limitsReceives() {
+        return maxReceives != null && maxReceives != 0;
+    }
+
+    boolean hasDeadLetterQueue() {
+        return deadLetterQueue != null && !deadLetterQueue.isEmpty();
+    }
+
     boolean isEmpty() {
         return Stream.of(
                         visibilityTimeout,

@@ -73,7 +73,7 @@ public final class DevCommand implements Callable<Integer> {
             names = "--replicas",
             paramLabel = "N",
             description =
-                    "Number of servers and replicas: 3, or 1 for a lightweight cluster (default: 3, or 1 with --host 0.0.0.0).")
+                    "Number of servers and replicas: 3, or 1 for a lightweight cluster (default: that of existing --data, otherwise 3, or 1 with --host 0.0.0.0).")
     private int replicas;
 
     @Option(
@@ -139,6 +139,13 @@ public final class DevCommand implements Callable<Integer> {
     private List<String> functions = List.of();
 
     @Option(
+            names = "--allow-host",
+            paramLabel = "HOST",
+            description = "Let deliveries and functions call this host with or without TLS, also on a private network "
+                    + "such as Docker's. Can be repeated.")
+    private List<String> hosts = List.of();
+
+    @Option(
             names = "--profile",
             paramLabel = "NAME",
             defaultValue = "aws-2026",
@@ -176,20 +183,29 @@ public final class DevCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        Path given = data;
+        int stored = given == null ? 0 : DevDirectory.kept(given).servers();
         if (!spec.commandLine().getParseResult().hasMatchedOption("--replicas")) {
-            replicas = options.isExposed() ? 1 : 3;
+            int usual = options.isExposed() ? 1 : 3;
+            replicas = stored == 0 ? usual : stored;
         }
         if (replicas != 1 && replicas != 3) {
             throw new ParameterException(
                     spec.commandLine(), "--replicas " + replicas + " is not supported; use 1 or 3");
         }
+        if (stored != 0 && stored != replicas) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--replicas " + replicas + " does not fit " + given + ", which was created with --replicas "
+                            + stored + "; leave the option out, or choose another directory");
+        }
         logOnlyWhatAUserCanFix();
         OpenFileLimit.check();
         SystemEnvironment environment = new SystemEnvironment();
-        Path given = data;
         DevDirectory directory = given == null ? DevDirectory.temporary() : DevDirectory.kept(given);
         Map<String, String> overrides = overrides();
         overrides.putAll(options.settings(directory.path(), environment));
+        overrides.putIfAbsent("gateway.follow-region", String.valueOf(!overrides.containsKey("gateway.region")));
         List<InitCommands.Line> commands = init == null ? List.of() : InitCommands.read(init);
         AtomicBoolean stopping = new AtomicBoolean();
         FatalHandler halting = new HaltingFatalHandler();
@@ -290,6 +306,16 @@ public final class DevCommand implements Callable<Integer> {
         if (!functions.isEmpty()) {
             overrides.put("delivery.functions", String.join(",", functions));
         }
+        for (String host : hosts) {
+            if (!host.matches("[\\w.-]+")) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "--allow-host " + host + " is not a host; leave out the scheme and the port");
+            }
+        }
+        if (!hosts.isEmpty()) {
+            overrides.put("delivery.allowed-hosts", DevSettings.allowing(hosts));
+        }
         Path place = tier;
         if (place != null) {
             overrides.put("tier.place", created(place).toString());
@@ -345,6 +371,11 @@ public final class DevCommand implements Callable<Integer> {
                 "  metrics    http://127.0.0.1:%s/metrics%n",
                 cluster.config(0).listen().adminPort());
         out.printf("  data       %s (%s)%n%n", directory.path(), directory.isKept() ? "kept" : "deleted on exit");
+        if (options.isExposed() && replicas > 1) {
+            out.printf(
+                    "Kafka clients also need the ports of the other servers, which follow in steps of %d.%n%n",
+                    DevSettings.PORT_STEP);
+        }
         if (options.isExposed() && cluster.config(0).security().authentication() != Authentication.REQUIRED) {
             out.printf("It listens on all addresses, and there is no authentication. Do not store real data here.%n%n");
         }

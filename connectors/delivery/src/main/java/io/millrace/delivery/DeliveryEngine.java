@@ -91,6 +91,7 @@ public final class DeliveryEngine implements AutoCloseable {
      * @param hosts the hosts that may be called on behalf of users
      * @param functions the functions that may transform records
      * @param memory limit in bytes for all objects that are being buffered or written
+     * @param maxFreshness limits the time for which any delivery buffers a record
      * @param catalog the catalog of Iceberg tables whose deliveries name none
      * @param arn returns the name of a delivery in the AWS APIs
      * @param accessKey returns the decrypted access key of a delivery's endpoint, or an empty string if it has none; throws
@@ -102,6 +103,7 @@ public final class DeliveryEngine implements AutoCloseable {
             List<AllowedHost> hosts,
             List<NamedFunction> functions,
             long memory,
+            Duration maxFreshness,
             CatalogSettings catalog,
             Function<Delivery, String> arn,
             Function<Delivery, String> accessKey,
@@ -280,6 +282,7 @@ public final class DeliveryEngine implements AutoCloseable {
             throw new IllegalArgumentException(SealedUrls.UNKNOWN_KEY);
         }
         return DeliveryTargets.of(delivery, settings.arn(), settings.accessKey())
+                .withFreshnessAtMost(settings.maxFreshness())
                 .with(new RowOptions(
                         RowOptions.envelope(delivery.getSpec()),
                         delivery.getColumnsFromSubject(),

@@ -39,11 +39,12 @@ final class DeliveryTargets {
                         "this server's version does not support the destination; upgrade the server"));
         String name = arn.apply(delivery);
         return new Target(
-                delivery.getName(),
-                delivery.getId(),
-                name,
-                steps(delivery.getSpec()),
-                destination.route(delivery, name, accessKey.apply(delivery)));
+                        delivery.getName(),
+                        delivery.getId(),
+                        name,
+                        steps(delivery.getSpec()),
+                        destination.route(delivery, name, accessKey.apply(delivery)))
+                .withSchemaName(delivery.getSpec().getSchemaName());
     }
 
     private static List<RecordStep> steps(DeliverySpec spec) {

@@ -1,5 +1,6 @@
 package io.millrace.delivery;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.MillraceClient;
@@ -90,6 +91,7 @@ class DeliveryEngineTest {
                                 List.of(AllowedHost.parse("other.example")),
                                 List.of(),
                                 1 << 25,
+                                Duration.ofMinutes(15),
                                 CatalogSettings.NONE,
                                 delivery -> "arn/" + delivery.getId(),
                                 delivery -> "",
@@ -139,6 +141,7 @@ class DeliveryEngineTest {
                                 List.of(),
                                 List.of(),
                                 1 << 25,
+                                Duration.ofMinutes(15),
                                 CatalogSettings.NONE,
                                 it -> "arn",
                                 it -> "",

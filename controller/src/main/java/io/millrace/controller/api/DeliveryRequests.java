@@ -288,6 +288,11 @@ final class DeliveryRequests {
         checkSchema(spec, destination);
         checkDecoding(spec, cluster);
         checkEnvelope(spec, cluster);
+        if (Stream.of(spec.getObject(), spec.getBackup(), spec.getHttp().getFailed())
+                .anyMatch(object -> object.getNames().getAmazonCompression())) {
+            cluster.require(
+                    FeatureLevels.AMAZON_COMPRESSION, "Amazon's forms of compression, which gateway.strict selects");
+        }
         checkProcessors(spec.getProcessorsList());
         checkProcessors(spec.getDeliveryStream().getIdleProcessorsList());
         checkLogMessages(spec, cluster);

@@ -80,6 +80,7 @@ final class Queries {
                                 .spliterator(),
                         false)
                 .filter(stream -> !Queues.isOwnStream(image, stream.name()))
+                .filter(stream -> !(request.getOmitDeliveryStreams() && Deliveries.isOwnStream(image, stream.name())))
                 .iterator();
         while (streams.hasNext() && response.getStreamsCount() < most) {
             response.addStreams(AdminTranslation.summary(streams.next()));

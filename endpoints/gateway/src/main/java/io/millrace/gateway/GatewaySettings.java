@@ -14,6 +14,7 @@ import javax.net.ssl.X509ExtendedKeyManager;
  * @param tls the TLS listener, if there is one
  * @param accountId twelve digits, as in ARNs
  * @param region as in ARNs; requests may be signed for any region
+ * @param followsRegion whether the ARNs of a request may have the region that it is signed for, which those of its response then have
  * @param origins web pages that may call
  */
 public record GatewaySettings(
@@ -22,6 +23,7 @@ public record GatewaySettings(
         Optional<Tls> tls,
         String accountId,
         String region,
+        boolean followsRegion,
         Authenticator authenticator,
         AllowedOrigins origins,
         Limits limits) {

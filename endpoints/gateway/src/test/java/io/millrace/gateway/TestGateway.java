@@ -53,6 +53,7 @@ public final class TestGateway implements AutoCloseable {
                 Optional.empty(),
                 ACCOUNT,
                 REGION,
+                false,
                 authenticator,
                 AllowedOrigins.ANY,
                 limits);

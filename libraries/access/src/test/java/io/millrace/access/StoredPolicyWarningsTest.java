@@ -50,4 +50,14 @@ class StoredPolicyWarningsTest {
                         + (condition.isEmpty() ? "" : ",'Condition':{" + condition + "}") + "}}")
                 .replace('\'', '"');
     }
+
+    @Test
+    void aResourcePolicyMayHaveAmazonsKeysThatAreAlwaysAbsent() {
+        String json = policy("*", "'StringEquals':{'aws:SourceAccount':'1','aws:PrincipalTag/team':'a'}")
+                .replace("\"Effect\"", "\"Principal\":\"*\",\"Effect\"");
+
+        assertThat(PolicyDocument.warnings(PolicyType.RESOURCE, json)).isEmpty();
+        assertThatThrownBy(() -> PolicyDocument.checkNew(PolicyType.RESOURCE, json.replace("Account", "Acount")))
+                .hasMessageContaining("'aws:sourceacount'");
+    }
 }

@@ -16,14 +16,23 @@ public interface ObjectStore {
     int UNLIMITED = Integer.MAX_VALUE;
 
     /**
-     * Options of a write that only Amazon S3 supports. Other stores ignore them.
+     * Options of a write. Only Amazon S3 supports the first two, and a directory ignores all of them.
      *
      * @param bucketOwner the account that must own the bucket, or empty for any account
      * @param storageClass the storage class of the object, or empty for the store's default
+     * @param contentEncoding the Content-Encoding of the object, or empty for none
      */
-    record Traits(String bucketOwner, String storageClass) {
+    record Traits(String bucketOwner, String storageClass, String contentEncoding) {
 
         public static final Traits NONE = new Traits("", "");
+
+        public Traits(String bucketOwner, String storageClass) {
+            this(bucketOwner, storageClass, "");
+        }
+
+        public Traits withEncoding(String encoding) {
+            return new Traits(bucketOwner, storageClass, encoding);
+        }
     }
 
     /** An object in a listing, with its size in bytes. */

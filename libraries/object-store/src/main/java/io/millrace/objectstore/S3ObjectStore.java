@@ -34,7 +34,7 @@ final class S3ObjectStore implements ObjectStore {
     private final boolean isAmazon;
     private final S3Failures failures;
 
-    /** @param isAmazon whether the store is Amazon S3, the only one that receives {@link Traits} */
+    /** @param isAmazon whether the store is Amazon S3, the only one that receives all {@link Traits} */
     S3ObjectStore(S3Client client, String bucket, boolean isAmazon, S3Failures failures) {
         this.client = client;
         this.bucket = bucket;
@@ -45,7 +45,13 @@ final class S3ObjectStore implements ObjectStore {
     @Override
     public void write(String key, Content contents, Traits traits) {
         failures.translate(() -> {
-            new S3Upload(client, bucket, key, contents, isAmazon ? traits : Traits.NONE).send();
+            new S3Upload(
+                            client,
+                            bucket,
+                            key,
+                            contents,
+                            isAmazon ? traits : Traits.NONE.withEncoding(traits.contentEncoding()))
+                    .send();
             return true;
         });
     }

@@ -40,6 +40,7 @@ final class S3Upload {
     private final Content contents;
     private final @Nullable String bucketOwner;
     private final @Nullable String storageClass;
+    private final @Nullable String contentEncoding;
 
     /** The stream that the SDK opened last. It opens one for each attempt and does not close them. */
     private InputStream body = InputStream.nullInputStream();
@@ -51,6 +52,7 @@ final class S3Upload {
         this.contents = contents;
         bucketOwner = traits.bucketOwner().isEmpty() ? null : traits.bucketOwner();
         storageClass = traits.storageClass().isEmpty() ? null : traits.storageClass();
+        contentEncoding = traits.contentEncoding().isEmpty() ? null : traits.contentEncoding();
     }
 
     /** Returns a part size with which an object fits into the maximum number of parts. */
@@ -76,6 +78,7 @@ final class S3Upload {
                 .bucket(bucket)
                 .key(key)
                 .expectedBucketOwner(bucketOwner)
+                .contentEncoding(contentEncoding)
                 .storageClass(storageClass);
         contents.sha256()
                 .ifPresentOrElse(
@@ -89,6 +92,7 @@ final class S3Upload {
                         .key(key)
                         .contentType(CONTENT_TYPE)
                         .expectedBucketOwner(bucketOwner)
+                        .contentEncoding(contentEncoding)
                         .storageClass(storageClass))
                 .uploadId();
         try {

@@ -53,6 +53,15 @@ class S3ObjectStoreTest extends ObjectStoreContractTest {
     }
 
     @Test
+    void setsTheContentEncodingOnAnyStore() {
+        objects().write("encoded", Content.of(new byte[3]), ObjectStore.Traits.NONE.withEncoding("gzip"));
+
+        assertThat(client.headObject(head -> head.bucket("archive").key("encoded"))
+                        .contentEncoding())
+                .isEqualTo("gzip");
+    }
+
+    @Test
     void givesBackThePartsOfAnInterruptedUpload() {
         for (String key : List.of("interrupted/a", "interrupted/a-of-another")) {
             String upload = client.createMultipartUpload(

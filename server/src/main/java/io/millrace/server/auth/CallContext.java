@@ -23,6 +23,7 @@ record CallContext(Caller caller, TimeSource time, ResourceNames names, TagConte
             case "aws:userid" -> present(caller.getAccessKeyId());
             case "aws:requestedregion" -> List.of(names.region());
             case "aws:resourceaccount" -> List.of(names.account());
+            case "aws:principalisawsservice", "aws:viaawsservice" -> List.of("false");
             default -> tags.values(key);
         };
     }

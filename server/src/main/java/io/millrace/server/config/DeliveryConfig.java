@@ -3,6 +3,7 @@ package io.millrace.server.config;
 import io.millrace.objectstore.Place;
 import io.millrace.workers.http.AllowedHost;
 import io.millrace.workers.http.NamedFunction;
+import java.time.Duration;
 import java.util.List;
 
 /** Deliveries of streams to buckets. */
@@ -39,6 +40,12 @@ public record DeliveryConfig(
                 fallback = "256MiB")
         DataSize memory,
 
+        @Setting(
+                doc = "The longest time for which a delivery buffers a record, whatever its own interval is. A test can"
+                        + " lower it to see deliveries at once.",
+                fallback = "15m")
+        Duration maxFreshness,
+
         IcebergConfig iceberg) {
 
     /** Room for the largest record, and for it as a dead letter. */
@@ -50,6 +57,7 @@ public record DeliveryConfig(
         places = List.copyOf(places);
         allowedHosts = List.copyOf(allowedHosts);
         functions = List.copyOf(functions);
+        Check.between(Duration.ofSeconds(1), Duration.ofMinutes(15), "max-freshness", maxFreshness);
         Check.between(MIN, MAX, "memory", memory);
     }
 }

@@ -48,6 +48,20 @@ public record GatewayConfig(
         String region,
 
         @Setting(
+                doc = "Whether a request's ARNs may have the region that it is signed for, and its response uses that"
+                        + " region. `millrace dev` enables this unless you set `gateway.region`. Policies and the"
+                        + " events of functions still have `gateway.region`, so use it only for development.",
+                fallback = "false")
+        boolean followRegion,
+
+        @Setting(
+                doc = "Whether the port follows Amazon where that would break programs written for earlier releases:"
+                        + " SQS has its pauses after a purge and a deletion, and new delivery streams have its Snappy"
+                        + " format and its `Content-Encoding` for gzip.",
+                fallback = "false")
+        boolean strict,
+
+        @Setting(
                 doc = "The duration of a SubscribeToShard call, from 1s to 5m. Clients then resubscribe, as"
                         + " they do after five minutes with Amazon Kinesis.",
                 fallback = "5m")

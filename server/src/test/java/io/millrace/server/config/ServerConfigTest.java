@@ -47,12 +47,15 @@ class ServerConfigTest {
                         List.of(),
                         "000000000000",
                         "us-east-1",
+                        false,
+                        false,
                         Duration.ofMinutes(5),
                         List.of()));
         assertThat(config.console()).isEqualTo(new ConsoleConfig(0, ""));
         assertThat(config.registry().isEnabled()).isFalse();
         assertThat(config.delivery())
-                .isEqualTo(new DeliveryConfig(List.of(), List.of(), List.of(), DataSize.mib(256), NO_CATALOG));
+                .isEqualTo(new DeliveryConfig(
+                        List.of(), List.of(), List.of(), DataSize.mib(256), Duration.ofMinutes(15), NO_CATALOG));
         assertThat(config.tls())
                 .isEqualTo(new TlsConfig(
                         Optional.empty(),
@@ -127,6 +130,8 @@ class ServerConfigTest {
               access-keys: ["ID:SECRET:WITH", "other:one"]
               account-id: "123456789012"
               region: eu-west-1
+              follow-region: true
+              strict: true
               subscription-life: 1m
               allowed-origins: [https://app.example.com]
             registry:
@@ -139,6 +144,7 @@ class ServerConfigTest {
               allowed-hosts: [hooks.example, "http://[::1]:*"]
               functions: [clean=https://functions.example/clean]
               memory: 64MiB
+              max-freshness: 2s
               iceberg:
                 catalog: https://catalog.example
                 user: app
@@ -318,6 +324,7 @@ class ServerConfigTest {
                         List.of(AllowedHost.parse("hooks.example"), AllowedHost.parse("http://[::1]:*")),
                         List.of(NamedFunction.parse("clean=https://functions.example/clean")),
                         DataSize.mib(64),
+                        Duration.ofSeconds(2),
                         new IcebergConfig(
                                 "https://catalog.example",
                                 "app",

@@ -1,12 +1,17 @@
 package io.millrace.testcontainers;
 
 import com.github.dockerjava.api.command.InspectContainerResponse;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.images.builder.Transferable;
 import org.testcontainers.utility.DockerImageName;
@@ -17,6 +22,7 @@ import org.testcontainers.utility.DockerImageName;
  */
 public final class MillraceContainer extends GenericContainer<MillraceContainer> {
     private static final int AWS_PORT = 4567;
+    private static final int AWS_TLS_PORT = 4568;
     private static final int GRPC_PORT = 7400;
     private static final int ADMIN_PORT = 7402;
     private static final int CONSOLE_PORT = 7405;
@@ -25,9 +31,12 @@ public final class MillraceContainer extends GenericContainer<MillraceContainer>
     private static final int INTERNAL_KAFKA_PORT = 19092;
     private static final String SETTINGS_FILE = "/tmp/millrace-settings";
     private static final String INIT_DIRECTORY = "/init";
+    private static final String DATA_DIRECTORY = "/var/lib/millrace/dev";
+    private static final String BUCKETS = "delivered";
 
     private final Map<String, String> settings = new LinkedHashMap<>();
     private final List<String> commands = new ArrayList<>();
+    private final List<String> options = new ArrayList<>();
 
     /** Creates a container of an image, such as {@code millrace:latest}. */
     public MillraceContainer(String image) {
@@ -37,7 +46,8 @@ public final class MillraceContainer extends GenericContainer<MillraceContainer>
     /** Creates a container of an image. */
     public MillraceContainer(DockerImageName image) {
         super(image);
-        addExposedPorts(AWS_PORT, GRPC_PORT, ADMIN_PORT, CONSOLE_PORT, REGISTRY_PORT, KAFKA_PORT);
+        settings.put("delivery.max-freshness", "1s");
+        addExposedPorts(AWS_PORT, AWS_TLS_PORT, GRPC_PORT, ADMIN_PORT, CONSOLE_PORT, REGISTRY_PORT, KAFKA_PORT);
         // A server that lives for minutes gains nothing from the optimizing compiler.
         addEnv("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -Xmx1g");
         setWaitStrategy(new ReadyLine().withStartupTimeout(Duration.ofMinutes(2)));
@@ -55,6 +65,22 @@ public final class MillraceContainer extends GenericContainer<MillraceContainer>
      */
     public MillraceContainer withInitCommand(String command) {
         commands.add(command);
+        return this;
+    }
+
+    /**
+     * Names a handler for Firehose's transformations and for event source mappings.
+     *
+     * @param url such as {@code http://handler:8080/} for a container on the same network
+     */
+    public MillraceContainer withFunction(String name, String url) {
+        options.add("--function=" + name + "=" + url);
+        return this;
+    }
+
+    /** Lets deliveries and functions call a host, such as the network alias of another container, on any port. */
+    public MillraceContainer withAllowedHost(String host) {
+        options.add("--allow-host=" + host);
         return this;
     }
 
@@ -88,6 +114,29 @@ public final class MillraceContainer extends GenericContainer<MillraceContainer>
         return URI.create("http://" + address(AWS_PORT));
     }
 
+    /** Returns the same endpoint with HTTPS, which the KPL needs. */
+    public URI getAwsTlsEndpoint() {
+        return URI.create("https://" + address(AWS_TLS_PORT));
+    }
+
+    /** Returns the certificate of {@link #getAwsTlsEndpoint} in PEM format. It is valid for localhost and 127.0.0.1. */
+    public String getCertificate() {
+        return copyFileFromContainer(
+                DATA_DIRECTORY + "/dev-certificate.pem",
+                in -> new String(in.readAllBytes(), StandardCharsets.US_ASCII));
+    }
+
+    /** Returns the objects that have been delivered to a bucket so far, in the order of their keys. */
+    public SortedMap<String, byte[]> getDeliveredObjects(String bucket) {
+        try (InputStream archive = getDockerClient()
+                .copyArchiveFromContainerCmd(getContainerId(), DATA_DIRECTORY + "/" + BUCKETS)
+                .exec()) {
+            return DeliveredObjects.in(archive, BUCKETS + "/" + bucket + "/");
+        } catch (IOException e) {
+            throw new UncheckedIOException("The bucket " + bucket + " cannot be copied from the container.", e);
+        }
+    }
+
     /** Returns the {@code host:port} for Millrace's own SDK and command line. */
     public String getEndpoint() {
         return address(GRPC_PORT);
@@ -102,6 +151,8 @@ public final class MillraceContainer extends GenericContainer<MillraceContainer>
     protected void configure() {
         List<String> command =
                 new ArrayList<>(List.of("dev", "--await-settings", SETTINGS_FILE, "--init", INIT_DIRECTORY));
+        command.add("--data=" + DATA_DIRECTORY);
+        command.addAll(options);
         settings.forEach((key, value) -> command.add("--set=" + key + "=" + value));
         setCommand(command.toArray(String[]::new));
     }

@@ -34,6 +34,11 @@ public record Route(
                 output.withoutRetries(), bucket, names, traits, compression, freshness, size, Optional.empty());
     }
 
+    public Route withFreshnessAtMost(Duration limit) {
+        Duration shorter = freshness.compareTo(limit) < 0 ? freshness : limit;
+        return new Route(output, bucket, names, traits, compression, shorter, size, backup);
+    }
+
     public Route withOutput(Output other) {
         return new Route(other, bucket, names, traits, compression, freshness, size, backup);
     }

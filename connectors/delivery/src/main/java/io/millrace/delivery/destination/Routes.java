@@ -115,6 +115,19 @@ public final class Routes {
 
     /** Returns the compression of a bucket's objects. */
     public static Compression compression(ObjectDestination object) {
+        Compression codec = codec(object);
+        if (!object.getNames().getAmazonCompression()) {
+            return codec;
+        }
+        return switch (codec) {
+            case GZIP -> Compression.GZIP_ENCODED;
+            case SNAPPY -> Compression.SNAPPY_JAVA;
+            default -> codec;
+        };
+    }
+
+    /** Returns the compression as it is used within Parquet and ORC files. */
+    public static Compression codec(ObjectDestination object) {
         return switch (object.getCompression()) {
             case COMPRESSION_NONE -> Compression.NONE;
             case COMPRESSION_GZIP -> Compression.GZIP;

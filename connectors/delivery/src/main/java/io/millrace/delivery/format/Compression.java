@@ -98,6 +98,32 @@ public enum Compression {
         public InputStream plain(InputStream in) throws IOException {
             return new SnappyHadoopStreams().createInputStream(in);
         }
+    },
+
+    /** In the stream format of snappy-java, as Firehose writes it. Stored from feature level 9. */
+    SNAPPY_JAVA(".snappy") {
+        @Override
+        public OutputStream over(ObjectBytes target, String name) throws IOException {
+            return SnappyJavaStreams.over(target);
+        }
+
+        @Override
+        public InputStream plain(InputStream in) throws IOException {
+            return SnappyJavaStreams.plain(in);
+        }
+    },
+
+    /** With gzip, which the object's Content-Encoding names, as Firehose's does. Stored from feature level 9. */
+    GZIP_ENCODED(".gz") {
+        @Override
+        public OutputStream over(ObjectBytes target, String name) throws IOException {
+            return GZIP.over(target, name);
+        }
+
+        @Override
+        public InputStream plain(InputStream in) throws IOException {
+            return GZIP.plain(in);
+        }
     };
 
     private static final LocalDateTime EARLIEST_IN_ZIP = LocalDateTime.of(1980, 1, 1, 0, 0);
@@ -105,8 +131,8 @@ public enum Compression {
     private static final int BUFFER = 64 << 10;
 
     /** 7b is the brace of a line of JSON. */
-    private static final Map<String, Compression> BEGINNINGS =
-            Map.of("7b", NONE, "1f8b", GZIP, "28b52ffd", ZSTD, "504b0304", ZIP, "ff060000", SNAPPY);
+    private static final Map<String, Compression> BEGINNINGS = Map.of(
+            "7b", NONE, "1f8b", GZIP, "28b52ffd", ZSTD, "504b0304", ZIP, "ff060000", SNAPPY, "82534e41", SNAPPY_JAVA);
 
     private final String extension;
 
@@ -137,6 +163,11 @@ public enum Compression {
         return compressed;
     }
 
+    /** Returns the Content-Encoding of the objects, or an empty string. */
+    public String contentEncoding() {
+        return this == GZIP_ENCODED ? "gzip" : "";
+    }
+
     /** What was compressed so. */
     public abstract InputStream plain(InputStream in) throws IOException;
 
@@ -152,6 +183,7 @@ public enum Compression {
                     .filter(beginning -> first.startsWith(beginning.getKey()))
                     .findFirst()
                     .map(Map.Entry::getValue)
+                    .filter(found -> found != GZIP || usual != GZIP_ENCODED)
                     .orElse(usual);
         } catch (IOException e) {
             throw new UncheckedIOException("memory cannot be read", e);

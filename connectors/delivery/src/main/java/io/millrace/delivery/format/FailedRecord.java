@@ -103,30 +103,31 @@ public record FailedRecord(ConsumerRecord record, int number, Stage stage) {
      * What it adds to an object now.
      *
      * @param steps of the delivery, all of them
-     * @param arn whose delivery it is
+     * @param lines writes the dead letters
      */
-    public RecordContents contents(List<RecordStep> steps, PayloadFormat format, String arn, Decoder decoder) {
+    public RecordContents contents(
+            List<RecordStep> steps, PayloadFormat format, DeadLetterLine lines, Decoder decoder) {
         return switch (stage) {
-            case STORED -> RecordContents.of(record, steps, format, arn, decoder);
+            case STORED -> RecordContents.of(record, steps, format, lines, decoder);
             case BEFORE_FUNCTION ->
                 RecordStep.late(steps).isEmpty()
-                        ? finished(format, arn)
+                        ? finished(format, lines)
                         : new RecordContents(List.of(WaitingRecords.piece(record, number, record.data())), false);
             // A database's error output has decoded records as they were stored, so that they keep their types.
             case FINISHED ->
                 RecordStep.decodes(steps) && format instanceof PayloadFormat.OfTrees && number == 0
-                        ? RecordContents.of(record, steps.subList(0, 1), format, arn, decoder)
-                        : finished(format, arn);
+                        ? RecordContents.of(record, steps.subList(0, 1), format, lines, decoder)
+                        : finished(format, lines);
         };
     }
 
-    private RecordContents finished(PayloadFormat format, String arn) {
+    private RecordContents finished(PayloadFormat format, DeadLetterLine lines) {
         try {
             return new RecordContents(format.pieces(record.data(), record, number), false);
         } catch (UnprocessableException problem) {
-            return RecordContents.deadLetter(record, arn, problem);
+            return RecordContents.deadLetter(record, lines, problem);
         } catch (RuntimeException | StackOverflowError failure) {
-            return RecordContents.deadLetter(record, arn, UnprocessableException.unexpected(failure));
+            return RecordContents.deadLetter(record, lines, UnprocessableException.unexpected(failure));
         }
     }
 }

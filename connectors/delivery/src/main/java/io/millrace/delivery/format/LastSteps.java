@@ -28,7 +28,7 @@ public final class LastSteps {
     private final List<RecordStep> steps;
     private final PayloadFormat format;
     private final String key;
-    private final String arn;
+    private final DeadLetterLine lines;
     private final Optional<KeyQuery> query;
 
     /**
@@ -36,13 +36,13 @@ public final class LastSteps {
      *
      * @param steps those behind the function, if there is one
      * @param key name of the object, with expressions for partition keys
-     * @param arn whose delivery it is
+     * @param lines writes the dead letters
      */
-    public LastSteps(List<RecordStep> steps, PayloadFormat format, String key, String arn) {
+    public LastSteps(List<RecordStep> steps, PayloadFormat format, String key, DeadLetterLine lines) {
         this.steps = steps;
         this.format = format;
         this.key = key;
-        this.arn = arn;
+        this.lines = lines;
         this.query = steps.stream()
                 .filter(step -> step.kind() == RecordStep.Kind.EXTRACT_KEYS)
                 .findFirst()
@@ -100,7 +100,7 @@ public final class LastSteps {
     }
 
     private Placed dead(Waiting waiting, UnprocessableException problem) {
-        return new Placed(key, true, RecordContents.deadLetter(waiting.record(), arn, problem));
+        return new Placed(key, true, RecordContents.deadLetter(waiting.record(), lines, problem));
     }
 
     /** What a value is must not lead to another folder, nor make a name that no store takes: it would be tried for ever. */

@@ -15,19 +15,24 @@ import java.util.List;
 public record RecordContents(List<byte[]> pieces, boolean isDeadLetter) {
 
     /** Returns the contents of a record of a delivery that does not decode. */
-    public static RecordContents of(ConsumerRecord record, List<RecordStep> steps, PayloadFormat format, String arn) {
-        return of(record, steps, format, arn, Decoder.NONE);
+    public static RecordContents of(
+            ConsumerRecord record, List<RecordStep> steps, PayloadFormat format, DeadLetterLine lines) {
+        return of(record, steps, format, lines, Decoder.NONE);
     }
 
     /**
      * Returns the contents of a record.
      *
      * @param format what payloads are, once all steps are done
-     * @param arn whose delivery it is
+     * @param lines writes the dead letters
      * @throws Decoder.NotYetException if the record must be offered again
      */
     public static RecordContents of(
-            ConsumerRecord record, List<RecordStep> steps, PayloadFormat format, String arn, Decoder decoder) {
+            ConsumerRecord record,
+            List<RecordStep> steps,
+            PayloadFormat format,
+            DeadLetterLine lines,
+            Decoder decoder) {
         try {
             return new RecordContents(
                     RecordStep.decodes(steps)
@@ -35,11 +40,11 @@ public record RecordContents(List<byte[]> pieces, boolean isDeadLetter) {
                             : pieces(record.data(), record, steps, format),
                     false);
         } catch (UnprocessableException problem) {
-            return deadLetter(record, arn, problem);
+            return deadLetter(record, lines, problem);
         } catch (Decoder.NotYetException e) {
             throw e;
         } catch (RuntimeException | StackOverflowError failure) {
-            return deadLetter(record, arn, UnprocessableException.unexpected(failure));
+            return deadLetter(record, lines, UnprocessableException.unexpected(failure));
         }
     }
 
@@ -95,12 +100,12 @@ public record RecordContents(List<byte[]> pieces, boolean isDeadLetter) {
     }
 
     /** A record for the error output, for a reason that is not in its payload alone. */
-    public static RecordContents deadLetter(ConsumerRecord record, String arn, String problem) {
-        return deadLetter(record, arn, new UnprocessableException(problem));
+    public static RecordContents deadLetter(ConsumerRecord record, DeadLetterLine lines, String problem) {
+        return deadLetter(record, lines, new UnprocessableException(problem));
     }
 
-    static RecordContents deadLetter(ConsumerRecord record, String arn, UnprocessableException problem) {
-        return new RecordContents(List.of(DeadLetterLine.of(arn, record, problem)), true);
+    static RecordContents deadLetter(ConsumerRecord record, DeadLetterLine lines, UnprocessableException problem) {
+        return new RecordContents(List.of(lines.of(record, problem)), true);
     }
 
     /** How many there are. */

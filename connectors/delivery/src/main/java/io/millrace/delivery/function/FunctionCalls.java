@@ -12,7 +12,6 @@ import io.millrace.workers.http.Endpoint;
 import io.millrace.workers.http.EndpointAnswer;
 import io.millrace.workers.http.EndpointCalls;
 import io.millrace.workers.http.EndpointException;
-import io.millrace.workers.http.EndpointException.Kind;
 import io.millrace.workers.http.EndpointRequest;
 import io.millrace.workers.http.NamedFunction;
 import java.io.IOException;
@@ -32,6 +31,10 @@ import java.util.Map;
 public record FunctionCalls(List<NamedFunction> functions, EndpointCalls calls) {
 
     private static final JsonMapper JSON = new JsonMapper();
+
+    private static final String FAILED = "Lambda.FunctionError";
+    private static final String MISSING = "Lambda.MissingRecordId";
+    private static final String UNREADABLE = "Lambda.JsonProcessingException";
 
     /** AWS Lambda answers at most 6 MB. */
     private static final int MAX_ANSWERED = 8 << 20;
@@ -73,7 +76,8 @@ public record FunctionCalls(List<NamedFunction> functions, EndpointCalls calls) 
      * @param deliveryArn whose delivery it is
      * @param invocation id of the call
      * @return what became of each record, by its id
-     * @throws EndpointException when the function has not answered for all of them
+     * @throws EndpointException when the call has failed
+     * @throws WrongResponseException when the function has not answered for each record once
      */
     public Map<String, Transformed> transform(
             String function, String deliveryArn, String invocation, List<Waiting> records) {
@@ -94,12 +98,15 @@ public record FunctionCalls(List<NamedFunction> functions, EndpointCalls calls) 
         try {
             read = JSON.readTree(answer.body()).path("records");
         } catch (IOException e) {
-            throw wrong("is not JSON");
+            throw new WrongResponseException(UNREADABLE, "is not JSON");
+        }
+        if (!read.isArray()) {
+            throw new WrongResponseException(FAILED, "has no list of records");
         }
         for (JsonNode one : read) {
             String id = one.path("recordId").asText();
             if (results.put(id, transformed(one, id)) != null) {
-                throw wrong("has the recordId " + id + " twice");
+                throw new WrongResponseException("Lambda.DuplicatedRecordId", "has the recordId " + id + " twice");
             }
         }
         records.stream()
@@ -107,10 +114,10 @@ public record FunctionCalls(List<NamedFunction> functions, EndpointCalls calls) 
                 .filter(id -> !results.containsKey(id))
                 .findFirst()
                 .ifPresent(id -> {
-                    throw wrong("has no result for the recordId " + id);
+                    throw new WrongResponseException(MISSING, "has no result for the recordId " + id);
                 });
         if (results.size() != records.size()) {
-            throw wrong("has records that were not sent");
+            throw new WrongResponseException(MISSING, "has records that were not sent");
         }
         return results;
     }
@@ -125,8 +132,10 @@ public record FunctionCalls(List<NamedFunction> functions, EndpointCalls calls) 
             case "Dropped" -> Result.DROPPED;
             case "ProcessingFailed" -> Result.FAILED;
             default ->
-                throw wrong("has the result '" + record.path("result").asText() + "' for the recordId " + id
-                        + "; use Ok, Dropped or ProcessingFailed");
+                throw new WrongResponseException(
+                        UNREADABLE,
+                        "has the result '" + record.path("result").asText() + "' for the recordId " + id
+                                + "; use Ok, Dropped or ProcessingFailed");
         };
         try {
             byte[] data = result == Result.OK ? record.path("data").binaryValue() : new byte[0];
@@ -136,11 +145,7 @@ public record FunctionCalls(List<NamedFunction> functions, EndpointCalls calls) 
         } catch (IOException notBase64) {
             // refused below
         }
-        throw wrong("has no data in base64 for the recordId " + id);
-    }
-
-    private static EndpointException wrong(String problem) {
-        return new EndpointException(Kind.WRONG_ANSWER, "the function's response " + problem);
+        throw new WrongResponseException(FAILED, "has no data in base64 for the recordId " + id);
     }
 
     /** An ARN has region and account in its fourth and fifth part. */

@@ -140,7 +140,7 @@ public final class OrcFile {
             case GZIP -> CompressionKind.ZLIB;
             case ZSTD -> CompressionKind.ZSTD;
             case SNAPPY -> CompressionKind.SNAPPY;
-            case ZIP, HADOOP_SNAPPY ->
+            case ZIP, HADOOP_SNAPPY, SNAPPY_JAVA, GZIP_ENCODED ->
                 throw new IllegalArgumentException("ORC does not support the compression " + compression);
         };
     }

@@ -87,7 +87,7 @@ public final class ParquetFile {
             case GZIP -> CompressionCodecName.GZIP;
             case ZSTD -> CompressionCodecName.ZSTD;
             case SNAPPY -> CompressionCodecName.SNAPPY;
-            case ZIP, HADOOP_SNAPPY ->
+            case ZIP, HADOOP_SNAPPY, SNAPPY_JAVA, GZIP_ENCODED ->
                 throw new IllegalArgumentException("Parquet does not support pages compressed with " + compression);
         };
     }

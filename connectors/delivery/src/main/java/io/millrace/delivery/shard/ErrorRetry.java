@@ -162,7 +162,7 @@ public final class ErrorRetry {
                             it.contents(
                                     parts.target().steps(),
                                     format,
-                                    parts.target().arn(),
+                                    parts.target().deadLetters(),
                                     parts.target().decoder())))
                     .flatMap(List::stream)
                     .toList();
@@ -200,7 +200,10 @@ public final class ErrorRetry {
             sink.write(
                     object,
                     contents.compression().compress(left, object),
-                    parts.target().route().traits());
+                    parts.target()
+                            .route()
+                            .traits()
+                            .withEncoding(contents.compression().contentEncoding()));
         }
         return new Outcome(object, records.size() - Math.min(leftCount, records.size()), leftCount, reason);
     }
@@ -238,7 +241,7 @@ public final class ErrorRetry {
                     record.contents(
                             whole.steps(),
                             payloads,
-                            parts.target().arn(),
+                            parts.target().deadLetters(),
                             parts.target().decoder())));
         }
         long allocated = range.allocated();

@@ -12,6 +12,7 @@ import io.millrace.delivery.format.WaitingRecords.Waiting;
 import io.millrace.delivery.function.FunctionCalls;
 import io.millrace.delivery.function.FunctionCalls.Result;
 import io.millrace.delivery.function.FunctionCalls.Transformed;
+import io.millrace.delivery.function.WrongResponseException;
 import io.millrace.delivery.shard.RequestWriter.TryAgainException;
 import io.millrace.delivery.shard.Tally.Fate;
 import io.millrace.workers.http.EndpointException;
@@ -80,7 +81,7 @@ final class RangeSorter {
                 function.isPresent() ? steps.subList(1, steps.size()) : steps,
                 parts.target().payloads(range.plan()),
                 range.plan().key(),
-                arn);
+                parts.target().deadLetters());
         waiting = new WaitingRecords(range.records(), range.last());
         batchBytes = function.map(step -> (long) step.batch()).orElse(RecordStep.DEFAULT_BATCH);
     }
@@ -108,17 +109,23 @@ final class RangeSorter {
         }
     }
 
+    private void failed(RecordStep step, List<Waiting> records, String code, EndpointException failure) {
+        failures++;
+        if (failures <= step.retries()) {
+            throw new TryAgainException(failure, Backoff.beforeRequest(failures, random));
+        }
+        untransformed(step, records, code, String.valueOf(failure.getMessage()));
+    }
+
     private void transform(RecordStep step, List<Waiting> records) {
         Map<String, Transformed> results;
         try {
             results = functions.transform(step.text(), arn, records.get(0).id() + "-" + (failures + 1), records);
         } catch (EndpointException e) {
-            failures++;
-            if (failures <= step.retries()) {
-                throw new TryAgainException(e, Backoff.beforeRequest(failures, random));
-            }
-            untransformed(
-                    step, records, e.kind() == Kind.TIMEOUT ? TIMED_OUT : FAILED_CALL, String.valueOf(e.getMessage()));
+            failed(step, records, e.kind() == Kind.TIMEOUT ? TIMED_OUT : FAILED_CALL, e);
+            return;
+        } catch (WrongResponseException e) {
+            failed(step, records, e.code(), new EndpointException(Kind.WRONG_ANSWER, String.valueOf(e.getMessage())));
             return;
         } catch (IllegalArgumentException e) {
             untransformed(step, records, NO_FUNCTION, String.valueOf(e.getMessage()));

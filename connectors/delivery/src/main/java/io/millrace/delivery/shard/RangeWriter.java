@@ -1,5 +1,6 @@
 package io.millrace.delivery.shard;
 
+import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.shard.RequestWriter.TryAgainException;
 import io.millrace.objectstore.ObjectStore;
@@ -66,16 +67,29 @@ final class RangeWriter {
     void store(Range range, boolean mayBeWhole) {
         RangePlan plan = range.plan();
         ObjectStore sink = sink(range);
-        write(sink, range, range.key(), range.records(), mayBeWhole);
-        range.partitions().forEach((key, contents) -> write(sink, range, key, contents, mayBeWhole));
-        write(sink, range, plan.deadLetterKey(), range.deadLetters(), mayBeWhole);
+        Compression compression = plan.compression();
+        write(sink, range, range.key(), range.records(), compression, mayBeWhole);
+        range.partitions().forEach((key, contents) -> write(sink, range, key, contents, compression, mayBeWhole));
+        write(sink, range, plan.deadLetterKey(), range.deadLetters(), compression, mayBeWhole);
         ObjectPlan backup = plan.backup();
         if (backup != null) {
-            write(parts.sinks().apply(backup.bucket()), range, backup.key(), range.originals(), mayBeWhole);
+            write(
+                    parts.sinks().apply(backup.bucket()),
+                    range,
+                    backup.key(),
+                    range.originals(),
+                    backup.compression(),
+                    mayBeWhole);
         }
     }
 
-    private void write(ObjectStore sink, Range range, String key, ObjectBytes contents, boolean mayBeWhole) {
+    private void write(
+            ObjectStore sink,
+            Range range,
+            String key,
+            ObjectBytes contents,
+            Compression compression,
+            boolean mayBeWhole) {
         if (parts.overlap().sentSince(range).isPresent() && isLonger(sink, key, contents.length())) {
             steps.incrementAndGet();
             return; // The lost cluster's object begins with the same record, and may hold some that the backup lacks.
@@ -88,7 +102,10 @@ final class RangeWriter {
             }
         }
         if (contents.length() > 0 && !(mayBeWhole && sink.exists(key))) {
-            sink.write(key, contents, new ObjectStore.Traits(plan.bucketOwner(), plan.storageClass()));
+            sink.write(
+                    key,
+                    contents,
+                    new ObjectStore.Traits(plan.bucketOwner(), plan.storageClass(), compression.contentEncoding()));
             parts.series().object(contents.length());
         }
         steps.incrementAndGet();

@@ -12,7 +12,11 @@ record RecordConverter(ShardDelivery.Parts parts, List<RecordStep> steps, Payloa
 
     RecordContents contents(ConsumerRecord record) {
         Supplier<RecordContents> apply = () -> RecordContents.of(
-                record, steps, format, parts.target().arn(), parts.target().decoder());
+                record,
+                steps,
+                format,
+                parts.target().deadLetters(),
+                parts.target().decoder());
         return fitting(
                 record,
                 steps.stream().anyMatch(step -> step.kind() == RecordStep.Kind.DECOMPRESS_GZIP)
@@ -26,7 +30,7 @@ record RecordConverter(ShardDelivery.Parts parts, List<RecordStep> steps, Payloa
                 ? contents
                 : RecordContents.deadLetter(
                         record,
-                        parts.target().arn(),
+                        parts.target().deadLetters(),
                         "the record grows to " + contents.bytes()
                                 + " bytes, more than half of delivery.memory; raise that setting, or put less into one record");
     }

@@ -180,7 +180,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
         }
         Target target = parts.target();
         RecordContents contents = first.filter(it -> it.plan().givesUp()).isPresent()
-                ? RecordContents.deadLetter(record, target.arn(), UNFINISHED)
+                ? RecordContents.deadLetter(record, target.deadLetters(), UNFINISHED)
                 : new RecordConverter(
                                 parts,
                                 first.map(Prepared::plan).map(RangePlan::steps).orElse(target.steps()),

@@ -8,6 +8,7 @@ import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.destination.Route;
 import io.millrace.delivery.format.Compression;
+import io.millrace.delivery.format.DeadLetterLine;
 import io.millrace.delivery.format.Decoder;
 import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.format.RecordStep;
@@ -15,6 +16,7 @@ import io.millrace.delivery.format.RowOptions;
 import io.millrace.delivery.name.ObjectNames;
 import io.millrace.delivery.parquet.JsonRows;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -28,14 +30,20 @@ import java.util.stream.Stream;
  *
  * @param name the name of the delivery
  * @param id the id of the delivery, which is never reused
- * @param arn the name of the delivery in the AWS APIs
+ * @param deadLetters writes the lines of the error output, and knows the name of the delivery in the AWS APIs
  * @param steps applied to each record first
  * @param route where the results go, as the delivery's destination defines it
  * @param decoder carries out the step that decodes
  * @param rows how records become rows, if they do
  */
 public record Target(
-        String name, String id, String arn, List<RecordStep> steps, Route route, Decoder decoder, RowOptions rows) {
+        String name,
+        String id,
+        DeadLetterLine deadLetters,
+        List<RecordStep> steps,
+        Route route,
+        Decoder decoder,
+        RowOptions rows) {
 
     private static final int HASH_BYTES = 4;
 
@@ -48,17 +56,37 @@ public record Target(
 
     /** Creates a target that does not decode. */
     public Target(String name, String id, String arn, List<RecordStep> steps, Route route) {
-        this(name, id, arn, steps, route, Decoder.NONE, RowOptions.DEFAULT);
+        this(name, id, new DeadLetterLine(arn, ""), steps, route, Decoder.NONE, RowOptions.DEFAULT);
+    }
+
+    /** Returns the name of the delivery in the AWS APIs. */
+    public String arn() {
+        return deadLetters.arn();
+    }
+
+    /** Returns the same target, whose error output names the schema of its rows. */
+    public Target withSchemaName(String schema) {
+        return new Target(name, id, new DeadLetterLine(arn(), schema), steps, route, decoder, rows);
     }
 
     public Target with(RowOptions options) {
-        return new Target(name, id, arn, steps, route, decoder, options);
+        return new Target(name, id, deadLetters, steps, route, decoder, options);
+    }
+
+    public Target withFreshnessAtMost(Duration limit) {
+        return new Target(name, id, deadLetters, steps, route.withFreshnessAtMost(limit), decoder, rows);
     }
 
     /** Returns the same target with a first step that decodes. */
     public Target decoding(RecordStep first, Decoder by) {
         return new Target(
-                name, id, arn, Stream.concat(Stream.of(first), steps.stream()).toList(), route, by, rows);
+                name,
+                id,
+                deadLetters,
+                Stream.concat(Stream.of(first), steps.stream()).toList(),
+                route,
+                by,
+                rows);
     }
 
     /** The form in which records leave. */
@@ -139,7 +167,13 @@ public record Target(
     /** The same, but nobody is asked twice, and nothing is backed up. */
     Target once() {
         return new Target(
-                name, id, arn, steps.stream().map(RecordStep::once).toList(), route.forRedelivery(), decoder, rows);
+                name,
+                id,
+                deadLetters,
+                steps.stream().map(RecordStep::once).toList(),
+                route.forRedelivery(),
+                decoder,
+                rows);
     }
 
     /** What the names of objects with undelivered records begin with, as far as that is always the same. */

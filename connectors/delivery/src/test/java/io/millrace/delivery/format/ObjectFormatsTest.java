@@ -138,7 +138,7 @@ class ObjectFormatsTest {
     private static InputStream plain(Compression compression, InputStream in) throws IOException {
         return switch (compression) {
             case NONE -> in;
-            case GZIP -> new GZIPInputStream(in);
+            case GZIP, GZIP_ENCODED -> new GZIPInputStream(in);
             case ZSTD -> new ZstdInputStream(in);
             case ZIP -> {
                 ZipInputStream zip = new ZipInputStream(in);
@@ -146,6 +146,7 @@ class ObjectFormatsTest {
                 yield zip;
             }
             case SNAPPY -> new SnappyFramedInputStream(in);
+            case SNAPPY_JAVA -> compression.plain(in);
             case HADOOP_SNAPPY -> new SnappyHadoopStreams().createInputStream(in);
         };
     }
@@ -172,19 +173,43 @@ class ObjectFormatsTest {
     }
 
     @Test
+    void aFailedConversionOfADeliveryStreamHasTheMembersOfFirehose() throws IOException {
+        ConsumerRecord record = new ConsumerRecord(
+                "clicks",
+                "shardId-000000000003",
+                new SequenceNumber(1, 3, 9),
+                0,
+                "key",
+                Optional.empty(),
+                utf8("x"),
+                1234);
+
+        JsonNode json = new ObjectMapper()
+                .readTree(new DeadLetterLine("arn:aws:firehose:eu-west-1:123456789012:deliverystream/d", "shop.clicks")
+                        .of(record, new UnprocessableException("not JSON")));
+
+        assertThat(json.path("attemptsMade").asInt()).isOne();
+        assertThat(json.path("attemptEndingTimestamp").asLong()).isEqualTo(1234);
+        assertThat(json.path("lastErrorMessage").asText()).isEqualTo("not JSON");
+        assertThat(json.path("dataCatalogTable"))
+                .extracting(JsonNode::asText)
+                .containsExactly("123456789012", "shop", "clicks", "eu-west-1", "LATEST");
+    }
+
+    @Test
     void aDeadLetterHasThePayload() throws IOException {
-        byte[] line = DeadLetterLine.of(
-                "arn:aws:kinesis:us-east-1:000000000000:channel/d-1",
-                new ConsumerRecord(
-                        "clicks",
-                        "shardId-000000000003",
-                        new SequenceNumber(1_700_000_000, 3, 9),
-                        2,
-                        "key",
-                        Optional.empty(),
-                        utf8("no json"),
-                        1234),
-                new UnprocessableException("the payload is not JSON"));
+        byte[] line = new DeadLetterLine("arn:aws:kinesis:us-east-1:000000000000:channel/d-1", "")
+                .of(
+                        new ConsumerRecord(
+                                "clicks",
+                                "shardId-000000000003",
+                                new SequenceNumber(1_700_000_000, 3, 9),
+                                2,
+                                "key",
+                                Optional.empty(),
+                                utf8("no json"),
+                                1234),
+                        new UnprocessableException("the payload is not JSON"));
 
         assertThat(line[line.length - 1]).isEqualTo((byte) '\n');
         JsonNode json = new ObjectMapper().readTree(line);

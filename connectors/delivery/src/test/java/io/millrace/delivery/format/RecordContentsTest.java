@@ -29,7 +29,7 @@ class RecordContentsTest {
     private static RecordContents contents(byte[] data, RecordStep... steps) {
         ConsumerRecord record = new ConsumerRecord(
                 "s", "shardId-000000000000", new SequenceNumber(1, 0, 5), 0, "k", Optional.empty(), data, 1000);
-        return RecordContents.of(record, List.of(steps), RecordFormat.BYTES, "arn");
+        return RecordContents.of(record, List.of(steps), RecordFormat.BYTES, new DeadLetterLine("arn", ""));
     }
 
     private static String text(RecordContents contents) {
@@ -89,17 +89,17 @@ class RecordContentsTest {
         PayloadFormat endless = (payload, record, number) -> {
             throw new StackOverflowError();
         };
-        assertThat(errorLine(RecordContents.of(SOME, List.of(), failing, "arn")))
+        assertThat(errorLine(RecordContents.of(SOME, List.of(), failing, new DeadLetterLine("arn", ""))))
                 .contains("long overflow");
-        assertThat(errorLine(RecordContents.of(SOME, List.of(), endless, "arn")))
+        assertThat(errorLine(RecordContents.of(SOME, List.of(), endless, new DeadLetterLine("arn", ""))))
                 .contains("nested too deeply");
         WaitingRecords.Waiting waiting = new WaitingRecords.Waiting(SOME, 0);
-        assertThat(errorLine(new LastSteps(List.of(), failing, "key", "arn")
+        assertThat(errorLine(new LastSteps(List.of(), failing, "key", new DeadLetterLine("arn", ""))
                         .place(waiting, SOME.data(), Map.of())
                         .contents()))
                 .contains("long overflow");
         assertThat(errorLine(new FailedRecord(SOME, 0, FailedRecord.Stage.FINISHED)
-                        .contents(List.of(), endless, "arn", Decoder.NONE)))
+                        .contents(List.of(), endless, new DeadLetterLine("arn", ""), Decoder.NONE)))
                 .contains("nested too deeply");
     }
 
@@ -107,7 +107,7 @@ class RecordContentsTest {
     void aRecordCannotBeSplitIntoMillionsOfPieces() {
         ConsumerRecord tiny = SOME.withData("a,".repeat(2_000_000).getBytes(StandardCharsets.UTF_8));
         List<RecordStep> split = List.of(new RecordStep(RecordStep.Kind.SPLIT_DELIMITED, ","));
-        assertThat(errorLine(RecordContents.of(tiny, split, RecordFormat.BYTES, "arn")))
+        assertThat(errorLine(RecordContents.of(tiny, split, RecordFormat.BYTES, new DeadLetterLine("arn", ""))))
                 .contains("grows to more than 48 MiB");
     }
 

@@ -6,6 +6,7 @@ import io.millrace.client.ConsumerRecord;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.format.Compression;
+import io.millrace.delivery.format.DeadLetterLine;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.RecordContents;
 import io.millrace.delivery.format.RecordStep;
@@ -81,7 +82,7 @@ public final class DecodingBenchmark {
         JsonRows format = new JsonRows(columns);
         ObjectBytes rows = new ObjectBytes();
         for (ConsumerRecord record : records) {
-            RecordContents contents = RecordContents.of(record, steps, format, "arn", decoder);
+            RecordContents contents = RecordContents.of(record, steps, format, new DeadLetterLine("arn", ""), decoder);
             if (contents.isDeadLetter()) {
                 throw new IllegalStateException(new String(contents.pieces().get(0), UTF_8));
             }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.format.Compression;
+import io.millrace.delivery.format.DeadLetterLine;
 import io.millrace.delivery.format.FailedRecord;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.RecordContents;
@@ -29,7 +30,8 @@ class ParquetEnvelopesTest {
             + " key: source; value: till; key_value; key: none; s: shardId-000000000003; o: 42";
 
     private static RecordContents contents(String columns, ConsumerRecord record, RecordStep... steps) {
-        return RecordContents.of(record, List.of(steps), new JsonRows(Schema.parse(columns)), "arn");
+        return RecordContents.of(
+                record, List.of(steps), new JsonRows(Schema.parse(columns)), new DeadLetterLine("arn", ""));
     }
 
     /** Returns the rows, or the reason why there are none. */

@@ -8,6 +8,7 @@ import io.millrace.client.ConsumerRecord;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.destination.Route;
+import io.millrace.delivery.format.DeadLetterLine;
 import io.millrace.delivery.format.Decoder;
 import io.millrace.delivery.format.RecordContents;
 import io.millrace.delivery.format.RecordFormat;
@@ -150,7 +151,8 @@ class DecodedDeliveryTest {
                 KeyDecoder.Settings.NONE);
         List<RecordStep> steps = List.of(decoder.step(), new RecordStep(RecordStep.Kind.APPEND_DELIMITER, ";"));
 
-        RecordContents contents = RecordContents.of(record(5, 2), steps, RecordFormat.BYTES, "arn", decoder);
+        RecordContents contents =
+                RecordContents.of(record(5, 2), steps, RecordFormat.BYTES, new DeadLetterLine("arn", ""), decoder);
 
         assertThat(contents.pieces()).singleElement().isEqualTo("{\"count\":5};".getBytes(UTF_8));
     }
@@ -198,7 +200,7 @@ class DecodedDeliveryTest {
         Target target = new Target(
                 narrow.name(),
                 narrow.id(),
-                narrow.arn(),
+                narrow.deadLetters(),
                 narrow.steps(),
                 new Route(
                         new Output.Parquet(Schema.parseOfAnySize("n integer, " + wide)),

@@ -113,7 +113,8 @@ class TransformedDeliveryTest {
         assertThat(shard.store.lines("data/")).isEmpty();
         assertThat(shard.store.lines("bad/"))
                 .hasSize(6)
-                .allMatch(line -> line.contains("has no result for the recordId"));
+                .allMatch(line -> line.contains("has no result for the recordId"))
+                .allMatch(line -> line.contains("\"errorCode\":\"Lambda.MissingRecordId\""));
         assertThat(new ObjectMapper()
                         .readTree(shard.store.lines("bad/").get(0))
                         .path("attemptsMade")

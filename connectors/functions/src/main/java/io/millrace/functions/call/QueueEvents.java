@@ -1,5 +1,6 @@
 package io.millrace.functions.call;
 
+import com.fasterxml.jackson.databind.node.NullNode;
 import com.google.protobuf.ByteString;
 import io.millrace.client.MessageAttribute;
 import io.millrace.client.QueueMessage;
@@ -51,9 +52,12 @@ public final class QueueEvents {
         fields.put("eventSource", "aws:sqs");
         fields.put("eventSourceARN", source.sourceArn());
         fields.put("awsRegion", source.region());
-        return filters.accept(() -> fields, "body")
-                ? new EventRecord(message.messageId(), message.sent().toEpochMilli(), JsonFormat.bytes(fields))
-                : null;
+        if (!filters.accept(() -> fields, "body")) {
+            return null;
+        }
+        // Filters do not see this null, so that they can test whether the member exists.
+        fields.putIfAbsent("md5OfMessageAttributes", NullNode.getInstance());
+        return new EventRecord(message.messageId(), message.sent().toEpochMilli(), JsonFormat.bytes(fields));
     }
 
     private Map<String, Object> attributes(QueueMessage message, boolean ordered) {

@@ -52,7 +52,9 @@ class QueueEventsTest {
     }
 
     @Test
-    void bothAreAbsentOtherwise() throws IOException {
-        assertThat(record(Map.of(), "").toString()).doesNotContain("AWSTraceHeader", "md5OfMessageAttributes");
+    void otherwiseOneIsAbsentAndTheOtherNull() throws IOException {
+        assertThat(record(Map.of(), "").toString())
+                .doesNotContain("AWSTraceHeader")
+                .contains("\"md5OfMessageAttributes\":null");
     }
 }

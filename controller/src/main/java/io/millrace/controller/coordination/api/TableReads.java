@@ -164,9 +164,8 @@ final class TableReads {
         String after = request.hasExclusiveStart()
                 ? stored(table, request.getExclusiveStart())
                 : request.getExclusiveStartKey();
-        ItemPage page = ItemPage.of(
-                table,
-                new ItemPage.Wanted(after, belongs, filter, Math.max(0, request.getLimit())));
+        ItemPage page =
+                ItemPage.of(table, new ItemPage.Wanted(after, belongs, filter, Math.max(0, request.getLimit())));
         ReadItemsResponse.Builder response = ReadItemsResponse.newBuilder();
         if (!table.definition().getRangeAttribute().isEmpty()) {
             table.item(page.lastKey())

@@ -79,7 +79,9 @@ final class TableRequests {
         if (both.isEmpty()) {
             return List.of(attribute(request.getKeyAttribute()));
         }
-        if (both.size() != 2 || both.get(0).equals(both.get(1)) || !request.getKeyAttribute().isEmpty()) {
+        if (both.size() != 2
+                || both.get(0).equals(both.get(1))
+                || !request.getKeyAttribute().isEmpty()) {
             throw invalid("A key has either one attribute, or a hash attribute and a different range attribute.");
         }
         return both.stream().map(TableRequests::attribute).toList();
@@ -219,7 +221,8 @@ final class TableRequests {
             case AT_MOST -> state.setAtMost(ordered(test.getAtMost())).build();
             case GREATER -> state.setGreater(ordered(test.getGreater())).build();
             case AT_LEAST -> state.setAtLeast(ordered(test.getAtLeast())).build();
-            case BEGINS_WITH -> state.setBeginsWith(prefix(test.getBeginsWith())).build();
+            case BEGINS_WITH ->
+                state.setBeginsWith(prefix(test.getBeginsWith())).build();
             case TYPE -> state.setType(type(test.getType())).build();
             case EXPECTED_NOT_SET -> throw invalid("Specify the expected value of attribute " + path.get(0) + ".");
         };

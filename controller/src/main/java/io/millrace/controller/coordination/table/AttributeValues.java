@@ -74,7 +74,8 @@ final class AttributeValues {
         return a.hasN()
                 ? test.test(new BigDecimal(a.getN()).compareTo(new BigDecimal(b.getN())))
                 : (a.hasS() || a.hasB())
-                        && test.test(ByteString.unsignedLexicographicalComparator().compare(bytes(a), bytes(b)));
+                        && test.test(
+                                ByteString.unsignedLexicographicalComparator().compare(bytes(a), bytes(b)));
     }
 
     static boolean beginsWith(AttributeState value, AttributeState prefix) {

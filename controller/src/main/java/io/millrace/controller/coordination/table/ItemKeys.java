@@ -58,7 +58,8 @@ public final class ItemKeys {
     }
 
     private static String text(AttributesState item, String name) {
-        return item.getValuesOrDefault(name, AttributeState.getDefaultInstance()).getS();
+        return item.getValuesOrDefault(name, AttributeState.getDefaultInstance())
+                .getS();
     }
 
     private static AttributeState text(String value) {

@@ -9,6 +9,7 @@ import io.millrace.gateway.auth.ReceivedRequest;
 import io.millrace.gateway.model.OperationModel;
 import io.millrace.gateway.model.Service;
 import io.millrace.gateway.operation.AwsException;
+import io.millrace.gateway.operation.backend.Failures;
 import io.millrace.gateway.operation.sts.Roles;
 import io.millrace.gateway.wire.BodyFormat;
 import io.millrace.gateway.wire.GzipBody;
@@ -69,6 +70,24 @@ final class CallReader {
         return operation(headers);
     }
 
+    /** Returns whether a request names one of our operations, unlike a form that is only taken for one. */
+    boolean namesOperation(RequestHeaders headers, byte[] body) {
+        return operation(headers, body)
+                .filter(model -> otherAction(headers, body, model).isEmpty())
+                .isPresent();
+    }
+
+    /** Returns the action of a form, if it is not the operation that the form was taken for. */
+    private static Optional<String> otherAction(RequestHeaders headers, byte[] body, OperationModel model) {
+        if (headers.contains(TARGET)
+                || !SqsCalls.isForm(headers)
+                || headers.contains(HttpHeaderNames.CONTENT_ENCODING)) {
+            return Optional.empty();
+        }
+        Matcher action = SqsCalls.ACTION.matcher(new String(body, StandardCharsets.ISO_8859_1));
+        return action.find() && !action.group(1).equals(model.name()) ? Optional.of(action.group(1)) : Optional.empty();
+    }
+
     private static boolean isSmallForm(RequestHeaders headers, byte[] body) {
         return body.length <= MAX_STS_BYTES
                 && SqsCalls.isForm(headers)
@@ -108,6 +127,12 @@ final class CallReader {
                 throw new RefusedException(Answer.refused(format, UNKNOWN_OPERATION));
             }
             OperationModel model = operation.get();
+            if (model.target().equals(METRICS)) {
+                otherAction(headers, body, model).ifPresent(action -> {
+                    throw Failures.validation("Action " + action + " is not supported. Of the services that take forms,"
+                            + " Millrace has SQS, STS and CloudWatch's PutMetricData.");
+                });
+            }
             ReceivedRequest request = Received.of(model.service().signingName(), headers, body, address);
             // That operation verifies the token in its input instead.
             String accessKeyId = model.name().equals(Roles.WITH_TOKEN) && isSmallForm(headers, body)

@@ -123,6 +123,11 @@ final class KinesisService implements HttpService {
             return CompletableFuture.completedFuture(respond(exchange, Answer.bare(200, GatewayMetrics.NO_ERROR)));
         }
         Optional<String> sqsTarget = sqs.target(headers, body);
+        boolean isKnown = sqsTarget.isPresent() || reader.namesOperation(headers, body);
+        Optional<Answer> missing = MissingServices.answer(headers, isKnown);
+        if (missing.isPresent()) {
+            return CompletableFuture.completedFuture(respond(exchange, missing.get()));
+        }
         if (sqsTarget.isPresent()) {
             return answerSqs(exchange, sqsTarget.get(), body);
         }
@@ -158,8 +163,7 @@ final class KinesisService implements HttpService {
                                     exchange.context().eventLoop()));
         }
         connections.answering(exchange.context());
-        RequestContext context = new RequestContext(
-                exchange.requestId(), settings.accountId(), settings.region(), caller(exchange, call));
+        RequestContext context = context(exchange, call);
         SqsError throttled = SqsError.THROTTLED;
         Optional<AwsException> rejection =
                 quotas.rejection(exchange.context(), context.caller(), throttled.type(), throttled.httpStatus());
@@ -182,14 +186,12 @@ final class KinesisService implements HttpService {
         exchange.reservation().add(answer.body().length());
         String operation = operations.model(target).map(GatewayMetrics::label).orElse(GatewayMetrics.NO_OPERATION);
         metrics.answered(operation, answer.error(), time.monotonicNanos() - exchange.startNanos());
-        return LambdaRoutes.adapt(exchange.headers(), answer)
-                .toResponse(commonHeaders(exchange).toBuilder().add(more).build());
+        return answer.toResponse(commonHeaders(exchange).toBuilder().add(more).build());
     }
 
     private CompletionStage<HttpResponse> call(Exchange exchange, Call call) {
         connections.answering(exchange.context());
-        RequestContext context = new RequestContext(
-                exchange.requestId(), settings.accountId(), settings.region(), caller(exchange, call));
+        RequestContext context = context(exchange, call);
         Optional<AwsException> rejection =
                 quotas.rejection(exchange.context(), context.caller(), "LimitExceededException", 400);
         if (rejection.isPresent()) {
@@ -206,6 +208,14 @@ final class KinesisService implements HttpService {
         return handle(exchange, operation, call, context)
                 .handle((output, failure) -> respond(
                         exchange, failure == null ? success(exchange, call, output) : failed(exchange, call, failure)));
+    }
+
+    private RequestContext context(Exchange exchange, Call call) {
+        String region = settings.followsRegion()
+                ? SignedFor.of(exchange.headers()).map(SignedFor::region).orElse(settings.region())
+                : settings.region();
+        return new RequestContext(
+                exchange.requestId(), settings.accountId(), region, settings.region(), caller(exchange, call));
     }
 
     /** Whose key it is, the server knows. */
@@ -295,7 +305,11 @@ final class KinesisService implements HttpService {
         Throwable cause = Exceptions.peel(failure);
         RequestHeaders headers = exchange.headers();
         if (cause instanceof TooLargeException) {
-            return respond(exchange, Answer.tooLarge(headers, settings.limits().maxRequestBytes()));
+            Answer tooLarge = Answer.tooLarge(headers, settings.limits().maxRequestBytes());
+            return respond(
+                    exchange,
+                    MissingServices.answer(headers, reader.operation(headers).isPresent())
+                            .orElse(tooLarge));
         }
         if (cause instanceof OverloadedException) {
             return respond(exchange, Answer.overloaded(headers));
@@ -307,7 +321,7 @@ final class KinesisService implements HttpService {
     private HttpResponse respond(Exchange exchange, Answer answer) {
         exchange.reservation().add(answer.body().length());
         count(exchange, answer.error());
-        return answer.toResponse(commonHeaders(exchange));
+        return LambdaRoutes.adapt(exchange.headers(), answer).toResponse(commonHeaders(exchange));
     }
 
     private void count(Exchange exchange, String error) {

@@ -2,6 +2,7 @@ package io.millrace.gateway.http;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.RequestHeaders;
 import io.millrace.gateway.auth.Authenticator;
@@ -136,12 +137,22 @@ final class LambdaRoutes {
 
     /** Gives the response to a request for the Lambda API its status and content type. Others stay as they are. */
     static Answer adapt(RequestHeaders headers, Answer answer) {
-        if (!claims(headers) || answer.contentType().isEmpty()) {
+        if (!claims(headers) || !answer.contentType().contains("json")) {
             return answer;
         }
-        int status = answer.status() == 200 ? route(headers).map(Route::status).orElse(200) : answer.status();
+        if (answer.status() != 200) {
+            return new Answer(answer.status(), "application/json", withFault(answer), answer.error());
+        }
+        int status = route(headers).map(Route::status).orElse(200);
         return status == 204
                 ? Answer.bare(status, answer.error())
                 : new Answer(status, "application/json", answer.body(), answer.error());
+    }
+
+    /** The errors of Lambda say whose fault they are. The body is a JSON object with at least the error's code. */
+    private static HttpData withFault(Answer error) {
+        String fault = error.status() < 500 ? "User" : "Service";
+        return HttpData.ofUtf8(
+                "{\"Type\":\"" + fault + "\"," + error.body().toStringUtf8().substring(1));
     }
 }

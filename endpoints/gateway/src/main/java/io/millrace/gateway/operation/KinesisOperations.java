@@ -21,6 +21,7 @@ import io.millrace.gateway.operation.record.ReadOperations;
 import io.millrace.gateway.operation.record.SubscribeOperation;
 import io.millrace.gateway.operation.shard.ShardOperations;
 import io.millrace.gateway.operation.sqs.SqsOperations;
+import io.millrace.gateway.operation.sqs.StrictQueues;
 import io.millrace.gateway.operation.stream.StreamOperations;
 import io.millrace.gateway.operation.stream.StreamSettingOperations;
 import io.millrace.gateway.operation.sts.CallerIdentity;
@@ -44,9 +45,14 @@ public record KinesisOperations(List<Operation> unary, List<StreamingOperation> 
      * @param channel to a server with all public services
      * @param rates how often operations may be called here; asked at each call
      * @param subscriptionLife of one SubscribeToShard call
+     * @param strict whether to follow Amazon even where earlier releases did not, and programs may rely on that
      */
     public static KinesisOperations over(
-            Channel channel, Environment environment, Supplier<CallRates> rates, Duration subscriptionLife) {
+            Channel channel,
+            Environment environment,
+            Supplier<CallRates> rates,
+            Duration subscriptionLife,
+            boolean strict) {
         Backend backend = new Backend(channel);
         CallRateLimit limit = new CallRateLimit(rates, environment.time());
         QueueDirectory directory = new QueueDirectory(backend, environment);
@@ -72,8 +78,9 @@ public record KinesisOperations(List<Operation> unary, List<StreamingOperation> 
         return new KinesisOperations(
                 Stream.of(
                                 unary,
-                                new FirehoseOperations(backend).all(),
-                                new SqsOperations(backend, directory).all(),
+                                new FirehoseOperations(backend, strict).all(),
+                                new SqsOperations(backend, directory, new StrictQueues(strict, environment.time()))
+                                        .all(),
                                 new LibraryOperations(backend).all(),
                                 new MappingOperations(backend, environment.timers()).all(),
                                 new CallerIdentity(backend).all())

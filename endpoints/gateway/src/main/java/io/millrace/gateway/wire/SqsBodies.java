@@ -49,6 +49,7 @@ public final class SqsBodies {
                 .text("Type", fault(error))
                 .text("Code", error.queryCode())
                 .text("Message", message)
+                .open("Detail/")
                 .close("Error")
                 .text("RequestId", requestId)
                 .close("ErrorResponse")

@@ -81,6 +81,7 @@ class HttpVersionsTest {
                         Optional.of(new GatewaySettings.Tls(0, files.keys().orElseThrow(), Duration.ofSeconds(1))),
                         plain.accountId(),
                         plain.region(),
+                        false,
                         plain.authenticator(),
                         plain.origins(),
                         plain.limits()),

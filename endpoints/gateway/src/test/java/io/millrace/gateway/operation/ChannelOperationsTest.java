@@ -101,7 +101,7 @@ class ChannelOperationsTest {
                 .build()
                 .start();
         channel = InProcessChannelBuilder.forName(name).directExecutor().build();
-        operations = KinesisOperations.over(channel, env, () -> CallRates.NONE, Duration.ofMinutes(5));
+        operations = KinesisOperations.over(channel, env, () -> CallRates.NONE, Duration.ofMinutes(5), false);
     }
 
     @AfterEach

@@ -71,7 +71,7 @@ class FirehoseOperationsTest {
                 .start();
         channel = InProcessChannelBuilder.forName(name).directExecutor().build();
         operations = KinesisOperations.over(
-                channel, new SimulatedEnvironment(1), () -> CallRates.NONE, Duration.ofMinutes(5));
+                channel, new SimulatedEnvironment(1), () -> CallRates.NONE, Duration.ofMinutes(5), false);
     }
 
     /** Records that say "full" find a full shard. */

@@ -58,7 +58,7 @@ class OperationInputsTest {
                 .build()
                 .start();
         channel = InProcessChannelBuilder.forName(name).directExecutor().build();
-        operations = KinesisOperations.over(channel, env, () -> CallRates.NONE, Duration.ofMinutes(5));
+        operations = KinesisOperations.over(channel, env, () -> CallRates.NONE, Duration.ofMinutes(5), false);
     }
 
     @AfterEach

@@ -78,6 +78,6 @@ class SqsQueryProtocolTest {
         assertThat(SqsBodies.error(BodyFormat.FORM, SqsError.NO_SUCH_QUEUE, "</Message>\0", "r1"))
                 .asString(StandardCharsets.UTF_8)
                 .contains(
-                        "<Type>Sender</Type><Code>AWS.SimpleQueueService.NonExistentQueue</Code><Message>&lt;/Message&gt;?</Message>");
+                        "<Type>Sender</Type><Code>AWS.SimpleQueueService.NonExistentQueue</Code><Message>&lt;/Message&gt;?</Message><Detail/>");
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.access.policy;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The condition keys that servers supply. A condition on any other key could never match. */
@@ -22,6 +23,7 @@ public final class ConditionKeys {
             "aws:EpochTime",
             "aws:PrincipalAccount",
             "aws:PrincipalArn",
+            "aws:PrincipalIsAWSService",
             "aws:RequestedRegion",
             "aws:RequestTag/KEY",
             "aws:ResourceAccount",
@@ -31,7 +33,31 @@ public final class ConditionKeys {
             "aws:TagKeys",
             "aws:UserAgent",
             "aws:userid",
-            "aws:username");
+            "aws:username",
+            "aws:ViaAWSService");
+
+    /** Amazon's keys that describe what Millrace does not have, such as calling services, VPCs and organizations. In lower case. */
+    private static final Set<String> ALWAYS_ABSENT = Set.of(
+            "aws:calledvia",
+            "aws:calledviafirst",
+            "aws:calledvialast",
+            "aws:multifactorauthage",
+            "aws:multifactorauthpresent",
+            "aws:principalorgid",
+            "aws:principalorgpaths",
+            "aws:principalservicename",
+            "aws:principalservicenameslist",
+            "aws:resourceorgid",
+            "aws:resourceorgpaths",
+            "aws:sourceaccount",
+            "aws:sourcearn",
+            "aws:sourceidentity",
+            "aws:sourceorgid",
+            "aws:sourceorgpaths",
+            "aws:sourceowner",
+            "aws:sourcevpc",
+            "aws:sourcevpce",
+            "aws:vpcsourceip");
 
     private ConditionKeys() {}
 
@@ -62,6 +88,11 @@ public final class ConditionKeys {
         return isTag(key)
                 || SUPPORTED.stream()
                         .anyMatch(known -> known.toLowerCase(Locale.ROOT).equals(key));
+    }
+
+    /** Returns whether a key is one that IAM, too, leaves out of a request like ours. Misspelled keys are not. */
+    static boolean isAlwaysAbsent(String key) {
+        return ALWAYS_ABSENT.contains(key) || key.matches("aws:principaltag/[^$]+");
     }
 
     /** Whether the key names a tag. Variables are not replaced in keys, so a name that contains one does not. */

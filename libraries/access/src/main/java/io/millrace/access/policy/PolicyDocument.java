@@ -52,7 +52,7 @@ public final class PolicyDocument {
         }
     }
 
-    /** One sentence for each use of a condition key that servers do not supply. */
+    /** One sentence for each use of a condition key that servers do not supply, except for Amazon's usual keys in a resource policy. */
     public List<String> warnings() {
         return statements.stream()
                 .flatMap(statement -> statement
@@ -67,6 +67,7 @@ public final class PolicyDocument {
     private boolean isSupported(String key, Statement statement) {
         Principals principals = statement.principals();
         return ConditionKeys.isSupported(key)
+                || (type == PolicyType.RESOURCE && ConditionKeys.isAlwaysAbsent(key))
                 || (type == PolicyType.TRUST && principals != null && ConditionKeys.isOfTrust(key, principals));
     }
 

@@ -257,6 +257,9 @@ public final class FeatureLevels {
     /** Lease tables can have range keys and a time to live, and their writes can compare values and reach into maps. */
     public static final int TABLE_EXPRESSIONS = 9;
 
+    /** Delivery streams can compress their objects as Amazon does. */
+    public static final int AMAZON_COMPRESSION = 9;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 9;
 

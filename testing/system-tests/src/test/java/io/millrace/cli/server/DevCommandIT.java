@@ -1,5 +1,6 @@
 package io.millrace.cli.server;
 
+import java.net.URI;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.dev.DevSettings;
@@ -14,8 +15,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.kinesis.KinesisClient;
 
 /** {@code millrace dev} as a newcomer sees it. */
 class DevCommandIT {
@@ -55,6 +61,38 @@ class DevCommandIT {
                 last = typed(example);
             }
             assertThat(last).contains("world");
+        }
+    }
+
+    @Test
+    void keepsTheNumberOfServersOfItsDataAndFollowsTheCallersRegion() throws Exception {
+        int port = TestPorts.row(DevSettings.PORTS);
+        List<String> command = List.of(
+                launcher().toString(),
+                "dev",
+                "--port=" + port,
+                "--kinesis-port=" + (port + 3),
+                "--data=" + directory.resolve("data"));
+        // This is all that tells a cluster of one server.
+        Files.createDirectories(directory.resolve("data/dev-1"));
+        List<String> three =
+                Stream.concat(command.stream(), Stream.of("--replicas=3")).toList();
+        try (Program dev = Program.start(directory.resolve("three.log"), directory, three)) {
+            assertThat(dev.exitCode(Await.LIMIT)).isNotZero();
+            assertThat(dev.output()).contains("was created with --replicas 1");
+        }
+        try (Program dev = Program.start(directory.resolve("dev.log"), directory, command);
+                KinesisClient kinesis = KinesisClient.builder()
+                        .endpointOverride(URI.create("http://127.0.0.1:" + (port + 3)))
+                        .region(Region.EU_WEST_1)
+                        .credentialsProvider(() -> AwsBasicCredentials.create("any", "any"))
+                        .httpClientBuilder(UrlConnectionHttpClient.builder())
+                        .build()) {
+            Await.until("it is ready", () -> dev.output().contains("Ctrl-C stops it"), dev::logTail);
+            assertThat(dev.output()).contains("one server");
+            kinesis.createStream(create -> create.streamName("orders").shardCount(1));
+            assertThat(kinesis.listStreams().streamSummaries().get(0).streamARN())
+                    .contains(":eu-west-1:");
         }
     }
 

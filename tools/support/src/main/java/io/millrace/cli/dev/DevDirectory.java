@@ -30,6 +30,14 @@ public record DevDirectory(Path path, boolean isKept) implements AutoCloseable {
         return new DevDirectory(path.toAbsolutePath().normalize(), true);
     }
 
+    /** Returns the number of servers whose data is here: 0, 1 or 3. */
+    public int servers() {
+        if (Files.isDirectory(path.resolve(DevSettings.id(1)))) {
+            return 3;
+        }
+        return Files.isDirectory(path.resolve(DevSettings.id(0))) ? 1 : 0;
+    }
+
     /** Deletes a temporary directory, also while its servers still run: they may add files meanwhile. */
     @Override
     public void close() {

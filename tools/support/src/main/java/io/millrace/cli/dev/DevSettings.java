@@ -2,6 +2,7 @@ package io.millrace.cli.dev;
 
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -42,14 +43,18 @@ public record DevSettings(
     private static final int KINESIS = 3;
     private static final int TLS = 1;
 
+    private static final String LOCAL_HOSTS =
+            "localhost:*, 127.0.0.0/8:*, [::1]:*, http://localhost:*, http://127.0.0.0/8:*, http://[::1]:*";
+
+    /** An allowed name may lead to these. No URL can use port 0, so they allow nothing by themselves. */
+    private static final String PRIVATE_NETWORKS = "10.0.0.0/8:0, 172.16.0.0/12:0, 192.168.0.0/16:0";
+
     /** Small buffers, because three servers share one laptop, and quick elections, because they share one clock. */
     public static final Map<String, String> FRUGAL = Map.ofEntries(
             Map.entry("cluster.name", "dev"),
             Map.entry("retention.deleted-streams", "0s"),
             Map.entry("gateway.authentication", "none"),
-            Map.entry(
-                    "delivery.allowed-hosts",
-                    "localhost:*, 127.0.0.0/8:*, [::1]:*, http://localhost:*, http://127.0.0.0/8:*, http://[::1]:*"),
+            Map.entry("delivery.allowed-hosts", LOCAL_HOSTS),
             Map.entry("memory.block-cache", "4MiB"),
             Map.entry("memory.write-buffers", "24MiB"),
             Map.entry("memory.group-write-buffer", "8MiB"),
@@ -88,6 +93,13 @@ public record DevSettings(
     /** A cluster whose gateways have the next ports, too, without a console. */
     public DevSettings(int replicas, int port, Path directory, Map<String, String> overrides) {
         this(replicas, port, port + KINESIS, 0, directory, overrides);
+    }
+
+    /** Returns the value of {@code delivery.allowed-hosts} that allows all ports of this machine and of some other hosts. */
+    public static String allowing(List<String> hosts) {
+        return hosts.stream()
+                .map(host -> ", " + host + ":*, http://" + host + ":*")
+                .collect(Collectors.joining("", LOCAL_HOSTS + ", " + PRIVATE_NETWORKS, ""));
     }
 
     /** Settings of one server. */
@@ -140,7 +152,7 @@ public record DevSettings(
         return port + PORT_STEP * index;
     }
 
-    private static String id(int index) {
+    static String id(int index) {
         return "dev-" + (index + 1);
     }
 }

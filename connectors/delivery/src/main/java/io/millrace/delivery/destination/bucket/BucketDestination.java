@@ -66,7 +66,7 @@ public final class BucketDestination implements Destination {
                                 FirehosePrefix.ofRecords(object.getNames().getPrefix(), spec.getFirehoseLayout()))
                         : channelNames(delivery, object),
                 new ObjectStore.Traits(object.getExpectedBucketOwner(), object.getStorageClass()),
-                Routes.compression(object),
+                Routes.isColumnar(delivery, object) ? Routes.codec(object) : Routes.compression(object),
                 Duration.ofSeconds(Math.max(1, object.getFreshnessSeconds())),
                 object.getSizeMib() == 0 ? Output.MAX_OBJECT_BYTES : (long) object.getSizeMib() << 20,
                 spec.hasBackup() ? Optional.of(Routes.backup(delivery, spec.getBackup())) : Optional.empty());

@@ -100,7 +100,8 @@ record CopyCommand(String schema, String table, String columns, String role, Lis
     }
 
     String sql(String manifestUri, Compression compression) {
-        boolean addsGzip = compression == Compression.GZIP && options.stream().noneMatch(GZIP::equalsIgnoreCase);
+        boolean addsGzip = (compression == Compression.GZIP || compression == Compression.GZIP_ENCODED)
+                && options.stream().noneMatch(GZIP::equalsIgnoreCase);
         return ("COPY " + table + (columns.isEmpty() ? "" : " (" + columns + ")") + " FROM " + literal(manifestUri)
                         + " IAM_ROLE " + literal(role) + " MANIFEST " + (addsGzip ? GZIP + " " : "")
                         + String.join(" ", options))

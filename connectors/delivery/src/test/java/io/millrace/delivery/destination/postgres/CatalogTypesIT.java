@@ -7,6 +7,7 @@ import io.millrace.client.RecordEnvelope;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.destination.postgres.PostgresRecipient.Changes;
+import io.millrace.delivery.format.DeadLetterLine;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.Receipt;
 import io.millrace.delivery.format.RecordContents;
@@ -322,7 +323,7 @@ class CatalogTypesIT {
                         TestRecords.plain(0, json),
                         List.of(),
                         recipient.payloads().orElseThrow(),
-                        "arn")
+                        new DeadLetterLine("arn", ""))
                 .pieces());
         try {
             Receipt receipt = recipient.send(

@@ -10,6 +10,7 @@ import io.millrace.client.ConsumerRecord;
 import io.millrace.common.env.Timers;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.destination.Recipient;
+import io.millrace.delivery.format.DeadLetterLine;
 import io.millrace.delivery.format.FailedRecord;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.Receipt;
@@ -137,8 +138,8 @@ class PostgresRecipientIT {
             PostgresRecipient recipient, String batchId, List<ConsumerRecord> records, OptionalLong sentSince) {
         ObjectBytes lines = new ObjectBytes();
         for (ConsumerRecord record : records) {
-            RecordContents contents =
-                    RecordContents.of(record, List.of(), recipient.payloads().orElseThrow(), "arn");
+            RecordContents contents = RecordContents.of(
+                    record, List.of(), recipient.payloads().orElseThrow(), new DeadLetterLine("arn", ""));
             assertThat(contents.isDeadLetter()).isFalse();
             lines.write(contents.pieces());
         }

@@ -6,6 +6,7 @@ import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.Backend;
 import io.millrace.gateway.operation.backend.Failures;
 import io.millrace.gateway.operation.backend.Input;
+import io.millrace.gateway.operation.resource.ForeignArns;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliveryKind;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc;
@@ -33,7 +34,7 @@ record ChannelRef(String id) {
         String arn = input.text("ChannelARN");
         Matcher matcher = ARN.matcher(arn);
         boolean here = matcher.matches()
-                && matcher.group(1).equals(context.region())
+                && context.hasRegion(matcher.group(1))
                 && matcher.group(2).equals(context.accountId());
         if (!here) {
             throw notFound(arn, context);
@@ -60,6 +61,7 @@ record ChannelRef(String id) {
     }
 
     private static AwsException notFound(String arn, RequestContext context) {
-        return Failures.notFound("Channel " + arn + ", account " + context.accountId() + " not found.");
+        return Failures.notFound("Channel " + arn + ", account " + context.accountId() + " not found."
+                + ForeignArns.regionHint(arn, context));
     }
 }

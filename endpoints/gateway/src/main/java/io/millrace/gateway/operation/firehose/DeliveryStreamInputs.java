@@ -222,6 +222,10 @@ final class DeliveryStreamInputs {
         }
         if (!spec.hasBackup()) {
             spec.setBackup(usualObjects());
+            spec.getBackupBuilder()
+                    .getNamesBuilder()
+                    .setAmazonCompression(spec.getObject().getNames().getAmazonCompression()
+                            || spec.getHttp().getFailed().getNames().getAmazonCompression());
         }
         ObjectDestination.Builder backup = spec.getBackupBuilder();
         DeliverySpec.Builder own = DeliverySpec.newBuilder()
@@ -271,10 +275,10 @@ final class DeliveryStreamInputs {
     /** Size and time, if they are given. */
     static Optional<Input> hints(Input destination) {
         Input hints = destination.structure(HINTS);
-        if (destination.has(HINTS) && (!hints.has("SizeInMBs") || !hints.has("IntervalInSeconds"))) {
+        if (hints.has("SizeInMBs") != hints.has("IntervalInSeconds")) {
             throw Failures.invalid(HINTS + " needs both SizeInMBs and IntervalInSeconds, or neither.");
         }
-        return destination.has(HINTS) ? Optional.of(hints) : Optional.empty();
+        return hints.has("SizeInMBs") ? Optional.of(hints) : Optional.empty();
     }
 
     static void applyProcessing(Input destination, DeliverySpec.Builder spec) {

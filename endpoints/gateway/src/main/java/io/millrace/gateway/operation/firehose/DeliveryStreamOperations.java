@@ -13,8 +13,10 @@ import io.millrace.proto.api.v1.DeleteDeliveryRequest;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliveryKind;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc;
+import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.DescribeDeliveryRequest;
 import io.millrace.proto.api.v1.ListDeliveriesRequest;
+import io.millrace.proto.api.v1.ObjectDestination;
 import io.millrace.proto.api.v1.UpdateDeliveryRequest;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -28,9 +30,11 @@ final class DeliveryStreamOperations {
     private static final int ALL = 1000;
 
     private final Backend backend;
+    private final boolean amazonCompression;
 
-    DeliveryStreamOperations(Backend backend) {
+    DeliveryStreamOperations(Backend backend, boolean amazonCompression) {
         this.backend = backend;
+        this.amazonCompression = amazonCompression;
     }
 
     List<NamedOperation> all() {
@@ -44,14 +48,27 @@ final class DeliveryStreamOperations {
 
     private CompletionStage<ObjectNode> create(Input input, RequestContext context) {
         DeliveryStreamRef stream = DeliveryStreamRef.of(input);
+        DeliverySpec.Builder spec = DeliveryStreamInputs.created(input, context).toBuilder();
+        if (amazonCompression) {
+            compressAsAmazon(spec);
+        }
         CreateDeliveryRequest request = CreateDeliveryRequest.newBuilder()
                 .setName(stream.name())
-                .setSpec(DeliveryStreamInputs.created(input, context))
+                .setSpec(spec)
                 .putAllTags(DeliveryStreamTags.given(input))
                 .setEncryptionKeyId(DeliveryStreamEncryption.keyId(input))
                 .build();
         return backend.call(context, DeliveryServiceGrpc.getCreateDeliveryMethod(), request)
                 .thenApply(made -> NamedOperation.output().put("DeliveryStreamARN", stream.arn(context)));
+    }
+
+    private static void compressAsAmazon(DeliverySpec.Builder spec) {
+        ObjectDestination.Builder objects =
+                spec.hasHttp() ? spec.getHttpBuilder().getFailedBuilder() : spec.getObjectBuilder();
+        objects.getNamesBuilder().setAmazonCompression(true);
+        if (spec.hasBackup()) {
+            spec.getBackupBuilder().getNamesBuilder().setAmazonCompression(true);
+        }
     }
 
     private CompletionStage<ObjectNode> describe(Input input, RequestContext context) {

@@ -18,15 +18,18 @@ public final class FirehoseOperations {
     private static final int UNAVAILABLE = 503;
 
     private final Backend backend;
+    private final boolean amazonCompression;
 
-    public FirehoseOperations(Backend backend) {
+    /** @param amazonCompression whether new delivery streams compress their objects as Amazon does */
+    public FirehoseOperations(Backend backend, boolean amazonCompression) {
         this.backend = backend;
+        this.amazonCompression = amazonCompression;
     }
 
     /** Returns all operations. */
     public List<Operation> all() {
         return Stream.of(
-                        new DeliveryStreamOperations(backend).all(),
+                        new DeliveryStreamOperations(backend, amazonCompression).all(),
                         new DeliveryStreamTags(backend).all(),
                         new DeliveryStreamPuts(backend).all(),
                         new DeliveryStreamEncryption(backend).all())

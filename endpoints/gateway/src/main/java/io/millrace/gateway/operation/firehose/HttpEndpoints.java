@@ -48,9 +48,14 @@ final class HttpEndpoints {
     /** What all endpoints have. */
     static void applyShared(Input given, String s3, DeliverySpec.Builder spec) {
         HttpDestination.Builder http = spec.getHttpBuilder();
-        DeliveryStreamInputs.hints(given)
-                .ifPresent(hints -> http.setSizeMib(hints.number("SizeInMBs", 0))
-                        .setFreshnessSeconds(hints.number("IntervalInSeconds", 0)));
+        // The hints of search clusters and of Splunk each have their own default, whereas others come in pairs.
+        Input hints = (http.hasIndex() || http.hasSplunk())
+                ? given.structure("BufferingHints")
+                : DeliveryStreamInputs.hints(given).orElseGet(() -> given.structure("BufferingHints"));
+        http.setSizeMib(hints.number("SizeInMBs", http.getSizeMib()));
+        if (hints.has("IntervalInSeconds")) {
+            http.setFreshnessSeconds(hints.number("IntervalInSeconds", 0));
+        }
         if (given.has(BACKUP)) {
             http.setAllRecords(given.text(BACKUP).startsWith("All"));
         }

@@ -18,6 +18,8 @@ final class MappingTrees {
 
     static ObjectNode mapping(FunctionInfo function, RequestContext context) {
         FunctionSpec spec = function.getSpec();
+        boolean readsStream = spec.getQueueName().isEmpty();
+        String byUser = readsStream ? "User action" : "USER_INITIATED";
         ObjectNode mapping = NamedOperation.output()
                 .put("UUID", function.getId())
                 .put("EventSourceMappingArn", Functions.arn(context.region(), context.accountId(), function.getName()))
@@ -26,10 +28,13 @@ final class MappingTrees {
                 .put("State", state(function))
                 .put(
                         "StateTransitionReason",
-                        function.getStatusReason().isEmpty() ? "User action" : function.getStatusReason())
-                .put("LastProcessingResult", result(function))
+                        function.getStatusReason().isEmpty() ? byUser : function.getStatusReason())
                 .put("BatchSize", spec.getBatchSize())
                 .put("MaximumBatchingWindowInSeconds", spec.getBatchWindowSeconds());
+        // Lambda has no result for a queue, but a problem should not go unseen.
+        if (readsStream || result(function).startsWith("PROBLEM")) {
+            mapping.put("LastProcessingResult", result(function));
+        }
         ArrayNode responseTypes = mapping.putArray("FunctionResponseTypes");
         if (spec.getPartialResponses()) {
             responseTypes.add("ReportBatchItemFailures");
@@ -41,7 +46,7 @@ final class MappingTrees {
         if (spec.getMaxConcurrency() > 0) {
             mapping.putObject("ScalingConfig").put("MaximumConcurrency", spec.getMaxConcurrency());
         }
-        return spec.getQueueName().isEmpty()
+        return readsStream
                 ? ofStream(mapping, function, context)
                 : mapping.put("EventSourceArn", queue(spec.getQueueName(), context));
     }

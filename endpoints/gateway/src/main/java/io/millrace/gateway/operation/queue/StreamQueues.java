@@ -4,6 +4,7 @@ import io.millrace.common.queue.QueueArns;
 import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.Failures;
+import io.millrace.gateway.operation.resource.ForeignArns;
 import io.millrace.proto.api.v1.DescribeQueueRequest;
 import io.millrace.proto.api.v1.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +34,9 @@ public final class StreamQueues {
     /** Runs an action on the queue with an ARN. Fails with ResourceNotFoundException if there is no such queue. */
     public <T> CompletableFuture<T> with(
             String arn, RequestContext context, Function<Queue, CompletableFuture<T>> action) {
-        String prefix = arn(context, "");
+        String prefix = arn.startsWith(arn(context, ""))
+                ? arn(context, "")
+                : new QueueArns(context.clusterRegion(), context.accountId()).overStream("");
         if (!arn.startsWith(prefix) || arn.equals(prefix)) {
             throw notFound(arn, context);
         }
@@ -67,6 +70,7 @@ public final class StreamQueues {
     }
 
     private static AwsException notFound(String arn, RequestContext context) {
-        return Failures.notFound("Queue " + arn + " under account " + context.accountId() + " not found.");
+        return Failures.notFound("Queue " + arn + " under account " + context.accountId() + " not found."
+                + ForeignArns.regionHint(arn, context));
     }
 }

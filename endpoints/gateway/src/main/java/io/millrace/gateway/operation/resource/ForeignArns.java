@@ -1,5 +1,6 @@
 package io.millrace.gateway.operation.resource;
 
+import io.millrace.common.error.QuotedText;
 import io.millrace.gateway.operation.RequestContext;
 import java.util.Optional;
 
@@ -15,12 +16,19 @@ public final class ForeignArns {
     /** Returns the error message for an ARN that is not of this cluster, or empty if it is. */
     public static Optional<String> problem(String arn, RequestContext context) {
         String[] parts = arn.split(":", PARTS);
-        return parts.length == PARTS
-                        && parts[REGION].equals(context.region())
-                        && parts[ACCOUNT].equals(context.accountId())
+        return parts.length == PARTS && context.hasRegion(parts[REGION]) && parts[ACCOUNT].equals(context.accountId())
                 ? Optional.empty()
                 : Optional.of("The ARN '" + arn + "' belongs to another account or region. The resources of this"
                         + " cluster have the account " + context.accountId() + " and the region " + context.region()
-                        + ".");
+                        + ". The servers' gateway.account-id and gateway.region set them.");
+    }
+
+    /** Returns a sentence to append to an error if an ARN has another region, and otherwise an empty string. */
+    public static String regionHint(String arn, RequestContext context) {
+        String[] parts = arn.split(":", PARTS);
+        return parts.length < PARTS || context.hasRegion(parts[REGION])
+                ? ""
+                : " The ARN has the region '" + QuotedText.shortened(parts[REGION], 64) + "', but this cluster's is "
+                        + context.region() + "; correct the ARN, or the servers' gateway.region.";
     }
 }

@@ -49,11 +49,10 @@ public record StreamRef(String name) {
         if (!matcher.matches()) {
             throw Failures.notFound("Stream ARN " + arn + ", account " + context.accountId() + " not found.");
         }
-        boolean here =
-                matcher.group(1).equals(context.region()) && matcher.group(2).equals(context.accountId());
+        boolean here = context.hasRegion(matcher.group(1)) && matcher.group(2).equals(context.accountId());
         if (!here) {
-            throw Failures.notFound(
-                    "Stream " + matcher.group(3) + " under account " + matcher.group(2) + " not found.");
+            throw Failures.notFound("Stream " + matcher.group(3) + " under account " + matcher.group(2) + " not found."
+                    + ForeignArns.regionHint(arn, context));
         }
         return new StreamRef(matcher.group(3));
     }

@@ -11,6 +11,7 @@ import io.millrace.common.queue.Queues;
 import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.SqsError;
+import io.millrace.gateway.operation.resource.ForeignArns;
 import io.millrace.proto.api.v1.DeadLetterSources;
 import io.millrace.proto.api.v1.Queue;
 import io.millrace.proto.api.v1.QueueSpec;
@@ -189,7 +190,8 @@ final class QueueAttributes {
                 .orElseThrow(() -> SqsError.invalid(
                         name,
                         value,
-                        "The ARNs of this cluster's queues have the form " + SqsQueues.arn(context, "NAME") + "."));
+                        "The ARNs of this cluster's queues have the form " + SqsQueues.arn(context, "NAME") + "."
+                                + ForeignArns.regionHint(arn, context)));
     }
 
     private static int number(String name, String value, int min, int max) {

@@ -10,6 +10,7 @@ import io.millrace.gateway.operation.backend.Backend;
 import io.millrace.gateway.operation.backend.Input;
 import io.millrace.gateway.operation.backend.NamedOperation;
 import io.millrace.gateway.operation.queue.QueueDirectory;
+import io.millrace.gateway.operation.resource.ForeignArns;
 import io.millrace.proto.api.v1.CancelMoveTaskRequest;
 import io.millrace.proto.api.v1.ListQueuesRequest;
 import io.millrace.proto.api.v1.MoveTask;
@@ -87,7 +88,9 @@ final class SqsMoveOperations {
     /** Returns the name of the existing queue whose ARN is in a member. */
     private CompletableFuture<String> named(Input input, String member, RequestContext context) {
         AwsException missing = missing(member);
-        String name = SqsQueues.nameInArn(context, input.text(member)).orElseThrow(() -> missing);
+        String name = SqsQueues.nameInArn(context, input.text(member))
+                .orElseThrow(() -> SqsError.NO_SUCH_RESOURCE.exception(
+                        missing.getMessage() + ForeignArns.regionHint(input.text(member), context)));
         return queues.fetch(name, context)
                 .exceptionallyCompose(failure ->
                         CompletableFuture.failedFuture(QueueDirectory.isNotFound(failure) ? missing : failure))

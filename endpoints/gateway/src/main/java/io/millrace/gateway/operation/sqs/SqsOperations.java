@@ -22,15 +22,17 @@ public final class SqsOperations {
 
     private final Backend backend;
     private final SqsQueues queues;
+    private final StrictQueues strict;
 
-    public SqsOperations(Backend backend, QueueDirectory directory) {
+    public SqsOperations(Backend backend, QueueDirectory directory, StrictQueues strict) {
+        this.strict = strict;
         this.backend = backend;
         this.queues = new SqsQueues(directory);
     }
 
     public List<Operation> all() {
         return Stream.of(
-                        new SqsQueueOperations(backend, queues).all(),
+                        new SqsQueueOperations(backend, queues, strict).all(),
                         new SqsSendOperations(backend, queues).all(),
                         new SqsReceiveOperations(backend, queues).all(),
                         new SqsMoveOperations(backend, queues).all(),

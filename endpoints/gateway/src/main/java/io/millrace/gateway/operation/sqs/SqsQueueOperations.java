@@ -42,8 +42,10 @@ final class SqsQueueOperations {
 
     private final Backend backend;
     private final SqsQueues queues;
+    private final StrictQueues strict;
 
-    SqsQueueOperations(Backend backend, SqsQueues queues) {
+    SqsQueueOperations(Backend backend, SqsQueues queues, StrictQueues strict) {
+        this.strict = strict;
         this.backend = backend;
         this.queues = queues;
     }
@@ -80,6 +82,7 @@ final class SqsQueueOperations {
                             ? "The name of a FIFO queue can only include alphanumeric characters, hyphens, or underscores, must end with .fifo suffix and be 1 to 80 in length."
                             : "Can only include alphanumeric characters, hyphens, or underscores. 1 to 80 in length");
         }
+        strict.checkCreation(name, attributes);
         QueueSpec kind = QueueSpec.newBuilder().setOrdered(fifo).build();
         // Clients of SQS cannot see dead letters that stay in their queue, so only a redrive policy sets a limit.
         QueueSpec.Builder spec = kind.toBuilder()
@@ -161,16 +164,20 @@ final class SqsQueueOperations {
                                         .build()))
                 .thenApply(queue -> {
                     queues.forget(queue.getName());
+                    strict.deleted(queue.getName());
                     return NamedOperation.output();
                 });
     }
 
     private CompletionStage<ObjectNode> purge(Input input, RequestContext context) {
-        return queues.with(
-                        input,
-                        context,
-                        queue ->
-                                backend.call(context, QueueServiceGrpc.getPurgeQueueMethod(), SqsQueues.request(queue)))
+        return queues.with(input, context, queue -> {
+                    strict.checkPurge(queue.getName());
+                    return backend.call(context, QueueServiceGrpc.getPurgeQueueMethod(), SqsQueues.request(queue))
+                            .thenApply(purged -> {
+                                strict.purged(queue.getName());
+                                return purged;
+                            });
+                })
                 .thenApply(NamedOperation::nothing);
     }
 

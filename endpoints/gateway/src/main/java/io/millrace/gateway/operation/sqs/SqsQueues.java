@@ -39,7 +39,9 @@ final class SqsQueues {
 
     /** Returns the name in the ARN of one of this cluster's queues. */
     static Optional<String> nameInArn(RequestContext context, String arn) {
-        String prefix = arn(context, "");
+        String prefix = arn.startsWith(arn(context, ""))
+                ? arn(context, "")
+                : new QueueArns(context.clusterRegion(), context.accountId()).standalone("");
         return Optional.of(arn)
                 .filter(it -> it.startsWith(prefix))
                 .map(it -> it.substring(prefix.length()))

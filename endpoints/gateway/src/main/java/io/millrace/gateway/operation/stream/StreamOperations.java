@@ -50,8 +50,8 @@ public final class StreamOperations {
     }
 
     private CompletionStage<ObjectNode> create(Input input, RequestContext context) {
-        StreamMode mode = mode(input);
         boolean counted = input.has("ShardCount");
+        StreamMode mode = (counted || input.has("StreamModeDetails")) ? mode(input) : StreamMode.ON_DEMAND;
         if (mode == StreamMode.PROVISIONED && !counted) {
             throw Failures.validation(ConstraintMessages.summary(ConstraintMessages.missing("shardCount")));
         }
@@ -134,6 +134,7 @@ public final class StreamOperations {
         ListStreamsRequest request = ListStreamsRequest.newBuilder()
                 .setLimit(Math.min(PAGE, input.number("Limit", PAGE)))
                 .setExclusiveStartStreamName(after)
+                .setOmitDeliveryStreams(true)
                 .build();
         return backend.call(context, AdminServiceGrpc.getListStreamsMethod(), request)
                 .thenApply(response -> page(response, context));

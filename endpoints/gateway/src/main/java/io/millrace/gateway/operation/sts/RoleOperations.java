@@ -20,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** STS' AssumeRole and AssumeRoleWithWebIdentity. */
 public final class RoleOperations {
@@ -51,10 +50,9 @@ public final class RoleOperations {
         this.timers = timers;
     }
 
-    public List<Operation> all() {
-        return Stream.of(Roles.WITH_KEY, Roles.WITH_TOKEN)
-                .<Operation>map(name -> new OfService(ServiceModel.sts(), new NamedOperation(name, this::assume)))
-                .toList();
+    /** @param name {@link Roles#WITH_KEY} or {@link Roles#WITH_TOKEN} */
+    public Operation operation(String name) {
+        return new OfService(ServiceModel.sts(), new NamedOperation(name, this::assume));
     }
 
     private CompletionStage<ObjectNode> assume(Input input, RequestContext context) {
@@ -120,7 +118,7 @@ public final class RoleOperations {
         return input.has("WebIdentityToken") ? Optional.of(token) : Optional.empty();
     }
 
-    private static ObjectNode output(Roles.Request request, Roles.Grant grant, String account) {
+    static ObjectNode output(Roles.Request request, Roles.Grant grant, String account) {
         ObjectNode output = NamedOperation.output();
         output.putObject("Credentials")
                 .put("AccessKeyId", grant.accessKeyId())
@@ -139,7 +137,7 @@ public final class RoleOperations {
         return "arn:aws:sts::" + account + ":assumed-" + role + "/" + sessionName;
     }
 
-    private static AwsException invalid(String message) {
+    static AwsException invalid(String message) {
         return new AwsException("ValidationError", 400, message);
     }
 }

@@ -209,7 +209,8 @@ final class Expressions {
             path.add(name(next()));
         }
         if (accept("[")) {
-            throw invalid("the elements of a list, such as those of " + path.get(path.size() - 1) + ", are not supported");
+            throw invalid(
+                    "the elements of a list, such as those of " + path.get(path.size() - 1) + ", are not supported");
         }
         return path;
     }
@@ -272,8 +273,9 @@ final class Expressions {
     }
 
     private AwsException unexpected(String token) {
-        return invalid("'" + token + "' is not supported there. Lease tables compare attributes with values, and support"
-                + " BETWEEN, IN, AND, OR, NOT, attribute_exists, attribute_not_exists, attribute_type and begins_with");
+        return invalid(
+                "'" + token + "' is not supported there. Lease tables compare attributes with values, and support"
+                        + " BETWEEN, IN, AND, OR, NOT, attribute_exists, attribute_not_exists, attribute_type and begins_with");
     }
 
     private AwsException invalid(String reason) {

@@ -171,7 +171,8 @@ final class ItemOperations {
             throw Failures.validation("ScanIndexForward false is not supported.");
         }
         ItemQuery.Builder query = KeyConditions.query(new Expressions(input, "KeyConditionExpression").condition());
-        return read(input, context, ReadItemsRequest.newBuilder().setQuery(query.setIndexName(input.text("IndexName"))));
+        return read(
+                input, context, ReadItemsRequest.newBuilder().setQuery(query.setIndexName(input.text("IndexName"))));
     }
 
     private CompletionStage<ObjectNode> scan(Input input, RequestContext context) {

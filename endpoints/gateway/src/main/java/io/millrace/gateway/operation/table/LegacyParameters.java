@@ -48,8 +48,9 @@ final class LegacyParameters {
             case "GE" -> test.setAtLeast(compared(rule)).build();
             case "BEGINS_WITH" -> test.setBeginsWith(compared(rule)).build();
             default ->
-                throw Failures.validation("ComparisonOperator " + operator
-                        + " is not supported; lease tables support EQ, NE, LT, LE, GT, GE, BEGINS_WITH, NULL and NOT_NULL.");
+                throw Failures.validation(
+                        "ComparisonOperator " + operator
+                                + " is not supported; lease tables support EQ, NE, LT, LE, GT, GE, BEGINS_WITH, NULL and NOT_NULL.");
         };
     }
 

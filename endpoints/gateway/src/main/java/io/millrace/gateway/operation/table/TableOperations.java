@@ -212,6 +212,7 @@ final class TableOperations {
     }
 
     private static AwsException unsupported(String what) {
-        return Failures.validation(what + " is not supported: tables are for the leases and checkpoints of Kinesis readers.");
+        return Failures.validation(
+                what + " is not supported: tables are for the leases and checkpoints of Kinesis readers.");
     }
 }

@@ -169,7 +169,7 @@ class LibraryOperationsTest {
     void anotherActionIsRefusedInTheCallersWords() throws Exception {
         HttpResponse<byte[]> response = gateway.send(HttpRequest.newBuilder(gateway.uri())
                 .header("Content-Type", "application/x-www-form-urlencoded")
-                .POST(BodyPublishers.ofString("Action=ListMetrics&Namespace=billing")));
+                .POST(BodyPublishers.ofString("Action=ListMetrics")));
         assertThat(response.statusCode()).isEqualTo(400);
         assertThat(TestGateway.text(response))
                 .contains("<Code>ValidationException</Code>")

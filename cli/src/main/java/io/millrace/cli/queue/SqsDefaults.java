@@ -1,0 +1,43 @@
+package io.millrace.cli.queue;
+
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.client.QueueSettings;
+import java.util.ArrayList;
+import java.util.List;
+
+/** How a queue that SQS creates differs from a standalone queue with Millrace's defaults. */
+final class SqsDefaults {
+
+    private static final String FIFO = ".fifo";
+
+    private SqsDefaults() {}
+
+    /** Returns the settings that SQS would give a queue, and rejects those that it cannot express. */
+    static QueueSettings settings(String name, boolean ordered, QueueOptions options) {
+        if (ordered && !name.endsWith(FIFO)) {
+            throw CommandFailure.usage(
+                    "with --sqs, the name of an ordered queue must end in .fifo; use " + name + FIFO);
+        }
+        if (options.limitsReceives() != options.hasDeadLetterQueue()) {
+            throw CommandFailure.usage(
+                    "with --sqs, give both --max-receives and --dead-letter-queue, as in a redrive policy, or neither");
+        }
+        QueueSettings settings = options.settings().withOrdered(name.endsWith(FIFO));
+        return options.hasMaxReceives() ? settings : settings.withMaxReceiveCount(0);
+    }
+
+    /** Returns a note for each default that would surprise a client of SQS. */
+    static List<String> differences(String name, boolean ordered, QueueOptions options) {
+        List<String> notes = new ArrayList<>();
+        if (name.endsWith(FIFO) && !ordered) {
+            notes.add("note: queue '" + name
+                    + "' is not ordered despite its name; create it with --sqs or --ordered for that");
+        }
+        if (!options.hasMaxReceives() && !options.hasDeadLetterQueue()) {
+            notes.add(
+                    "note: after 20 receives, a message of queue '" + name
+                            + "' becomes a dead letter, which clients of SQS cannot see; --sqs or --max-receives 0 removes the limit");
+        }
+        return notes;
+    }
+}
