@@ -1151,6 +1151,8 @@
       <modules>
         <module>testing/kinesis-libs/kcl-1</module>
         <module>testing/kinesis-libs/kcl-2</module>
+        <module>testing/kinesis-libs/other-clients</module>
+        <module>testing/kinesis-libs/spring-application</module>
       </modules>
       <properties>
         <unit-tests.skip>true</unit-tests.skip>

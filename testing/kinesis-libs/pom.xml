@@ -139,7 +139,7 @@
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
-              <include>kcl-*/src/*/java/**/*.java</include>
+              <include>*/src/*/java/**/*.java</include>
             </includes>
           </java>
         </configuration>
@@ -155,6 +155,13 @@
         <dependency>
           <groupId>io.millrace</groupId>
           <artifactId>millrace-kcl-1</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.millrace</groupId>
+          <artifactId>millrace-other-clients</artifactId>
           <version>${project.version}</version>
           <type>pom</type>
           <scope>test</scope>

@@ -379,7 +379,7 @@ class LeaseTableApiTest {
         for (Runnable call : calls) {
             assertThat(refusal(call)).hasMessageContaining("finalize-upgrade");
         }
-        var finalized = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
+        var unusedStatus = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
         calls.forEach(Runnable::run);
     }
 

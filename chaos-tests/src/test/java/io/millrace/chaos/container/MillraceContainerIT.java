@@ -6,18 +6,28 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.Producer;
 import io.millrace.testcontainers.MillraceContainer;
+import io.millrace.testkit.Await;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.Tool;
 import io.millrace.testkit.cluster.Http;
+import java.io.ByteArrayInputStream;
+import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.util.Map;
+import javax.net.ssl.TrustManagerFactory;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.testcontainers.containers.Container.ExecResult;
+import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
+import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.lifecycle.Startables;
+import org.testcontainers.utility.MountableFile;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -38,7 +48,10 @@ class MillraceContainerIT {
     @Test
     void twoContainersServeEveryProtocolAtOnce() throws Exception {
         try (Network network = Network.newNetwork();
-                MillraceContainer first = container().withNetwork(network).withNetworkAliases("streams");
+                MillraceContainer first = container()
+                        .withAllowedHost("handler")
+                        .withNetwork(network)
+                        .withNetworkAliases("streams");
                 MillraceContainer second = container()) {
             Startables.deepStart(first, second).join();
 
@@ -61,6 +74,9 @@ class MillraceContainerIT {
             // The host can reach the addresses of Docker's default network, as other containers do.
             produce(second.getInternalBootstrapServers());
             assertThat(first.getLogs()).contains("there is no authentication");
+            useHttps(second);
+            seeWhatFirehoseDelivered(second);
+            reachAnotherContainer(first, network);
         }
     }
 
@@ -76,7 +92,7 @@ class MillraceContainerIT {
         return new MillraceContainer(Images.SERVER)
                 .withLabels(Images.LABELS)
                 .withInitCommand("stream create orders --shards 1")
-                .withInitCommand("queue create jobs");
+                .withInitCommand("queue create jobs --sqs");
     }
 
     private static void useEveryProtocol(MillraceContainer container) throws Exception {
@@ -104,6 +120,85 @@ class MillraceContainerIT {
         }
     }
 
+    private static void useHttps(MillraceContainer container) throws Exception {
+        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+        trusted.load(null, null);
+        trusted.setCertificateEntry(
+                "millrace",
+                CertificateFactory.getInstance("X.509")
+                        .generateCertificate(new ByteArrayInputStream(
+                                container.getCertificate().getBytes(StandardCharsets.US_ASCII))));
+        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(trusted);
+        try (KinesisClient kinesis = KinesisClient.builder()
+                .httpClientBuilder(UrlConnectionHttpClient.builder().tlsTrustManagersProvider(trust::getTrustManagers))
+                .endpointOverride(container.getAwsTlsEndpoint())
+                .region(Region.EU_WEST_1)
+                .credentialsProvider(() -> AwsBasicCredentials.create("test", "test"))
+                .build()) {
+            assertThat(kinesis.describeStreamSummary(describe -> describe.streamName("orders"))
+                            .streamDescriptionSummary()
+                            .streamARN())
+                    .startsWith("arn:aws:kinesis:eu-west-1:");
+        }
+    }
+
+    /** The delivery stream has the default interval of five minutes. */
+    private static void seeWhatFirehoseDelivered(MillraceContainer container) {
+        assertThat(container.getDeliveredObjects("logs")).isEmpty();
+        firehose(container, "CreateDeliveryStream", """
+                {"DeliveryStreamName": "logs", "ExtendedS3DestinationConfiguration":
+                  {"RoleARN": "arn:aws:iam::000000000000:role/any", "BucketARN": "arn:aws:s3:::logs", "Prefix": "app/"}}""");
+        Await.until(
+                "the delivery stream is active",
+                () -> firehose(container, "DescribeDeliveryStream", "{\"DeliveryStreamName\": \"logs\"}")
+                        .contains("\"ACTIVE\""));
+        firehose(container, "PutRecord", "{\"DeliveryStreamName\": \"logs\", \"Record\": {\"Data\": \"aGVsbG8=\"}}");
+
+        Await.until(
+                "an object is delivered",
+                () -> !container.getDeliveredObjects("logs").isEmpty());
+        assertThat(container.getDeliveredObjects("logs")).hasSize(1).allSatisfy((key, object) -> {
+            assertThat(key).startsWith("app/");
+            assertThat(object).asString(StandardCharsets.UTF_8).isEqualTo("hello");
+        });
+    }
+
+    private static String firehose(MillraceContainer container, String operation, String body) {
+        return Http.send(HttpRequest.newBuilder(container.getAwsEndpoint())
+                .header("X-Amz-Target", "Firehose_20150804." + operation)
+                .header("Content-Type", "application/x-amz-json-1.1")
+                .POST(HttpRequest.BodyPublishers.ofString(body)));
+    }
+
+    /** The image has only a Java runtime, so the handler is a class of these tests. */
+    private static void reachAnotherContainer(MillraceContainer container, Network network) throws Exception {
+        String file = PrintingHandler.class.getName().replace('.', '/') + ".class";
+        try (GenericContainer<?> handler = new GenericContainer<>(Images.SERVER)) {
+            handler.withLabels(Images.LABELS)
+                    .withNetwork(network)
+                    .withNetworkAliases("handler")
+                    .withCopyFileToContainer(MountableFile.forClasspathResource(file, 0644), "/handler/" + file)
+                    .withCreateContainerCmdModifier(create ->
+                            create.withEntrypoint("java").withCmd("-cp", "/handler", PrintingHandler.class.getName()))
+                    .waitingFor(Wait.forLogMessage("listening.*", 1))
+                    .start();
+            ExecResult created = container.execInContainer(
+                    "millrace",
+                    "function",
+                    "create",
+                    "print",
+                    "--stream",
+                    "orders",
+                    "--from",
+                    "oldest",
+                    "--url",
+                    "http://handler:8080/");
+            assertThat(created.getExitCode()).as(created.getStderr()).isZero();
+            Await.until("the handler is called", () -> handler.getLogs().contains("stream/orders"), container::getLogs);
+        }
+    }
+
     private static long produce(String bootstrap) throws Exception {
         try (var producer = new KafkaProducer<>(
                 Map.<String, Object>of("bootstrap.servers", bootstrap, "retries", 0),
@@ -115,9 +210,9 @@ class MillraceContainerIT {
         }
     }
 
-    private static <B extends AwsClientBuilder<B, C>, C> C aws(B builder, MillraceContainer container) {
+    static <B extends AwsClientBuilder<B, C>, C> C aws(B builder, MillraceContainer container) {
         return builder.endpointOverride(container.getAwsEndpoint())
-                .region(Region.US_EAST_1)
+                .region(Region.EU_WEST_1)
                 .credentialsProvider(() -> AwsBasicCredentials.create("test", "test"))
                 .overrideConfiguration(settings -> settings.retryStrategy(AwsRetryStrategy.doNotRetry()))
                 .build();

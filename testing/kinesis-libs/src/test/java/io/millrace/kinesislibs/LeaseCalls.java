@@ -423,24 +423,38 @@ final class LeaseCalls implements AutoCloseable {
                                 .billingMode("PAY_PER_REQUEST")
                                 .keySchema(key("hk", KeyType.HASH), key("rk", KeyType.RANGE))
                                 .attributeDefinitions(
-                                        AttributeDefinition.builder().attributeName("hk").attributeType("S").build(),
-                                        AttributeDefinition.builder().attributeName("rk").attributeType("S").build()))
+                                        AttributeDefinition.builder()
+                                                .attributeName("hk")
+                                                .attributeType("S")
+                                                .build(),
+                                        AttributeDefinition.builder()
+                                                .attributeName("rk")
+                                                .attributeType("S")
+                                                .build()))
                         .tableDescription()
                         .keySchema());
-        Await.until("the table is active", () -> dynamo.describeTable(r -> r.tableName(STATE)).table().tableStatusAsString().equals("ACTIVE"));
+        Await.until(
+                "the table is active",
+                () -> dynamo.describeTable(r -> r.tableName(STATE))
+                        .table()
+                        .tableStatusAsString()
+                        .equals("ACTIVE"));
         for (String key : List.of("s/b", "s/a", "s/ba", "s/c", "sa/a", "s\0\0a/b", "s/a\0\0b")) {
             dynamo.putItem(r -> r.tableName(STATE).item(place(key.split("/", -1)[0], key.split("/", -1)[1])));
         }
-        note("count the items", () -> dynamo.scan(r -> r.tableName(STATE).select("COUNT"))
-                .count());
+        note(
+                "count the items",
+                () -> dynamo.scan(r -> r.tableName(STATE).select("COUNT")).count());
         note("get by half a key", () -> dynamo.getItem(r -> r.tableName(STATE).key(Map.of("hk", text("s")))));
         note("put half a key", () -> dynamo.putItem(r -> r.tableName(STATE).item(Map.of("hk", text("s")))));
         updates();
         conditions();
         queries();
-        note("delete one", () -> sorted(dynamo.deleteItem(
-                        r -> r.tableName(STATE).key(place("s", "b")).returnValues("ALL_OLD"))
-                .attributes()));
+        note(
+                "delete one",
+                () -> sorted(dynamo.deleteItem(
+                                r -> r.tableName(STATE).key(place("s", "b")).returnValues("ALL_OLD"))
+                        .attributes()));
         dynamo.deleteTable(r -> r.tableName(STATE));
     }
 
@@ -456,12 +470,14 @@ final class LeaseCalls implements AutoCloseable {
                 "SET rk = :b",
                 "SET m.gone = :a",
                 "REMOVE m.gone, m.never SET u = :a")) {
-            note(update, () -> nested(AttributeValue.fromM(dynamo.updateItem(r -> r.tableName(STATE)
-                            .key(place("s", "a"))
-                            .updateExpression(update)
-                            .expressionAttributeValues(valuesIn(update))
-                            .returnValues("ALL_NEW"))
-                    .attributes())));
+            note(
+                    update,
+                    () -> nested(AttributeValue.fromM(dynamo.updateItem(r -> r.tableName(STATE)
+                                    .key(place("s", "a"))
+                                    .updateExpression(update)
+                                    .expressionAttributeValues(valuesIn(update))
+                                    .returnValues("ALL_NEW"))
+                            .attributes())));
         }
     }
 
@@ -497,12 +513,14 @@ final class LeaseCalls implements AutoCloseable {
             List.of(":9", ":10", ":11").forEach(value -> conditions.add("n " + operator + " " + value));
         }
         for (String condition : conditions) {
-            note(condition, () -> dynamo.updateItem(r -> r.tableName(STATE)
-                            .key(place("s", "a"))
-                            .updateExpression("REMOVE absent")
-                            .conditionExpression(condition)
-                            .expressionAttributeValues(valuesIn(condition)))
-                    .hasAttributes());
+            note(
+                    condition,
+                    () -> dynamo.updateItem(r -> r.tableName(STATE)
+                                    .key(place("s", "a"))
+                                    .updateExpression("REMOVE absent")
+                                    .conditionExpression(condition)
+                                    .expressionAttributeValues(valuesIn(condition)))
+                            .hasAttributes());
         }
     }
 
@@ -516,15 +534,17 @@ final class LeaseCalls implements AutoCloseable {
                 "hk = :s AND rk BETWEEN :a AND :b",
                 "hk = :s AND t = :b",
                 "rk = :b")) {
-            note(query, () -> dynamo
-                    .queryPaginator(r -> r.tableName(STATE)
-                            .limit(2)
-                            .keyConditionExpression(query)
-                            .expressionAttributeValues(valuesIn(query)))
-                    .items()
-                    .stream()
-                    .map(item -> item.get("rk"))
-                    .toList());
+            note(
+                    query,
+                    () -> dynamo
+                            .queryPaginator(r -> r.tableName(STATE)
+                                    .limit(2)
+                                    .keyConditionExpression(query)
+                                    .expressionAttributeValues(valuesIn(query)))
+                            .items()
+                            .stream()
+                            .map(item -> item.get("rk"))
+                            .toList());
         }
     }
 }

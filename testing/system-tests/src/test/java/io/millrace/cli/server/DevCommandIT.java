@@ -1,6 +1,5 @@
 package io.millrace.cli.server;
 
-import java.net.URI;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.dev.DevSettings;
@@ -11,6 +10,7 @@ import io.millrace.testkit.Program;
 import io.millrace.testkit.TestPorts;
 import io.millrace.testkit.cluster.ProductJvm;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
