@@ -22,6 +22,8 @@ export function Export({ request }) {
   useEffect(() => () => (wish.current = 'discard'), []);
   const run = async (format) => {
     wish.current = 'continue';
+    // JSON Lines can be replayed, and the newest value of a key must then come last.
+    const isReversed = format === 'jsonl' && request.direction === 'backward';
     const parts = [];
     let { positions } = request;
     let [records, scanned, skipped, size, ending] = [0, 0, 0, 0, ''];
@@ -29,7 +31,7 @@ export function Export({ request }) {
       while (wish.current === 'continue' && !ending) {
         setState({ isRunning: true, message: `Exporting: ${plural(records, 'match', 'matches')} in ${plural(scanned, 'record')} …` });
         const part = await post('export', { ...request, positions, format, first: !parts.length });
-        parts.push(new Blob([part.text]));
+        parts.push(new Blob([isReversed ? part.text.split(/(?<=\n)/).reverse().join('') : part.text]));
         positions = part.positions;
         records += part.count;
         scanned += part.lookedAt;
@@ -44,7 +46,7 @@ export function Export({ request }) {
       return;
     }
     if (wish.current === 'discard') return;
-    save(parts, `${request.stream}.${format}`);
+    save(isReversed ? parts.reverse() : parts, `${request.stream}.${format}`);
     setState({
       message: `Exported ${plural(records, 'record')}${skipped ? ` and skipped ${plural(skipped, 'record')}` : ''}. ${ending || 'You stopped the export early.'}`,
     });

@@ -42,7 +42,7 @@ export function PutRecord({ may, stream, isTopic, isEmpty, subjects, form, onDon
       partition,
       partitioner: partitioner || (isTopic && isEmpty && !partition && 'java'),
     });
-    return `put ${word(stream)} ${word(record)}${rest}`;
+    return record.startsWith('-') ? `put ${word(stream)}${rest} -- ${word(record)}` : `put ${word(stream)} ${word(record)}${rest}`;
   };
   return (
     <Action

@@ -56,7 +56,8 @@ final class CommandGroups {
         }
         return text
                 + section(help, OTHERS, List.copyOf(remaining.values()), nameWidth)
-                + String.format("%nRun 'millrace help COMMAND' for the options and examples of a command.%n");
+                + String.format("%nRun 'millrace help COMMAND' for the options and examples of a command.%n"
+                        + "To use another cluster, add --endpoint HOST:PORT or --context NAME to it.%n");
     }
 
     private static String section(Help help, String heading, List<Help> commands, int nameWidth) {

@@ -174,6 +174,11 @@ public final class ConnectionOptions implements Confirmation.Target {
         }
     }
 
+    /** Unlike a remark, a warning is also shown with {@code --quiet}. */
+    public void warn(String text) {
+        terminal().err().println("Warning: " + text);
+    }
+
     /** Connects, works, disconnects; an answer that never came becomes a sentence with the endpoint. */
     public int run(Work work) throws IOException {
         // An invalid context is reported before anything connects.

@@ -211,13 +211,12 @@ final class ResetCommand implements Callable<Integer> {
                 + String.join(", ", names)
                 + (dryRun ? "" : "; " + Human.count(reset.forgottenCheckpoints(), "checkpoint") + " forgotten");
         int exit = output.print(ResetViews.addTo(json, reset), () -> ResetViews.page(summary, reset));
-        // Unlike notices, warnings are shown with --quiet.
-        reset.warnings().forEach(warning -> connection.terminal().err().println("Warning: " + warning));
+        reset.warnings().forEach(connection::warn);
         if (dryRun) {
             connection.remark("Nothing was changed. Remove --dry-run to reset the group.");
         } else if (!reset.changes().isEmpty()) {
             connection.remark(
-                    "To undo this, save the output in a file, and repeat the command with --to-file FILE as its position.");
+                    "To undo this, copy the output above into a file, and repeat the command with --to-file FILE as its position.");
         }
         return exit;
     }

@@ -81,6 +81,6 @@ public final class ServerList {
             }
         }
         throw CommandFailure.refused("no server responded; last attempt: " + last
-                + "\nUse --endpoint or MILLRACE_ENDPOINT to specify another server.");
+                + "\nUse --endpoint, MILLRACE_ENDPOINT or a context to specify another server.");
     }
 }

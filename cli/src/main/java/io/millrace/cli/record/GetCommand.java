@@ -60,7 +60,8 @@ public final class GetCommand implements Callable<Integer> {
             names = "--from",
             paramLabel = "START",
             converter = Start.Converter.class,
-            description = "Start position: " + Start.Converter.FORMS + " (default: TRIM_HORIZON).")
+            description = "Start position: " + Start.Converter.FORMS
+                    + " (default: TRIM_HORIZON). A time refers to the arrival of records.")
     private @Nullable Start start;
 
     @Option(

@@ -33,6 +33,8 @@ final class JsonRecords {
     static final String KEY_FORMAT = "keyFormat";
     static final String KEY_SCHEMA_ID = "keySchemaId";
 
+    private static final List<String> CONTENTS =
+            List.of("key", "keyBase64", "partitionKey", KEY_FORMAT, "data", "dataBase64", "headers");
     private static final String DEAD_LETTER_HEADERS = "__dlq.errors.";
     /** A record of the largest size may have six characters for each byte. */
     private static final int MAX_STRING_LENGTH = 64 << 20;
@@ -66,6 +68,7 @@ final class JsonRecords {
     /** @throws BadRecordException if the line is not a record */
     static InputRecord parse(byte[] line) {
         JsonNode json = object(line);
+        json.fieldNames().forEachRemaining(JsonRecords::checkSpelling);
         if (!json.has("data") && !json.has("dataBase64")) {
             throw new BadRecordException(
                     "has no member \"data\"", "write {\"key\": KEY, \"data\": VALUE}, with null for a tombstone");
@@ -75,16 +78,25 @@ final class JsonRecords {
         InputRecord.Key key = key(json);
         if (value == null
                 && key.equals(new InputRecord.Bytes(null))
-                && headers.stream().anyMatch(header -> header.name().startsWith(DEAD_LETTER_HEADERS))) {
+                && (headers.isEmpty()
+                        || headers.stream().anyMatch(header -> header.name().startsWith(DEAD_LETTER_HEADERS)))) {
             throw new BadRecordException(
-                    "is a dead letter without a copy of its record",
-                    "read the record at the offset that its headers name");
+                    "has no key and no data, like a dead letter without a copy of its record",
+                    "read the record at the offset that the letter's headers name");
         }
         int partition = json.path("partition").asInt(-1);
         if (value != null && json.path("decompressed").asBoolean()) {
             return new InputRecord(key, gzip(value), Encoding.NONE, headers, partition);
         }
         return new InputRecord(key, value, encoding(json, value), headers, partition);
+    }
+
+    private static void checkSpelling(String member) {
+        for (String known : CONTENTS) {
+            if (known.equalsIgnoreCase(member) && !known.equals(member)) {
+                throw new BadRecordException("has the member \"" + member + "\"", "write \"" + known + "\"");
+            }
+        }
     }
 
     private static JsonNode object(byte[] line) {

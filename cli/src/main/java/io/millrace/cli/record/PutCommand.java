@@ -52,7 +52,8 @@ import picocli.CommandLine.Parameters;
                     + "the upload.",
             "",
             "In a Kafka topic, a key goes to the partition that the topic's producers would choose. To overwrite or "
-                    + "delete a key, give it as get prints it, with the same --key-format.",
+                    + "delete a key, give it as get prints it, with the same --key-format. Replayed records get new "
+                    + "timestamps, and their keys choose their partitions again.",
             "",
             "Examples:",
             "  millrace put orders '{\"id\":7}' --key customer-7",
@@ -207,11 +208,7 @@ public final class PutCommand implements Callable<Integer> {
                 producer,
                 stream,
                 new TopicPlacer(
-                        cluster,
-                        stream,
-                        Objects.requireNonNullElseGet(placement, PlacementOptions::new),
-                        environment.time(),
-                        connection::remark),
+                        cluster, stream, Objects.requireNonNullElseGet(placement, PlacementOptions::new), connection),
                 new RecordWriter.KeySettings(
                         keys,
                         keyFormat.notation(),

@@ -162,10 +162,14 @@ final class RecordWriter {
         }
         Optional<String> advice = placer.sample()
                 .flatMap(sample -> settings.keys().doubt(key, notation, sample))
-                .map(example -> KeyFormatOptions.advice(stream, notation, example));
+                .map(example -> KeyFormatOptions.advice(stream, notation, example))
+                .or(() -> placer.sample()
+                        .filter(sample -> notation.isEmpty() && TopicKeys.looksBinary(key, sample))
+                        .map(sample -> "a key with 0x is taken for text; use --key-format hex, or --key-format text if"
+                                + " you mean text"));
         if (advice.isPresent() && isTombstone) {
             throw new BadRecordException("is a tombstone that would delete nothing, because " + advice.get());
         }
-        advice.ifPresent(text -> placer.remarkOnce("The keys may be wrong, because " + text + "."));
+        advice.ifPresent(text -> placer.warnOnce("The keys may be wrong, because " + text + "."));
     }
 }

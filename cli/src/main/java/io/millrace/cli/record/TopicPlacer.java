@@ -1,6 +1,7 @@
 package io.millrace.cli.record;
 
 import io.millrace.cli.connection.Cluster;
+import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.input.BadRecordException;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Human;
@@ -38,7 +39,7 @@ final class TopicPlacer {
     private final String stream;
     private final PlacementOptions options;
     private final TimeSource time;
-    private final Consumer<String> remarks;
+    private final ConnectionOptions connection;
     private final Set<String> remarked = new HashSet<>();
     private final Optional<TopicDescription> topic;
     private @Nullable KeySample sample;
@@ -47,14 +48,15 @@ final class TopicPlacer {
 
     private @Nullable KeyPlacement placement;
     private @Nullable List<Partitioner> candidates;
+    private Partitioner likeliest = Partitioner.MD5;
     private long listedNanos;
 
-    TopicPlacer(Cluster cluster, String stream, PlacementOptions options, TimeSource time, Consumer<String> remarks) {
+    TopicPlacer(Cluster cluster, String stream, PlacementOptions options, ConnectionOptions connection) {
         this.cluster = cluster;
         this.stream = stream;
         this.options = options;
-        this.time = time;
-        this.remarks = remarks;
+        this.connection = connection;
+        time = connection.context().environment().time();
         Integer partition = options.partition;
         boolean needsTopic =
                 partition != null || (options.partitioner != null && options.partitioner != Partitioner.MD5);
@@ -164,15 +166,17 @@ final class TopicPlacer {
         }
         if (candidates == null) {
             candidates = keys.partitioners(current);
+            likeliest = keys.likeliest(current);
         }
         KeySample.Choice choice = KeySample.choose(candidates, current, key);
-        String name = choice.partitioner().name().toLowerCase(Locale.ROOT);
         if (choice.isCertain()) {
             if (choice.partitioner() != Partitioner.MD5) {
-                say.accept("Keys are placed with --partitioner " + name + ", like the topic's newest records.");
+                say.accept("Keys are placed with --partitioner " + label(choice.partitioner())
+                        + ", like the topic's newest records.");
             }
             return choice.partitioner();
         }
+        Partitioner chosen = candidates.isEmpty() ? likeliest : choice.partitioner();
         String cause = candidates.isEmpty()
                 ? "no partitioner explains all of the topic's newest keys, as with several kinds of producers or after"
                         + " partitions were added"
@@ -182,9 +186,15 @@ final class TopicPlacer {
                     "is a tombstone that might miss its key's partition, because " + cause,
                     "`millrace get " + stream + " --key KEY` shows that partition, then add " + OPTIONS);
         }
-        say.accept("Keys are placed with --partitioner " + name + ", which may be wrong, because " + cause
-                + ". To choose, add " + OPTIONS + ".");
-        return choice.partitioner();
+        if (!isRandom) {
+            warnOnce("Keys are placed with --partitioner " + label(chosen) + ", which may be wrong, because " + cause
+                    + ". To choose, add " + OPTIONS + ".");
+        }
+        return chosen;
+    }
+
+    private static String label(Partitioner partitioner) {
+        return partitioner.name().toLowerCase(Locale.ROOT);
     }
 
     /**
@@ -196,13 +206,19 @@ final class TopicPlacer {
         if (cause.code() != ErrorCode.ACCESS_DENIED && (isTombstone || isTopic())) {
             throw new BadRecordException("cannot be placed, because " + problem, "try again, or add " + OPTIONS);
         }
-        remarkOnce("Keys are placed by MD5, which Kafka's producers do not use, because " + problem
-                + ". To choose, add " + OPTIONS + ".");
+        warnOnce("Keys are placed by MD5, which Kafka's producers do not use, because " + problem + ". To choose, add "
+                + OPTIONS + ".");
     }
 
     void remarkOnce(String text) {
         if (remarked.add(text)) {
-            remarks.accept(text);
+            connection.remark(text);
+        }
+    }
+
+    void warnOnce(String text) {
+        if (remarked.add(text)) {
+            connection.warn(text);
         }
     }
 
@@ -212,7 +228,7 @@ final class TopicPlacer {
                 list(cluster.topics().describe(stream));
             } catch (MillraceException e) {
                 listedNanos = time.monotonicNanos();
-                remarks.accept("Topic '" + stream + "' could not be checked for new partitions: " + e.getMessage());
+                connection.remark("Topic '" + stream + "' could not be checked for new partitions: " + e.getMessage());
             }
         }
         return placement;

@@ -126,12 +126,15 @@ final class StreamEraseCommand implements Callable<Integer> {
                 throw CommandFailure.refused("No record of '" + stream.name() + "' has such a key, and the keys have no"
                         + " subject. If an erasure was interrupted, repeat it with --key-schema SUBJECT.");
             }
-            ErasureClient.Progress result = erase(cluster, bytes);
-            Optional<String> doubt = result.erasedRecords() + result.keptAggregates() == 0
-                    ? finder.doubt(keys, notation)
-                    : Optional.empty();
+            ErasureClient.Progress result = erase(cluster, bytes, dryRun);
+            boolean hasFound = found(result) > 0;
+            Optional<String> doubt = hasFound ? Optional.empty() : finder.doubt(keys, notation);
+            if (doubt.isEmpty() && notation.isEmpty()) {
+                doubt = finder.missed(keys, hasFound, others -> found(erase(cluster, others, true)));
+            }
             if (doubt.isPresent()) {
-                throw CommandFailure.refused("No record has such a key, but " + doubt.get() + ".");
+                throw CommandFailure.refused(
+                        (hasFound ? lines(result).get(0) : "No record has such a key") + ", but " + doubt.get() + ".");
             }
             Map<String, Object> json = Json.object();
             json.put("name", stream.name());
@@ -143,9 +146,13 @@ final class StreamEraseCommand implements Callable<Integer> {
         });
     }
 
-    private ErasureClient.Progress erase(Cluster cluster, List<byte[]> keys) {
+    private static long found(ErasureClient.Progress result) {
+        return result.erasedRecords() + result.keptAggregates();
+    }
+
+    private ErasureClient.Progress erase(Cluster cluster, List<byte[]> keys, boolean onlyCounts) {
         Set<ErasureClient.Option> options = EnumSet.noneOf(ErasureClient.Option.class);
-        if (dryRun) {
+        if (onlyCounts) {
             options.add(ErasureClient.Option.DRY_RUN);
         }
         if (withAggregates) {

@@ -183,6 +183,9 @@ final class RecordPuts {
                         + (notation.isEmpty() ? ", or text if you mean text." : "."));
             });
         }
+        if (notation.isEmpty() && TopicKeys.looksBinary(typed, sample())) {
+            throw invalid("The key is written like a binary one. Choose the key format hex, or text if you mean text.");
+        }
         return TopicKeys.bytes(typed, notation.orElse(KeyNotation.TEXT));
     }
 

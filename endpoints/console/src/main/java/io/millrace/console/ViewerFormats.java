@@ -23,11 +23,13 @@ record ViewerFormats(RecordDecoder decoder, TopicKeys keys, Optional<KeyNotation
     /** @param keyFormat the label of a notation, or empty */
     static ViewerFormats of(Viewer viewer, TimeSource time, String stream, String keyFormat) {
         RecordDecoder decoder = new RecordDecoder(new ViewerRegistry(viewer), time);
+        // Binary keys must not use up the requests that the values need.
+        RecordDecoder keyDecoder = new RecordDecoder(new ViewerRegistry(viewer), time);
         // A viewer who may not read the subject can still decode records.
         Registry subjects = new ViewerRegistry(viewer);
         return new ViewerFormats(
                 decoder,
-                new TopicKeys(decoder, subjects, TopicKeys.subjectOf(stream)),
+                new TopicKeys(keyDecoder, subjects, TopicKeys.subjectOf(stream)),
                 keyFormat.isEmpty() ? Optional.empty() : Optional.of(KeyNotation.named(keyFormat)));
     }
 

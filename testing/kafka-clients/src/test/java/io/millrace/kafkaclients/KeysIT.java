@@ -253,6 +253,41 @@ class KeysIT {
     }
 
     @Test
+    void anErasureNoticesOldKeysThatAreNotTextAndMessagesThatArePrintedAlike() throws Exception {
+        create("rare", 1, Map.of());
+        register("rare-key", "key.proto", PROTOBUF.replace("string item", "int64 customer"));
+        run("put", "rare", "v", "--key", "0x6dfc", "--key-format", "hex");
+        run("put", "rare", "v", "--key", "7", "--key-format", "int");
+        byte[] second = key(
+                "protobuf",
+                cluster.client().registry().latest("rare-key").schema().id(),
+                7);
+        String prefix = HexFormat.of().formatHex(second, 0, 5);
+        for (String message : List.of("00", "0202")) {
+            run("put", "rare", "v", "--key", prefix + message + "0807", "--key-format", "hex");
+        }
+        command.input = "text\n".repeat(200);
+        run("put", "rare", "--key", "k", "--key-format", "text");
+
+        assertThat(exit("stream", "erase", "rare", "--key", "k", "--key", "0x6dfc", "--dry-run"))
+                .isEqualTo(1);
+        assertThat(command.err).contains("would erase 200 records", "has 1 record", "--key-format hex");
+        assertThat(exit("stream", "erase", "rare", "--key", "7", "--dry-run")).isEqualTo(1);
+        assertThat(command.err).contains("--key-format int or long");
+        run("stream", "erase", "rare", "--key", "8", "--dry-run");
+        assertThat(exit("put", "rare", "-", "--null", "-", "--key", "0x6dfc")).isEqualTo(1);
+        assertThat(command.err).contains("--key-format hex");
+        assertThat(exit("stream", "erase", "rare", "--key", "{\"customer\":7}", "--key-format", "schema"))
+                .isNotZero();
+        assertThat(command.err).contains("fits several messages");
+        assertThat(cluster.streams().read("rare")).hasSize(204);
+
+        command.input = "{\"key\":null,\"data\":null,\"headers\":[]}\n{\"Key\":\"a\",\"data\":\"x\"}\n";
+        assertThat(exit("put", "rare", "--input", "json")).isEqualTo(1);
+        assertThat(command.err).contains("without a copy", "write \"key\"");
+    }
+
+    @Test
     void anErasureCoversSoftDeletedVersionsAndKeysWithTheirSchemaInAHeader() throws Exception {
         create("versions", 2, Map.of());
         int first = register("versions-key", "key.avsc", AVRO);
@@ -343,7 +378,7 @@ class KeysIT {
         }
         write("java", "mixed", keys.stream().map(key -> key.getBytes(UTF_8)).toList());
 
-        run("put", "mixed", "v", "--key", "k1");
+        run("put", "mixed", "v", "--key", "k1", "--quiet");
         assertThat(command.err).contains("may be wrong");
         assertThat(exit("put", "mixed", "-", "--null", "-", "--key", "k1")).isEqualTo(1);
         assertThat(command.err).contains("might miss", "--partitioner");

@@ -139,6 +139,14 @@ class SecuredCommandsIT {
         assertThat(run("group reset guarded --to 1h --by timestamp --context resetter"))
                 .isEqualTo(ExitCode.REFUSED);
         assertThat(cli.err).contains("kinesis:GetShardIterator");
+
+        Path undo = Files.writeString(configs.resolve("undo.txt"), output("group reset guarded --to latest"));
+        output("acl create --principal resetter --operation All --topic guarded --deny");
+        for (String position : List.of("--to 1h", "--to-file " + undo)) {
+            assertThat(run("group reset guarded " + position + " --dry-run --context resetter"))
+                    .isEqualTo(ExitCode.REFUSED);
+            assertThat(cli.err).contains("kinesis:DescribeStreamSummary");
+        }
     }
 
     @Test

@@ -13,13 +13,16 @@ import io.millrace.proto.api.v1.DeleteGroupRequest;
 import io.millrace.proto.api.v1.DescribeGroupRequest;
 import io.millrace.proto.api.v1.ExplainGroupRequest;
 import io.millrace.proto.api.v1.GroupLagRequest;
+import io.millrace.proto.api.v1.GroupOffset;
 import io.millrace.proto.api.v1.GroupServiceGrpc;
+import io.millrace.proto.api.v1.GroupStream;
 import io.millrace.proto.api.v1.ResetGroupOffsetsRequest;
 import io.millrace.proto.api.v1.ResetGroupRequest;
 import io.millrace.proto.api.v1.WorkerMessage;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Declares GroupService: consumer groups. */
 final class GroupActions {
@@ -27,6 +30,8 @@ final class GroupActions {
     private static final List<String> JOIN = List.of("millrace:JoinGroup");
 
     private static final String SEARCH = "kinesis:GetShardIterator";
+
+    private static final String DESCRIBE = "kinesis:DescribeStreamSummary";
 
     private static final List<ActionRule<?>> RULES = List.of(
             group("Work", "millrace:JoinGroup", GroupActions::joinedGroup)
@@ -40,7 +45,8 @@ final class GroupActions {
             group("ExplainGroup", "millrace:ExplainGroup", ExplainGroupRequest::getGroupName),
             group("ResetGroup", "millrace:ResetGroup", ResetGroupRequest::getGroupName),
             group("ResetGroupOffsets", "millrace:ResetGroup", ResetGroupOffsetsRequest::getGroupName)
-                    .also(SEARCH, GroupActions::toSearchTimestamps),
+                    .also(SEARCH, GroupActions::toSearchTimestamps)
+                    .also(DESCRIBE, GroupActions::toSeeOffsets),
             group("DeleteGroup", "millrace:DeleteGroup", DeleteGroupRequest::getGroupName));
 
     static final PublicService SERVICE = new PublicService(
@@ -60,6 +66,16 @@ final class GroupActions {
         return request.getStreamsList().stream()
                 .filter(stream -> request.getByTimestamp())
                 .map(stream -> new Permission(SEARCH, names.stream(stream.getStreamName())))
+                .toList();
+    }
+
+    /** The response has the ends of any stream that the request names. Released callers have only ResetGroup, so only a Deny counts. */
+    private static List<Permission> toSeeOffsets(ResetGroupOffsetsRequest request, ResourceNames names) {
+        return Stream.concat(
+                        request.getStreamsList().stream().map(GroupStream::getStreamName),
+                        request.getOffsetsList().stream().map(GroupOffset::getStreamName))
+                .distinct()
+                .map(stream -> Permission.unlessDenied(DESCRIBE, names.stream(stream)))
                 .toList();
     }
 

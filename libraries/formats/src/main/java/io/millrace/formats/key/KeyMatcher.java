@@ -51,11 +51,16 @@ public final class KeyMatcher {
             return true;
         }
         return !typedValues.isEmpty()
-                && decoder.key(key, record.headers())
+                && (isGuess() ? subject.guess(key, record.headers()) : decoder.key(key, record.headers()))
                         .map(KeySubject::comparable)
                         .filter(value ->
                                 exactValues.contains(value) || versionValues().contains(value))
                         .isPresent();
+    }
+
+    /** Only keys without a notation are also compared as partition keys. */
+    private boolean isGuess() {
+        return !partitionKeys.isEmpty();
     }
 
     private Set<JsonNode> versionValues() {

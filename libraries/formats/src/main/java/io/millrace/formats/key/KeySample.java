@@ -42,6 +42,9 @@ public final class KeySample {
      */
     public record Choice(Partitioner partitioner, boolean isCertain) {}
 
+    /** A few records that were put into a chosen partition must not change the placement of all others. */
+    private static final int MAJORITY_PERCENT = 90;
+
     /** MD5 comes first, because scripts of earlier releases rely on it. */
     private static final List<Partitioner> PREFERENCE = List.of(Partitioner.MD5, Partitioner.JAVA, Partitioner.CRC32);
 
@@ -67,6 +70,19 @@ public final class KeySample {
         return PREFERENCE.stream()
                 .filter(partitioner -> entries.stream().allMatch(entry -> explains(partitioner, entry, placement)))
                 .toList();
+    }
+
+    /** Returns the partitioner for a topic that none explains entirely: one that explains nearly all keys, or else MD5. */
+    public Partitioner likeliest(KeyPlacement placement) {
+        for (Partitioner partitioner : PREFERENCE) {
+            long explained = entries.stream()
+                    .filter(entry -> explains(partitioner, entry, placement))
+                    .count();
+            if (100 * explained >= (long) MAJORITY_PERCENT * entries.size()) {
+                return partitioner;
+            }
+        }
+        return Partitioner.MD5;
     }
 
     private static boolean explains(Partitioner partitioner, Entry entry, KeyPlacement placement) {

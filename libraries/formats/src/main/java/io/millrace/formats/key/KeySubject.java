@@ -8,7 +8,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import com.google.protobuf.Descriptors.Descriptor;
+import io.millrace.client.Header;
 import io.millrace.formats.record.BadRecordException;
 import io.millrace.formats.record.PlainJson;
 import io.millrace.formats.record.RecordDecoder;
@@ -16,16 +18,25 @@ import io.millrace.formats.record.RecordEncoder;
 import io.millrace.formats.registry.Registry;
 import io.millrace.formats.registry.RegistryUnavailableException;
 import io.millrace.formats.registry.SchemaLoader;
+import io.millrace.formats.schema.AvroSchema;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.ProtobufSchema;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.avro.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * adds {@code region} with the default "eu", then {@code {"id":7}} and {@code {"id":7,"region":"eu"}} are one key, whereas
  * {@code {"id":7,"region":"us"}} is another, which version 1 cannot express. So a key is offered to each version as it is, and then
  * without the members that only have their defaults. Encoders convert loosely, as from "007" to 7, so an encoding counts only if it reads
- * back with the same values.
+ * back with the same values. A version that has renamed a field has the same bytes behind the ID, so it is offered those.
  */
 final class KeySubject {
 
@@ -48,12 +59,16 @@ final class KeySubject {
     record Encoding(Writer writer, byte[] bytes, JsonNode value) {}
 
     /** @param message the name of a Protobuf message, or else empty */
-    record Writer(int version, int schemaId, String message, RecordEncoder encoder) {}
+    record Writer(int version, int schemaId, ParsedSchema schema, String message, RecordEncoder encoder) {}
+
+    private static final Set<Integer> PLAIN_SIZES = Set.of(Long.BYTES, 2 * Long.BYTES);
 
     private final String name;
     private final Registry registry;
     private final RecordDecoder decoder;
+    private final Set<Integer> plainSizes = new HashSet<>();
     private @Nullable List<Writer> writers;
+    private @Nullable Set<Integer> ids;
 
     KeySubject(String name, Registry registry, RecordDecoder decoder) {
         this.name = name;
@@ -90,8 +105,8 @@ final class KeySubject {
                         .distinct()
                         .map(Descriptor::getFullName)
                 : Stream.of("");
-        return messages.map(message ->
-                        new Writer(version, entry.id(), message, new RecordEncoder(entry.id(), schema, message)))
+        return messages.map(message -> new Writer(
+                        version, entry.id(), schema, message, new RecordEncoder(entry.id(), schema, message)))
                 .toList();
     }
 
@@ -120,10 +135,73 @@ final class KeySubject {
                     .or(() -> writer.message().equals(meant.writer().message())
                             ? encode(writer, shortest.get())
                             : Optional.empty())
+                    .or(() -> renamed(writer, meant))
                     .filter(encoding -> agree(encoding.value(), meant.value()))
                     .ifPresent(all::add);
         }
         return all;
+    }
+
+    /** Returns the same bytes in another version, unless they have a field that it lacks. */
+    private Optional<Encoding> renamed(Writer writer, Encoding meant) {
+        if (!haveSameFields(writer, meant.writer())) {
+            return Optional.empty();
+        }
+        byte[] bytes = writer.encoder().reframe(meant.bytes(), meant.writer().encoder());
+        return decoder.key(bytes, List.of())
+                .flatMap(value -> encode(writer, value))
+                .filter(encoding -> Arrays.equals(encoding.bytes(), bytes));
+    }
+
+    /** Protobuf identifies a field by its number, and Avro by its name or an alias. */
+    private static boolean haveSameFields(Writer one, Writer other) {
+        if (one.schema() instanceof AvroSchema first && other.schema() instanceof AvroSchema second) {
+            List<Set<String>> some = fieldNames(first);
+            List<Set<String>> others = fieldNames(second);
+            return !some.isEmpty()
+                    && some.size() == others.size()
+                    && IntStream.range(0, some.size()).noneMatch(i -> Collections.disjoint(some.get(i), others.get(i)));
+        }
+        return !one.message().isEmpty() && one.message().equals(other.message());
+    }
+
+    private static List<Set<String>> fieldNames(AvroSchema avro) {
+        return avro.schema().getType() != Schema.Type.RECORD
+                ? List.of()
+                : avro.schema().getFields().stream()
+                        .<Set<String>>map(field -> Sets.union(Set.of(field.name()), field.aliases()))
+                        .toList();
+    }
+
+    /**
+     * Decodes a key that may have no schema. Most longs, and some UUIDs, begin like the ID of a schema, and each would cost a request to
+     * the registry. Once such a key has turned out to have none, others of its size are decoded only with this subject.
+     */
+    Optional<JsonNode> guess(byte[] key, List<Header> headers) {
+        boolean mayBePlain = PLAIN_SIZES.contains(key.length)
+                && key[0] == 0
+                && headers.stream().noneMatch(header -> header.name().equals(RecordDecoder.KEY_HEADER));
+        if (mayBePlain
+                && plainSizes.contains(key.length)
+                && !ids().contains(ByteBuffer.wrap(key).getInt(1))) {
+            return Optional.empty();
+        }
+        Optional<JsonNode> value = decoder.key(key, headers);
+        if (mayBePlain && value.isEmpty()) {
+            plainSizes.add(key.length);
+        }
+        return value;
+    }
+
+    private Set<Integer> ids() {
+        if (ids == null) {
+            try {
+                ids = writers().stream().map(Writer::schemaId).collect(Collectors.toSet());
+            } catch (RegistryUnavailableException mayNotRead) {
+                ids = Set.of();
+            }
+        }
+        return ids;
     }
 
     /** Returns why the newest version cannot express a key that has no {@link #encodings}. */

@@ -2,6 +2,7 @@ package io.millrace.formats.key;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.base.Joiner;
 import com.google.common.collect.Lists;
 import io.millrace.client.Header;
 import io.millrace.client.ReadRecord;
@@ -19,12 +20,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -67,7 +71,7 @@ public final class TopicKeys {
 
     /** Prints a key in the wanted notation. If that does not fit, it uses text, or else hexadecimal. */
     public Printed print(byte[] key, List<Header> headers, KeyNotation wanted) {
-        Optional<JsonNode> value = wanted == KeyNotation.SCHEMA ? decoder.key(key, headers) : Optional.empty();
+        Optional<JsonNode> value = wanted == KeyNotation.SCHEMA ? subject.guess(key, headers) : Optional.empty();
         try {
             if (value.isPresent()) {
                 return new Printed(
@@ -152,8 +156,32 @@ public final class TopicKeys {
                         .findFirst());
     }
 
-    private static boolean isWrittenLike(String typed, Printed example) {
+    /** Returns whether a key without a notation is written as binary keys are printed, and unlike the sampled keys that are text. */
+    public static boolean looksBinary(String typed, KeySample sample) {
+        return otherBytes(typed).containsKey(KeyNotation.HEX)
+                && !sample.isEmpty()
+                && sample.keys()
+                        .flatMap(key -> KeyNotation.TEXT.print(key).stream())
+                        .noneMatch(KeyNotation::hasHexPrefix);
+    }
 
+    /** Returns the keys other than text that a tool may have printed like this. */
+    public static Map<KeyNotation, byte[]> otherBytes(String typed) {
+        Map<KeyNotation, byte[]> others = new EnumMap<>(KeyNotation.class);
+        for (KeyNotation number : List.of(KeyNotation.INT, KeyNotation.LONG)) {
+            number.parse(typed)
+                    .filter(key -> number.print(key).equals(Optional.of(typed.strip())))
+                    .ifPresent(key -> others.put(number, key));
+        }
+        // These are printed only for keys that are not text, and many words are valid in both.
+        KeyNotation binary = KeyNotation.hasHexPrefix(typed) ? KeyNotation.HEX : KeyNotation.BASE64;
+        binary.parse(typed)
+                .filter(key -> KeyNotation.TEXT.print(key).isEmpty())
+                .ifPresent(key -> others.put(binary, key));
+        return others;
+    }
+
+    private static boolean isWrittenLike(String typed, Printed example) {
         return switch (example.notation()) {
             case INT, LONG -> example.notation().parse(typed).isPresent();
             case SCHEMA ->
@@ -183,17 +211,13 @@ public final class TopicKeys {
         return new KeyMatcher(notation.isEmpty() ? Set.copyOf(typed) : Set.of(), plain, values, subject, decoder);
     }
 
-    /** Hexadecimal and Base64 are printed only for keys that are not text, and many words are valid in both. */
     private static List<byte[]> anyBytes(String typed) {
-        Stream<byte[]> encoded = Stream.of(KeyNotation.hasHexPrefix(typed) ? KeyNotation.HEX : KeyNotation.BASE64)
-                .flatMap(notation -> notation.parse(typed).stream())
-                .filter(key -> KeyNotation.hasHexPrefix(typed)
-                        || KeyNotation.TEXT.print(key).isEmpty());
-        Stream<byte[]> exact = Stream.of(KeyNotation.TEXT, KeyNotation.INT, KeyNotation.LONG)
-                .flatMap(notation -> notation.parse(typed).stream()
-                        .filter(key -> notation == KeyNotation.TEXT
-                                || notation.print(key).equals(Optional.of(typed.strip()))));
-        return Stream.concat(exact, encoded).toList();
+        List<byte[]> all = new ArrayList<>(otherBytes(typed).values());
+        KeyNotation.TEXT.parse(typed).ifPresent(all::add);
+        if (KeyNotation.hasHexPrefix(typed)) {
+            KeyNotation.HEX.parse(typed).ifPresent(all::add);
+        }
+        return all;
     }
 
     /** Returns the bytes of a key in a notation other than {@link KeyNotation#SCHEMA}. */
@@ -244,17 +268,47 @@ public final class TopicKeys {
                     "would not replace its records, because the topic's producers encode keys differently;"
                             + " give its bytes in the key format hex");
         }
-        return named.stream()
+        List<Encoding> used = named.stream()
                 .filter(encoding -> sample.keys().anyMatch(encoding.writer().encoder()::isFormatOf))
-                .findFirst()
-                .orElse(named.get(0))
-                .bytes();
+                .toList();
+        requireOneMessage(typed, used.stream().map(Encoding::bytes).toList());
+        return (used.isEmpty() ? named : used).get(0).bytes();
+    }
+
+    /**
+     * Fails if some keys that are printed alike are different Protobuf messages, such as those of customer 7 and of order 7.
+     *
+     * @param keys that occur in the topic
+     */
+    public void requireOneMessage(String printed, Collection<byte[]> keys) {
+        Map<String, String> examples = new TreeMap<>();
+        for (KeySubject.Writer writer : subject.writers()) {
+            keys.stream()
+                    .filter(writer.encoder()::isFormatOf)
+                    .forEach(key -> examples.putIfAbsent(
+                            writer.message(), KeyNotation.HEX.print(key).orElseThrow()));
+        }
+        if (examples.size() > 1) {
+            throw invalid(
+                    printed,
+                    "fits several messages of this topic, so give the bytes of one in the key format hex: "
+                            + Joiner.on(", ").withKeyValueSeparator(" is ").join(examples));
+        }
+    }
+
+    /** Returns the versions of the subject that have no bytes for a key, in ascending order. */
+    public List<Integer> versionsWithout(String typed) {
+        Set<Integer> versions = new TreeSet<>();
+        subject.writers().forEach(writer -> versions.add(writer.version()));
+        subject.encodings(json(typed))
+                .forEach(encoding -> versions.remove(encoding.writer().version()));
+        return List.copyOf(versions);
     }
 
     /** Returns whether encoding a record's key as it is printed gives the same bytes, or empty if it has no schema. */
     Optional<Boolean> reproduces(ReadRecord record) {
         byte[] key = Objects.requireNonNull(record.key());
-        return decoder.key(key, record.headers())
+        return subject.guess(key, record.headers())
                 .map(value ->
                         subject.encodings(value).stream().anyMatch(encoding -> Arrays.equals(encoding.bytes(), key)));
     }

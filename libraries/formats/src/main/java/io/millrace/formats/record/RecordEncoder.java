@@ -44,6 +44,11 @@ public final class RecordEncoder {
         return data.length >= prefix.length && Arrays.equals(data, 0, prefix.length, prefix, 0, prefix.length);
     }
 
+    /** Returns data that another encoder has written, with the schema and the message of this one in front. */
+    public byte[] reframe(byte[] data, RecordEncoder writer) {
+        return Bytes.concat(prefix, Arrays.copyOfRange(data, writer.prefix.length, data.length));
+    }
+
     /** Encodes one JSON value. */
     public byte[] encode(byte[] json) throws BadRecordException {
         return encode(PlainJson.parse(json));

@@ -59,6 +59,18 @@ class KeySampleTest {
     }
 
     @Test
+    void aFewStrayRecordsDoNotChangeTheLikeliestPartitioner() {
+        for (int strays : List.of(5, 100)) {
+            KeySample sample = new KeySample(
+                    Stream.concat(written(Partitioner.JAVA, 100, VALUE), written(Partitioner.CRC32, strays, VALUE))
+                            .toList());
+
+            assertThat(sample.partitioners(PLACEMENT)).isEmpty();
+            assertThat(sample.likeliest(PLACEMENT)).isEqualTo(strays == 5 ? Partitioner.JAVA : Partitioner.MD5);
+        }
+    }
+
+    @Test
     void severalPartitionersAreCertainOnlyWhereTheyAgree() {
         List<Partitioner> two = List.of(Partitioner.JAVA, Partitioner.CRC32);
         for (int n = 0; n < 50; n++) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.primitives.Longs;
 import io.millrace.client.ReadRecord;
 import io.millrace.client.RecordDetails;
 import io.millrace.common.batch.BatchRecord;
@@ -38,9 +39,12 @@ class TopicKeysTest {
     /** Version N of the only subject has the ID N. */
     private final List<Registry.Entry> versions = new ArrayList<>();
 
+    private final List<Integer> requestedIds = new ArrayList<>();
+
     private final Registry registry = new Registry() {
         @Override
         public Optional<Entry> byId(int id) {
+            requestedIds.add(id);
             return versions.stream().filter(entry -> entry.id() == id).findFirst();
         }
 
@@ -160,6 +164,56 @@ class TopicKeysTest {
     }
 
     @Test
+    void aKeyIsTheSameAfterAProtobufFieldWasRenamed() {
+        add(SchemaType.PROTOBUF, "syntax = 'proto3'; message Key { int64 id = 1; }");
+        add(SchemaType.PROTOBUF, "syntax = 'proto3'; message Key { int64 customer = 1; int32 shop = 2; }");
+
+        for (String typed : List.of("{\"id\":7}", "{\"customer\":7}")) {
+            assertThat(keys.allEncodings(typed))
+                    .containsExactly(hex("00 00000002 00 0807"), hex("00 00000001 00 0807"));
+            assertThat(keys.versionsWithout(typed)).isEmpty();
+        }
+        assertThat(keys.versionsWithout("{\"customer\":7,\"shop\":1}")).containsExactly(1);
+    }
+
+    @Test
+    void anAvroFieldIsRenamedOnlyByAnAlias() {
+        addAvro(ID);
+        addAvro("{'name':'customer','type':'long','aliases':['id']}");
+        addAvro("{'name':'order','type':'long'}");
+
+        assertThat(keys.allEncodings("{\"customer\":7}")).containsExactly(hex("00 00000002 0e"), hex("00 00000001 0e"));
+        assertThat(keys.versionsWithout("{\"customer\":7}")).containsExactly(3);
+    }
+
+    @Test
+    void longsDoNotAskForASchemaEach() {
+        addAvro(ID);
+        KeyMatcher matcher = keys.matcher(List.of("{\"id\":-8193}"), ANY);
+
+        for (long number = 1; number <= 100; number++) {
+            byte[] key = Longs.toByteArray(number << 32);
+            assertThat(matcher.matches(record(key, new byte[1]))).isFalse();
+            assertThat(keys.print(key, List.of(), KeyNotation.SCHEMA).notation())
+                    .isEqualTo(KeyNotation.HEX);
+        }
+
+        assertThat(requestedIds).filteredOn(id -> id >= 256).containsExactly(256);
+        assertThat(matcher.matches(record(hex("00 00000001 818001"), new byte[1])))
+                .isTrue();
+    }
+
+    @Test
+    void aKeyLooksBinaryUnlessTheTopicHasSuchText() {
+        KeySample words = sample("ann".getBytes(UTF_8));
+
+        assertThat(TopicKeys.looksBinary("0x626f620d", words)).isTrue();
+        assertThat(TopicKeys.looksBinary("0x626f62", words)).isFalse();
+        assertThat(TopicKeys.looksBinary("0x626f620d", sample("0xffee".getBytes(UTF_8))))
+                .isFalse();
+    }
+
+    @Test
     void writingNeedsAVersionIfSeveralCanExpressTheKey() {
         addAvro(ID);
         addAvro(ID, "{'name':'region','type':'string','default':'eu'}");
@@ -184,6 +238,9 @@ class TopicKeysTest {
 
         assertThat(keys.encode("{\"id\":7}", UNNAMED, sample(hex("00 00000001 0202 0809"))))
                 .isEqualTo(hex("00 00000001 0202 0807"));
+        assertThatThrownBy(() -> keys.encode(
+                        "{\"id\":7}", UNNAMED, sample(hex("00 00000001 0202 0809"), hex("00 00000001 00 0809"))))
+                .hasMessageContaining("Key is 0x000000000102020807, Order is 0x0000000001000807");
     }
 
     @Test

@@ -115,6 +115,8 @@ export async function filtersAndExports(page) {
     await go(page, '/streams/many/records');
     const lines = (await exported('Export CSV')).trimEnd().split('\r\n');
     require(lines.length === 2501 && new Set(lines).size === 2501, `the file has ${lines.length} lines`);
+    const offsets = (await exported('Export JSON Lines')).trimEnd().split('\n').map((line) => JSON.parse(line).offset);
+    require(offsets.length === 2500 && offsets.every((offset, i) => offset === i), `JSON Lines begin with ${offsets.slice(0, 5)}, not with the oldest`);
   });
 }
 

@@ -56,7 +56,7 @@ public final class CommandFailure extends RuntimeException {
                 ExitCode.UNREACHABLE,
                 "no response from " + where + ": " + reason
                         + "\nCheck that the cluster is running. Start a local one with 'millrace dev', or"
-                        + " specify another with --endpoint or MILLRACE_ENDPOINT.",
+                        + " specify another with --endpoint, MILLRACE_ENDPOINT or a context.",
                 cause);
     }
 
