@@ -1,5 +1,7 @@
 package io.millrace.formats.search;
 
+import com.google.common.primitives.Bytes;
+import com.google.common.base.CharMatcher;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -11,14 +13,61 @@ final class TextSearch {
     private static final String ESCAPED = "\"\\/\b\f\n\r\t";
     private static final int CODE_DIGITS = 4;
 
+    private static final CharMatcher ASCII = CharMatcher.ascii();
+    private static final CharMatcher NEVER_ESCAPED = CharMatcher.inRange('a', 'z')
+            .or(CharMatcher.anyOf("0123456789 _-.,:@"))
+            .precomputed();
+
     private TextSearch() {}
 
     /** @param text in lower case */
     static boolean contains(byte[] data, String text) {
+        if (ASCII.matchesAllOf(text)) {
+            if (containsAscii(data, text)) {
+                return true;
+            }
+            if (NEVER_ESCAPED.matchesAllOf(text) || !Bytes.contains(data, (byte) '\\')) {
+                return false;
+            }
+        }
         String decoded = new String(data, StandardCharsets.UTF_8);
         return decoded.toLowerCase(Locale.ROOT).contains(text)
                 || (decoded.indexOf('\\') >= 0
                         && unescape(decoded).toLowerCase(Locale.ROOT).contains(text));
+    }
+
+    /**
+     * Decoding the data would take most of a search's time. This is Sunday's algorithm with one bit for each letter: if the byte behind
+     * a position is not in the text, no match can cover it.
+     */
+    private static boolean containsAscii(byte[] data, String text) {
+        byte[] wanted = text.getBytes(StandardCharsets.US_ASCII);
+        long letters = 0;
+        for (byte letter : wanted) {
+            letters |= bit(letter);
+        }
+        for (int at = 0; at + wanted.length <= data.length; at++) {
+            int matched = 0;
+            while (matched < wanted.length && lowerCase(data[at + matched]) == wanted[matched]) {
+                matched++;
+            }
+            if (matched == wanted.length) {
+                return true;
+            }
+            if (at + wanted.length < data.length && (letters & bit(data[at + wanted.length])) == 0) {
+                at += wanted.length;
+            }
+        }
+        return false;
+    }
+
+    /** Both cases of a letter have the same bit, and digits have others. */
+    private static long bit(byte letter) {
+        return 1L << ((letter & 0x1f) | ((letter & 0x40) >> 1));
+    }
+
+    private static int lowerCase(byte letter) {
+        return letter >= 'A' && letter <= 'Z' ? letter + ('a' - 'A') : letter;
     }
 
     private static String unescape(String json) {

@@ -1,5 +1,9 @@
 package io.millrace.formats.search;
 
+import org.junit.jupiter.api.Test;
+import java.util.stream.Collectors;
+import java.util.Locale;
+import java.util.Random;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,5 +29,24 @@ class TextSearchTest {
     void findsTextInAnyCaseAndBehindEscapes(String data, String text, boolean isFound) {
         assertThat(TextSearch.contains(data.replace('%', '\\').getBytes(UTF_8), text.replace('%', '\\')))
                 .isEqualTo(isFound);
+    }
+
+    @Test
+    void skippingMissesNoMatch() {
+        Random random = new Random(1);
+        for (int i = 0; i < 20_000; i++) {
+            String data = word(random, random.nextInt(30));
+            String text = word(random, 1 + random.nextInt(3)).toLowerCase(Locale.ROOT);
+            assertThat(TextSearch.contains(data.getBytes(UTF_8), text))
+                    .as("%s in %s", text, data)
+                    .isEqualTo(data.toLowerCase(Locale.ROOT).contains(text));
+        }
+    }
+
+    private static String word(Random random, int length) {
+        String letters = "aAzZ1!@`[é";
+        return random.ints(length, 0, letters.length())
+                .mapToObj(at -> letters.substring(at, at + 1))
+                .collect(Collectors.joining());
     }
 }
