@@ -345,6 +345,8 @@ class LeaseTableApiTest {
 
         Await.until("the expired item is gone", () -> !keys().contains("past"));
         assertThat(keys()).containsExactly("ancient", "future", "text");
+        expireBy("until");
+        assertThat(refusal(() -> expireBy("created"))).hasMessageContaining("Disable it first");
     }
 
     @Test

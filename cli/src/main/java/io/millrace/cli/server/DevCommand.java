@@ -205,7 +205,7 @@ public final class DevCommand implements Callable<Integer> {
         DevDirectory directory = given == null ? DevDirectory.temporary() : DevDirectory.kept(given);
         Map<String, String> overrides = overrides();
         overrides.putAll(options.settings(directory.path(), environment));
-        overrides.putIfAbsent("gateway.follow-region", String.valueOf(!overrides.containsKey("gateway.region")));
+        overrides.putIfAbsent("gateway.follow-region", String.valueOf(mayFollowRegion(overrides)));
         List<InitCommands.Line> commands = init == null ? List.of() : InitCommands.read(init);
         AtomicBoolean stopping = new AtomicBoolean();
         FatalHandler halting = new HaltingFatalHandler();
@@ -290,6 +290,13 @@ public final class DevCommand implements Callable<Integer> {
         } catch (IOException inUse) {
             return false;
         }
+    }
+
+    /** Policies know only the configured region, so a cluster that checks them must return ARNs with that one. */
+    private static boolean mayFollowRegion(Map<String, String> settings) {
+        return !settings.containsKey("gateway.region")
+                && settings.getOrDefault("gateway.authentication", "none").equalsIgnoreCase("none")
+                && settings.getOrDefault("security.resource-policies", "report").equalsIgnoreCase("report");
     }
 
     private Map<String, String> overrides() {

@@ -49,8 +49,9 @@ public record GatewayConfig(
 
         @Setting(
                 doc = "Whether a request's ARNs may have the region that it is signed for, and its response uses that"
-                        + " region. `millrace dev` enables this unless you set `gateway.region`. Policies and the"
-                        + " events of functions still have `gateway.region`, so use it only for development.",
+                        + " region. `millrace dev` enables this unless you set `gateway.region` or make it check"
+                        + " permissions. Policies know only `gateway.region`, so this needs `authentication: none`, and"
+                        + " resource policies that are not enforced.",
                 fallback = "false")
         boolean followRegion,
 

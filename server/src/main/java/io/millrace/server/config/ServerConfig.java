@@ -129,6 +129,13 @@ public record ServerConfig(
         checkControllers(roles, cluster, node);
         checkExposure(listen, tls, cluster);
         checkPlainGateway(roles, gateway, listen);
+        Check.that(
+                !gateway.followRegion()
+                        || (gateway.authentication() == GatewayAuthentication.NONE
+                                && security.resourcePolicies() != ResourcePolicyRule.ENFORCE),
+                "gateway.follow-region",
+                "needs gateway.authentication: none and security.resource-policies: report, because a Deny would miss"
+                        + " the ARNs of other regions; set gateway.region instead");
         checkKafka(roles, kafka, tls, listen);
         checkProvider("security.oidc", security.oidc(), listen);
         security.issuers().forEach((name, issuer) -> checkProvider("security.issuers." + name, issuer, listen));

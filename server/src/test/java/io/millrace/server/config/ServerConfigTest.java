@@ -1,6 +1,7 @@
 package io.millrace.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.common.id.NodeId;
 import io.millrace.common.limits.CallRates;
@@ -10,6 +11,7 @@ import io.millrace.workers.http.AllowedHost;
 import io.millrace.workers.http.NamedFunction;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -130,7 +132,7 @@ class ServerConfigTest {
               access-keys: ["ID:SECRET:WITH", "other:one"]
               account-id: "123456789012"
               region: eu-west-1
-              follow-region: true
+              follow-region: false
               strict: true
               subscription-life: 1m
               allowed-origins: [https://app.example.com]
@@ -512,6 +514,19 @@ class ServerConfigTest {
                                 "listen.insecure", "true"))
                         .warnings())
                 .isEmpty();
+    }
+
+    @Test
+    void followsTheCallersRegionOnlyWherePoliciesDoNotCount() {
+        Map<String, String> settings =
+                new HashMap<>(Map.of("gateway.follow-region", "true", "gateway.authentication", "none"));
+        assertThat(ConfigLoader.of(settings).gateway().followRegion()).isTrue();
+
+        settings.put("security.resource-policies", "enforce");
+        assertThatThrownBy(() -> ConfigLoader.of(settings)).hasMessageContaining("a Deny would miss");
+        settings.remove("security.resource-policies");
+        settings.put("gateway.authentication", "required");
+        assertThatThrownBy(() -> ConfigLoader.of(settings)).hasMessageContaining("a Deny would miss");
     }
 
     @Test

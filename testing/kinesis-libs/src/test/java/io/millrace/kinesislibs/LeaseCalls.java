@@ -421,6 +421,7 @@ final class LeaseCalls implements AutoCloseable {
                 "make a table with a range key",
                 () -> dynamo.createTable(r -> r.tableName(STATE)
                                 .billingMode("PAY_PER_REQUEST")
+                                .streamSpecification(streams -> streams.streamEnabled(false))
                                 .keySchema(key("hk", KeyType.HASH), key("rk", KeyType.RANGE))
                                 .attributeDefinitions(
                                         AttributeDefinition.builder()
@@ -446,6 +447,9 @@ final class LeaseCalls implements AutoCloseable {
                 "count the items",
                 () -> dynamo.scan(r -> r.tableName(STATE).select("COUNT")).count());
         note("get by half a key", () -> dynamo.getItem(r -> r.tableName(STATE).key(Map.of("hk", text("s")))));
+        note(
+                "scan after half a key",
+                () -> dynamo.scan(r -> r.tableName(STATE).exclusiveStartKey(Map.of("hk", text("s")))));
         note("put half a key", () -> dynamo.putItem(r -> r.tableName(STATE).item(Map.of("hk", text("s")))));
         updates();
         conditions();
@@ -533,6 +537,7 @@ final class LeaseCalls implements AutoCloseable {
                 "hk = :s AND begins_with(rk, :b)",
                 "hk = :s AND rk BETWEEN :a AND :b",
                 "hk = :s AND t = :b",
+                "hk = :s AND rk <> :b",
                 "rk = :b")) {
             note(
                     query,

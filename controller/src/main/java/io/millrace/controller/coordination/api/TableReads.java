@@ -131,6 +131,9 @@ final class TableReads {
     private static ConditionState requireOnly(String range, ConditionState condition) {
         List<ConditionState> parts = condition.hasAll() ? condition.getAll().getConditionsList() : List.of(condition);
         for (ConditionState part : parts) {
+            if (part.getTest().hasDiffers()) {
+                throw invalid("Invalid operator used in KeyConditionExpression: <>");
+            }
             if (!part.hasTest() || !part.getTest().getAttribute().equals(range)) {
                 throw invalid("Query key condition not supported: besides the hash key, it can test only the range key"
                         + (range.isEmpty() ? ", and there is none." : " " + range + "."));
@@ -161,6 +164,10 @@ final class TableReads {
             UnaryOperator<AttributesState> shown) {
         Optional<ConditionState> filter =
                 request.hasFilter() ? Optional.of(TableRequests.condition(request.getFilter())) : Optional.empty();
+        if (!table.definition().getRangeAttribute().isEmpty()
+                && !request.getExclusiveStartKey().isEmpty()) {
+            throw invalid("The provided starting key is invalid: it needs both the hash key and the range key.");
+        }
         String after = request.hasExclusiveStart()
                 ? stored(table, request.getExclusiveStart())
                 : request.getExclusiveStartKey();

@@ -85,7 +85,18 @@ final class TableHandler {
                 next.clearIndexes();
             }
             case DELETION_PROTECTION -> next.setDeletionProtection(command.getDeletionProtection());
-            case EXPIRY_ATTRIBUTE -> next.setExpiryAttribute(command.getExpiryAttribute());
+            case EXPIRY_ATTRIBUTE -> {
+                String present = next.getExpiryAttribute();
+                String wanted = command.getExpiryAttribute();
+                // Another attribute may have times in the past, and its items would be deleted at once.
+                if (!present.isEmpty() && !wanted.isEmpty() && !present.equals(wanted)) {
+                    return CoordinationOutcome.refused(
+                            ErrorCode.VALIDATION,
+                            "TimeToLive is active on a different AttributeName: current AttributeName is " + present
+                                    + ". Disable it first.");
+                }
+                next.setExpiryAttribute(wanted);
+            }
             case UNITS ->
                 next.setReadUnits(command.getUnits().getRead())
                         .setWriteUnits(command.getUnits().getWrite());

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
 import org.pcollections.TreePMap;
 
@@ -71,14 +72,19 @@ final class KclApplication {
 
     /** True when the table has leases; looks no further than to the first. */
     static boolean isIn(LeaseTable table) {
-        return table.items().values().stream().anyMatch(item -> lease(item).isPresent());
+        return leases(table).findAny().isPresent();
+    }
+
+    /** A table with a range key belongs to another library. */
+    private static Stream<LeaseItem> leases(LeaseTable table) {
+        return table.definition().getRangeAttribute().isEmpty()
+                ? table.items().values().stream().flatMap(item -> lease(item).stream())
+                : Stream.empty();
     }
 
     /** Empty when the table has no leases. */
     static Optional<KclApplication> of(LeaseTable table, MetadataImage image, long nowMillis) {
-        List<LeaseItem> leases = table.items().values().stream()
-                .flatMap(item -> lease(item).stream())
-                .toList();
+        List<LeaseItem> leases = leases(table).toList();
         return leases.isEmpty() ? Optional.empty() : Optional.of(new KclApplication(table, image, nowMillis, leases));
     }
 

@@ -1,7 +1,7 @@
 package io.millrace.formats.search;
 
-import com.google.common.primitives.Bytes;
 import com.google.common.base.CharMatcher;
+import com.google.common.primitives.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Locale;

@@ -1,12 +1,12 @@
 package io.millrace.formats.search;
 
-import org.junit.jupiter.api.Test;
-import java.util.stream.Collectors;
-import java.util.Locale;
-import java.util.Random;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Locale;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

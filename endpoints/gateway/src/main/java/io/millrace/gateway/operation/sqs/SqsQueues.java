@@ -38,7 +38,9 @@ final class SqsQueues {
     }
 
     /** Returns the name in the ARN of one of this cluster's queues. */
-    static Optional<String> nameInArn(RequestContext context, String arn) {
+    static Optional<String> nameInArn(RequestContext context, String given) {
+        // Clients in China and GovCloud have partitions of their own.
+        String arn = given.replaceFirst("^arn:aws-[a-z-]+:", "arn:aws:");
         String prefix = arn.startsWith(arn(context, ""))
                 ? arn(context, "")
                 : new QueueArns(context.clusterRegion(), context.accountId()).standalone("");

@@ -47,7 +47,10 @@ final class TableOperations {
     }
 
     private CompletionStage<ObjectNode> create(Input input, RequestContext context) {
-        refuse(input, "LocalSecondaryIndexes", "StreamSpecification");
+        refuse(input, "LocalSecondaryIndexes");
+        if (input.tree().path("StreamSpecification").path("StreamEnabled").asBoolean()) {
+            throw unsupported("A StreamSpecification with StreamEnabled");
+        }
         CreateTableRequest.Builder table = CreateTableRequest.newBuilder()
                 .setTableName(TableNames.of(input, context))
                 .setDeletionProtection(input.flag("DeletionProtectionEnabled"));
