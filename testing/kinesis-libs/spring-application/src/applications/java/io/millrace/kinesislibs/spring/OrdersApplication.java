@@ -1,5 +1,6 @@
 package io.millrace.kinesislibs.spring;
 
+import io.micrometer.observation.ObservationRegistry;
 import io.awspring.cloud.sqs.annotation.SqsListener;
 import java.util.function.Consumer;
 import org.springframework.boot.SpringApplication;
@@ -12,6 +13,12 @@ public class OrdersApplication {
 
     public static void main(String[] args) {
         SpringApplication.run(OrdersApplication.class, args);
+    }
+
+    /** The binder does not start without one, which Spring's actuator would otherwise provide. */
+    @Bean
+    ObservationRegistry observations() {
+        return ObservationRegistry.NOOP;
     }
 
     @Bean
