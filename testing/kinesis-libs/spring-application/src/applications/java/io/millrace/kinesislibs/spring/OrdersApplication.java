@@ -1,7 +1,7 @@
 package io.millrace.kinesislibs.spring;
 
-import io.micrometer.observation.ObservationRegistry;
 import io.awspring.cloud.sqs.annotation.SqsListener;
+import io.micrometer.observation.ObservationRegistry;
 import java.util.function.Consumer;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
