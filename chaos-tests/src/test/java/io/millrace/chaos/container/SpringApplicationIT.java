@@ -73,6 +73,16 @@ class SpringApplicationIT {
                 assertThat(second.output())
                         .as("it goes on from the checkpoints")
                         .doesNotContain("RECORD a-");
+
+                // The binder repeats a batch until it has stored the checkpoint, and only logs why it could not.
+                send("d");
+                await(
+                        "the survivor has the next records",
+                        () -> processed(second).containsAll(all("d")),
+                        second);
+                assertThat(second.output().lines().filter(line -> line.startsWith("RECORD c-")))
+                        .hasSize(BATCH);
+                assertThat(first.output() + second.output()).doesNotContain("not supported");
             }
         }
     }
@@ -176,6 +186,7 @@ class SpringApplicationIT {
                         "--spring.cloud.stream.bindings.orders-in-0.group=billing",
                         "--spring.cloud.stream.kinesis.binder.min-shard-count=" + SHARDS,
                         "--spring.cloud.stream.kinesis.binder.kpl-kcl-enabled=" + withKcl,
+                        "--logging.level.org.springframework.integration.aws=INFO",
                         "--logging.level.io.millrace=INFO"));
     }
 }

@@ -483,6 +483,17 @@ final class LeaseCalls implements AutoCloseable {
                                     .returnValues("ALL_NEW"))
                             .attributes())));
         }
+        for (String returned : List.of("UPDATED_OLD", "UPDATED_NEW")) {
+            String update = "SET u = :b, m.y = :9, " + returned + " = :a";
+            note(
+                    returned,
+                    () -> nested(AttributeValue.fromM(dynamo.updateItem(r -> r.tableName(STATE)
+                                    .key(place("s", "a"))
+                                    .updateExpression(update)
+                                    .expressionAttributeValues(valuesIn(update))
+                                    .returnValues(returned))
+                            .attributes())));
+        }
     }
 
     private static Object nested(AttributeValue value) {

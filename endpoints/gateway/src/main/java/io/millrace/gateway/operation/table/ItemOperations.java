@@ -11,6 +11,8 @@ import io.millrace.gateway.operation.backend.Backend;
 import io.millrace.gateway.operation.backend.Failures;
 import io.millrace.gateway.operation.backend.Input;
 import io.millrace.gateway.operation.backend.NamedOperation;
+import io.millrace.proto.api.v1.AttributeChange;
+import io.millrace.proto.api.v1.AttributeValue;
 import io.millrace.proto.api.v1.Attributes;
 import io.millrace.proto.api.v1.Condition;
 import io.millrace.proto.api.v1.ItemKey;
@@ -91,9 +93,8 @@ final class ItemOperations {
 
     private CompletionStage<ObjectNode> write(Input input, RequestContext context, ItemWrite.Builder write) {
         String values = input.text("ReturnValues");
-        if (values.startsWith("UPDATED_")) {
-            throw Failures.validation(
-                    "ReturnValues " + values + " is not supported; lease tables support NONE, ALL_OLD and ALL_NEW.");
+        if (values.startsWith("UPDATED_") && !write.hasUpdate()) {
+            throw Failures.validation("ReturnValues " + values + " is only for UpdateItem; use NONE or ALL_OLD.");
         }
         condition(input).ifPresent(write::setCondition);
         write.setWhenWritten(returned(values)).setWhenFailed(returned(input.text(WHEN_FAILED)));
@@ -102,19 +103,19 @@ final class ItemOperations {
                 .addWrites(write)
                 .build();
         return backend.call(context, TableServiceGrpc.getWriteItemsMethod(), request)
-                .thenApply(response -> written(response.getResults(0), input, context));
+                .thenApply(response -> written(response.getResults(0), write.getUpdate(), input, context));
     }
 
     /** Renewals, which are most of the writes, ask for nothing. */
     private static ReturnedItem returned(String values) {
         return switch (values) {
-            case "ALL_OLD" -> ReturnedItem.RETURNED_BEFORE;
-            case "ALL_NEW" -> ReturnedItem.RETURNED_AFTER;
+            case "ALL_OLD", "UPDATED_OLD" -> ReturnedItem.RETURNED_BEFORE;
+            case "ALL_NEW", "UPDATED_NEW" -> ReturnedItem.RETURNED_AFTER;
             default -> ReturnedItem.RETURNED_NOTHING;
         };
     }
 
-    private static ObjectNode written(ItemWriteResult result, Input input, RequestContext context) {
+    private static ObjectNode written(ItemWriteResult result, ItemUpdate update, Input input, RequestContext context) {
         if (!result.getErrorCode().isEmpty()) {
             throw Failures.of(GrpcErrors.code(result.getErrorCode()), result.getErrorMessage(), context);
         }
@@ -125,11 +126,38 @@ final class ItemOperations {
         switch (input.text("ReturnValues")) {
             case "ALL_OLD" -> add(output, "Attributes", result.hasBefore(), result.getBefore());
             case "ALL_NEW" -> add(output, "Attributes", result.hasAfter(), result.getAfter());
+            case "UPDATED_OLD" -> addUpdated(output, result.getBefore(), update);
+            case "UPDATED_NEW" -> addUpdated(output, result.getAfter(), update);
             default -> {
                 // Nobody asked.
             }
         }
         return output;
+    }
+
+    private static void addUpdated(ObjectNode output, Attributes item, ItemUpdate update) {
+        Attributes.Builder updated = Attributes.newBuilder();
+        for (AttributeChange change : update.getChangesList()) {
+            copy(item, change.getPathCount() > 0 ? change.getPathList() : List.of(change.getAttribute()), updated);
+        }
+        add(output, "Attributes", updated.getValuesCount() > 0, updated.build());
+    }
+
+    /** Copies the value at a path, if there is one, with the maps that lead to it. */
+    private static void copy(Attributes from, List<String> path, Attributes.Builder to) {
+        String name = path.get(0);
+        if (!from.containsValues(name)) {
+            return;
+        }
+        if (path.size() == 1) {
+            to.putValues(name, from.getValuesOrThrow(name));
+            return;
+        }
+        Attributes.Builder inner = to.getValuesOrDefault(name, AttributeValue.getDefaultInstance()).getM().toBuilder();
+        copy(from.getValuesOrThrow(name).getM(), path.subList(1, path.size()), inner);
+        if (inner.getValuesCount() > 0) {
+            to.putValues(name, AttributeValue.newBuilder().setM(inner).build());
+        }
     }
 
     /** Whoever asked for it learns what the item is, and so who was faster. */
