@@ -238,7 +238,7 @@ class RecordCommandsTest {
                 .extracting(RecordCommandsTest::text)
                 .containsExactly("a={\"price\":1.50}", "e=hi");
         assertThat(cli.err)
-                .contains("line 2, which has no member", "line 3, which is a dead letter", "line 4, which was printed")
+                .contains("line 2, which has no member", "line 3, which has no key", "line 4, which was printed")
                 .contains("line 5, which has a data that is not valid Base64", "4 records of 6 could not be written");
     }
 

@@ -41,8 +41,6 @@ public final class ConditionKeys {
             "aws:calledvia",
             "aws:calledviafirst",
             "aws:calledvialast",
-            "aws:multifactorauthage",
-            "aws:multifactorauthpresent",
             "aws:principalorgid",
             "aws:principalorgpaths",
             "aws:principalservicename",

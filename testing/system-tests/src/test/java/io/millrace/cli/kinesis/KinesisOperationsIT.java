@@ -179,7 +179,10 @@ class KinesisOperationsIT {
                 "Either StreamName or StreamARN");
         invalid(() -> kinesis.describeStreamSummary(r -> r.streamName("a b")), "regular expression pattern");
         invalid(() -> kinesis.createStream(r -> r.streamName(stream).shardCount(0)), "'shardCount'");
-        invalid(() -> kinesis.createStream(r -> r.streamName("no-count")), "'shardCount'");
+        invalid(
+                () -> kinesis.createStream(
+                        r -> r.streamName("no-count").streamModeDetails(mode -> mode.streamMode("PROVISIONED"))),
+                "'shardCount'");
     }
 
     @ParameterizedTest
