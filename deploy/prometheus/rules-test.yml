@@ -111,6 +111,15 @@ tests:
         values: '2592000-15x240'
       - series: 'millrace_certificate_failed{file="/tls.crt",instance="a"}'
         values: '0x240'
+      - series: 'millrace_status_findings{level="note",kind="deleted-streams",instance="a"}'
+        values: '1x240'
+      - series: 'millrace_status_findings{level="warning",kind="backup",instance="a"}'
+        values: '0x240'
+      # A server restarts.
+      - series: 'millrace_status_findings{level="problem",kind="absent-node",instance="a"}'
+        values: '0x60 1x20 0x160'
+      - series: 'millrace_early_purges_total{instance="a"}'
+        values: '0x240'
     promql_expr_test:
       - expr: millrace:in_bytes:rate1m
         eval_time: 30m
@@ -118,6 +127,24 @@ tests:
           - labels: 'millrace:in_bytes:rate1m{stream="s"}'
             value: 1000
     alert_rule_test:
+      - eval_time: 20m
+        alertname: MillraceStatusNeedsAttention
+        exp_alerts: []
+      - eval_time: 60m
+        alertname: MillraceStatusNeedsAttention
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: MillraceBackupOverdue
+        exp_alerts: []
+      - eval_time: 60m
+        alertname: MillraceBackupOverdue
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: MillraceStreamPurgedEarly
+        exp_alerts: []
+      - eval_time: 60m
+        alertname: MillraceStreamPurgedEarly
+        exp_alerts: []
       - eval_time: 20m
         alertname: MillraceCertificateExpires
         exp_alerts: []
@@ -1247,4 +1274,75 @@ tests:
               runbook: docs/operate/alerts.md#millracecertificatefailed
       - eval_time: 18m
         alertname: MillraceCertificateFailed
+        exp_alerts: []
+  - name: MillraceStatusNeedsAttention
+    interval: 15s
+    input_series:
+      # The leading controller changes after ten minutes.
+      - series: 'millrace_status_findings{level="problem",kind="node",instance="a"}'
+        values: '1x40 stale'
+      - series: 'millrace_status_findings{level="problem",kind="node",instance="b"}'
+        values: '_x43 1x40 0x40'
+      - series: 'millrace_status_findings{level="warning",kind="of-a-later-version",instance="a"}'
+        values: '1x80 0x40'
+      - series: 'millrace_status_findings{level="warning",kind="backup",instance="a"}'
+        values: '1x120'
+    alert_rule_test:
+      - eval_time: 14m
+        alertname: MillraceStatusNeedsAttention
+        exp_alerts: []
+      - eval_time: 16m
+        alertname: MillraceStatusNeedsAttention
+        exp_alerts:
+          - exp_labels: {severity: ticket, kind: node}
+            exp_annotations:
+              summary: "the cluster's status has findings of the kind node; run: millrace cluster status"
+              runbook: docs/operate/alerts.md#millracestatusneedsattention
+          - exp_labels: {severity: ticket, kind: of-a-later-version}
+            exp_annotations:
+              summary: "the cluster's status has findings of the kind of-a-later-version; run: millrace cluster status"
+              runbook: docs/operate/alerts.md#millracestatusneedsattention
+      - eval_time: 23m
+        alertname: MillraceStatusNeedsAttention
+        exp_alerts: []
+  - name: MillraceBackupOverdue
+    interval: 15s
+    input_series:
+      # The backup is overdue after five minutes, the leading controller changes after ten, and a backup succeeds after twenty.
+      - series: 'millrace_status_findings{level="warning",kind="backup",instance="a"}'
+        values: '0x19 1x18 stale'
+      - series: 'millrace_status_findings{level="warning",kind="backup",instance="b"}'
+        values: '_x42 1x38 0x40'
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: MillraceBackupOverdue
+        exp_alerts: []
+      - eval_time: 10m
+        alertname: MillraceBackupOverdue
+        exp_alerts:
+          - exp_labels: {severity: ticket}
+            exp_annotations:
+              summary: "no backup has succeeded within backup.max-age"
+              runbook: docs/operate/alerts.md#millracebackupoverdue
+      - eval_time: 22m
+        alertname: MillraceBackupOverdue
+        exp_alerts: []
+  - name: MillraceStreamPurgedEarly
+    interval: 1m
+    input_series:
+      - series: 'millrace_early_purges_total{instance="a"}'
+        values: '0x10 1x1500'
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: MillraceStreamPurgedEarly
+        exp_alerts: []
+      - eval_time: 23h
+        alertname: MillraceStreamPurgedEarly
+        exp_alerts:
+          - exp_labels: {severity: ticket}
+            exp_annotations:
+              summary: "a deleted stream was purged early to make room, and cannot be undeleted"
+              runbook: docs/operate/alerts.md#millracestreampurgedearly
+      - eval_time: 25h
+        alertname: MillraceStreamPurgedEarly
         exp_alerts: []

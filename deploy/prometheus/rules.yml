@@ -36,6 +36,28 @@ groups:
         annotations:
           summary: "{{ $value }} nodes send no heartbeats to the controllers"
           runbook: docs/operate/alerts.md#millracenodesilent
+      # Every kind of finding, including future ones, except the two that the next alerts cover completely.
+      # The gauge moves with the leading controller, so the last minute bridges an election.
+      - alert: MillraceStatusNeedsAttention
+        expr: max by (kind) (max_over_time(millrace_status_findings{level!="note",kind!~"backup|early-purge"}[1m])) > 0
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "the cluster's status has findings of the kind {{ $labels.kind }}; run: millrace cluster status"
+          runbook: docs/operate/alerts.md#millracestatusneedsattention
+      - alert: MillraceBackupOverdue
+        expr: max(max_over_time(millrace_status_findings{kind="backup"}[1m])) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "no backup has succeeded within backup.max-age"
+          runbook: docs/operate/alerts.md#millracebackupoverdue
+      # Unlike the status, the counter remembers a purge after another controller has taken over.
+      - alert: MillraceStreamPurgedEarly
+        expr: sum(increase(millrace_early_purges_total[1d])) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "a deleted stream was purged early to make room, and cannot be undeleted"
+          runbook: docs/operate/alerts.md#millracestreampurgedearly
       - alert: MillraceNoControllerLeader
         expr: (sum(millrace_controller_leader) or vector(0)) == 0
         for: 1m

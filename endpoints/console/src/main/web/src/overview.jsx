@@ -1,5 +1,5 @@
 import { usePoll } from './api.js';
-import { bytes, count, duration, percent, plural, short } from './format.js';
+import { bytes, count, duration, percent, plural, short, time } from './format.js';
 import { groupPath, streamPath } from './router.jsx';
 import { Command, Empty, Page, Panel, Stale, State, Table, Use, Waiting } from './ui.jsx';
 import { InternalTag, useInternal } from './internal.jsx';
@@ -115,6 +115,11 @@ const Begin = () => (
   </Panel>
 );
 
+function LastBackup({ cluster: { lastBackup: last, recordsBackups } }) {
+  if (last) return `${time(last.startedMillis)}, ${bytes(last.bytes)}, ${last.place}`;
+  return recordsBackups ? 'never' : 'not recorded until the upgrade is finalized';
+}
+
 export function Overview() {
   const [internal] = useInternal();
   const { data, error } = usePoll('overview', { internal });
@@ -158,6 +163,16 @@ export function Overview() {
         <Panel title="Kafka">
           <dl>
             <Bootstrap servers={data.bootstrap} />
+          </dl>
+        </Panel>
+      )}
+      {data.cluster && (
+        <Panel title="Backups">
+          <dl>
+            <dt>Last successful backup</dt>
+            <dd>
+              <LastBackup cluster={data.cluster} />
+            </dd>
           </dl>
         </Panel>
       )}

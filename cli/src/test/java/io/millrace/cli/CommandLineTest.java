@@ -1,5 +1,8 @@
 package io.millrace.cli;
 
+import io.millrace.client.ClusterDescription;
+import java.time.Instant;
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.connection.CommandContext;
@@ -203,6 +206,22 @@ class CommandLineTest {
         assertThat(cli.out).contains("✗ node server-3 is down");
         assertThat(cli.run("cluster", "status", "--output", "JSON")).isEqualTo(ExitCode.REFUSED);
         assertThat(cli.out).contains("\"problems\" : [ \"node server-3 is down\" ]");
+    }
+
+    @Test
+    void showsTheLastBackup() {
+        assertThat(cli.run("cluster", "status")).isZero();
+        assertThat(cli.out).containsPattern("last backup +not recorded until the upgrade");
+
+        cli.cluster.featureLevel = 9;
+        assertThat(cli.run("cluster", "status")).isZero();
+        assertThat(cli.out).containsPattern("last backup +never");
+
+        cli.cluster.lastBackup = Optional.of(new ClusterDescription.Backup(Instant.parse("2026-03-01T02:00:00.500Z"), 3 << 20, "s3://b/p"));
+        assertThat(cli.run("cluster", "status")).isZero();
+        assertThat(cli.out).contains("2026-03-01T02:00:00Z, 3.00 MiB, s3://b/p");
+        assertThat(cli.run("cluster", "status", "--output", "JSON")).isZero();
+        assertThat(cli.out).contains("\"recordsBackups\" : true", "\"started\" : \"2026-03-01T02:00:00.500Z\"", "\"sizeBytes\" : 3145728");
     }
 
     @Test

@@ -58,6 +58,8 @@ public final class FakeCluster implements Cluster, AdminClient {
     public final List<ReadRecord> records = new ArrayList<>();
     final List<String> problems = new ArrayList<>();
     final List<String> imbalances = new ArrayList<>();
+    int featureLevel = 3;
+    Optional<ClusterDescription.Backup> lastBackup = Optional.empty();
     public ReaderOptions readerOptions;
     private final Map<String, StreamDescription> streams = new TreeMap<>();
     private final Map<String, Integer> looksUntilActive = new TreeMap<>();
@@ -378,9 +380,10 @@ public final class FakeCluster implements Cluster, AdminClient {
                 4,
                 problems,
                 9,
-                3,
+                featureLevel,
                 4,
-                imbalances);
+                imbalances,
+                lastBackup);
     }
 
     private StreamDescription stream(String name) {

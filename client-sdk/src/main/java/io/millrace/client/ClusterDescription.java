@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import java.time.Instant;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +20,9 @@ import java.util.Optional;
  * @param featureLevel the feature level of the cluster; servers that do not support it cannot run in the cluster
  * @param knownFeatureLevel the highest feature level that the controller leader supports; greater than
  *     {@code featureLevel} until an upgrade is finalized
- * @param imbalances the imbalances that the cluster cannot fix by itself, each with its cause and a remedy
+ * @param imbalances the warnings and notes, such as imbalances that the cluster cannot fix by itself; they do not make
+ *     it unhealthy
+ * @param lastBackup the successful backup that began last; empty if there is none, and below feature level 9
  */
 public record ClusterDescription(
         String clusterId,
@@ -33,7 +36,8 @@ public record ClusterDescription(
         long metadataVersion,
         int featureLevel,
         int knownFeatureLevel,
-        List<String> imbalances) {
+        List<String> imbalances,
+        Optional<Backup> lastBackup) {
 
     /**
      * Creates a description, copying the lists.
@@ -50,7 +54,9 @@ public record ClusterDescription(
      * @param featureLevel the feature level of the cluster; servers that do not support it cannot run in the cluster
      * @param knownFeatureLevel the highest feature level that the controller leader supports; greater than
      *     {@code featureLevel} until an upgrade is finalized
-     * @param imbalances the imbalances that the cluster cannot fix by itself, each with its cause and a remedy
+     * @param imbalances the warnings and notes, such as imbalances that the cluster cannot fix by itself; they do not make
+     *     it unhealthy
+     * @param lastBackup the successful backup that began last; empty if there is none, and below feature level 9
      */
     public ClusterDescription {
         controllers = List.copyOf(controllers);
@@ -58,6 +64,28 @@ public record ClusterDescription(
         groups = List.copyOf(groups);
         problems = List.copyOf(problems);
         imbalances = List.copyOf(imbalances);
+    }
+
+    /**
+     * Creates a description without a backup.
+     *
+     * @param clusterId the random ID that was generated when the cluster was created
+     * @param controllerLeader the node ID of the controller leader, or empty if it is unknown
+     * @param controllers all controllers
+     * @param nodes the nodes, sorted by ID
+     * @param groups the replica groups, sorted by number
+     * @param streams the number of streams
+     * @param openShards the number of open shards across all streams
+     * @param problems a sentence for each current problem; empty if the cluster is healthy
+     * @param metadataVersion the version of the metadata that this description reflects
+     * @param featureLevel the feature level of the cluster; servers that do not support it cannot run in the cluster
+     * @param knownFeatureLevel the highest feature level that the controller leader supports; greater than
+     *     {@code featureLevel} until an upgrade is finalized
+     * @param imbalances the imbalances that the cluster cannot fix by itself, each with its cause and a remedy
+     */
+    public ClusterDescription(
+            String clusterId, Optional<String> controllerLeader, List<String> controllers, List<Node> nodes, List<Group> groups, int streams, long openShards, List<String> problems, long metadataVersion, int featureLevel, int knownFeatureLevel, List<String> imbalances) {
+        this(clusterId, controllerLeader, controllers, nodes, groups, streams, openShards, problems, metadataVersion, featureLevel, knownFeatureLevel, imbalances, Optional.empty());
     }
 
     /**
@@ -102,6 +130,15 @@ public record ClusterDescription(
                 knownFeatureLevel,
                 List.of());
     }
+
+    /**
+     * A successful backup.
+     *
+     * @param started when it began
+     * @param sizeBytes the size of its files
+     * @param place where it was stored, without credentials
+     */
+    public record Backup(Instant started, long sizeBytes, String place) {}
 
     /**
      * The state of a node.

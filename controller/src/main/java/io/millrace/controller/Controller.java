@@ -1,5 +1,7 @@
 package io.millrace.controller;
 
+import io.millrace.controller.status.OverdueBackup;
+import io.millrace.controller.status.Finding;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -91,6 +93,7 @@ public final class Controller implements AutoCloseable {
     private final ImagePublisher publisher;
     private final MetadataStateMachine stateMachine;
     private final ControllerMetrics metrics;
+    private final ClusterReport report;
     private final MirrorReports mirrors;
     private final StreamPurger purger;
     private final MirrorMetrics mirrorMetrics;
@@ -133,6 +136,8 @@ public final class Controller implements AutoCloseable {
         publisher = new ImagePublisher(threads.publisher(), config.settings().historyRecords());
         stateMachine = new MetadataStateMachine(config.directory(), this::imageChanged);
         metrics = new ControllerMetrics(this);
+        report = new ClusterReport(
+                config.self(), config.members().keySet(), config.settings().placement());
         mirrors = new MirrorReports(env.time());
         purger = new StreamPurger(
                 config.settings().purges(), command -> running().proposer().propose(command), env.time());
@@ -279,8 +284,6 @@ public final class Controller implements AutoCloseable {
 
     private Services services(
             ControllerFace face, Coordination coordination, EncryptionSettings encryption, DataKeyKeeper keys) {
-        ClusterReport report = new ClusterReport(
-                config.self(), config.members().keySet(), config.settings().placement());
         Forwarding forwarding = new Forwarding(channels);
         AdminCalls calls = new AdminCalls(face, forwarding);
         Stream<BindableService> handlers = Stream.of(
@@ -390,6 +393,15 @@ public final class Controller implements AutoCloseable {
         return running().face();
     }
 
+    /** Returns what the cluster's status says; meaningful on the leader. Thread-safe. */
+    List<Finding> findings() {
+        return report.findings(backend(), env.time());
+    }
+
+    Optional<Finding> overdueBackup() {
+        return config.settings().maxBackupAge().get().flatMap(age -> OverdueBackup.of(image().cluster().backupHistory(), age, nowMillis()));
+    }
+
     int stalledMoves() {
         return running().balancer().report().stalls().size();
     }
@@ -455,7 +467,7 @@ public final class Controller implements AutoCloseable {
                 tickQueued.set(false);
                 running.filter(parts -> parts.proposer().leads()).ifPresent(parts -> {
                     parts.time().look();
-                    parts.duties().tick();
+                    parts.duties().tick(config.settings().maxBackupAge().get());
                     parts.autoscaler().tick();
                     parts.balancer().tick();
                     parts.keys().tick();

@@ -1,5 +1,7 @@
 package io.millrace.controller;
 
+import io.millrace.controller.status.Finding.Kind;
+import io.millrace.controller.status.Finding;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.error.MillraceException;
@@ -102,16 +104,13 @@ record ControllerFace(
     }
 
     @Override
-    public List<String> mirrorProblems() {
-        return controller.mirrors().problems(image());
-    }
-
-    @Override
-    public List<String> imbalances() {
+    public List<Finding> findings() {
         return Stream.of(
-                        balancer.report().imbalances(),
-                        duties.imbalances(),
-                        controller.purger().notes(image()))
+                        Kind.MIRROR.ofAll(controller.mirrors().problems(image())),
+                        Kind.BALANCER.ofAll(balancer.report().imbalances()),
+                        Kind.PLACEMENT.ofAll(duties.imbalances()),
+                        controller.purger().findings(image()),
+                        controller.overdueBackup().stream().toList())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -1,5 +1,8 @@
 package io.millrace.controller;
 
+import io.millrace.proto.storage.v1.SuccessfulBackup;
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.controller.status.Finding;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.prometheus.client.Collector;
@@ -43,7 +46,18 @@ final class ControllerMetrics extends Collector {
                 "millrace_processes_running",
                 "Long operations (create, delete, reshard, drop) in progress.",
                 image.processes().size()));
+        // Below that level, a 0 would say "never" of a cluster that may well have backups.
+        if (image.cluster().allows(FeatureLevels.LAST_BACKUP)) {
+            SuccessfulBackup last = image.cluster().backupHistory().last().orElse(SuccessfulBackup.getDefaultInstance());
+            samples.add(gauge(
+                    "millrace_last_backup_timestamp_seconds",
+                    "When the last successful backup began, or 0 if there is none. It is absent below feature level 9.",
+                    last.getStartedMillis() / 1e3));
+            samples.add(gauge(
+                    "millrace_last_backup_bytes", "The size of the last successful backup.", (double) last.getSizeBytes()));
+        }
         if (leads) {
+            samples.add(findings());
             samples.add(gauge(
                     "millrace_partition_moves",
                     "Partitions that are moving to another replica group.",
@@ -70,6 +84,19 @@ final class ControllerMetrics extends Collector {
                     controller.nodesStopped()));
         }
         return samples;
+    }
+
+    private MetricFamilySamples findings() {
+        GaugeMetricFamily family = new GaugeMetricFamily(
+                "millrace_status_findings",
+                "The problems, warnings and notes that the cluster's status reports, by level and kind.",
+                List.of("level", "kind"));
+        List<Finding> findings = controller.findings();
+        for (Finding.Kind kind : Finding.Kind.values()) {
+            long count = findings.stream().filter(finding -> finding.kind() == kind).count();
+            family.addMetric(List.of(kind.level().label(), kind.label()), (double) count);
+        }
+        return family;
     }
 
     private static MetricFamilySamples gauge(String name, String help, double value) {

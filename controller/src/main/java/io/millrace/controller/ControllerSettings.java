@@ -1,5 +1,7 @@
 package io.millrace.controller;
 
+import java.util.function.Supplier;
+import java.util.Optional;
 import io.millrace.controller.autoscale.AutoscaleSettings;
 import io.millrace.controller.coordination.kafkastate.SessionTimeouts;
 import io.millrace.controller.coordination.transactionstate.TransactionLimits;
@@ -18,6 +20,7 @@ import java.time.Duration;
  * @param maxTransactionTimeout the longest timeout that a transactional producer may ask for
  * @param kafkaSessions the session timeouts of the members of Kafka groups
  * @param purges how long deleted streams are kept
+ * @param maxBackupAge returns the setting {@code backup.max-age}, which can change
  */
 public record ControllerSettings(
         PlacementSettings placement,
@@ -27,7 +30,8 @@ public record ControllerSettings(
         int historyRecords,
         Duration maxTransactionTimeout,
         SessionTimeouts kafkaSessions,
-        PurgePolicy purges) {
+        PurgePolicy purges,
+        Supplier<Optional<Duration>> maxBackupAge) {
 
     /** Three replicas in three zones; a node is given up after 5 s of silence. */
     public static final ControllerSettings DEFAULT = new ControllerSettings(
@@ -38,7 +42,8 @@ public record ControllerSettings(
             20_000,
             TransactionLimits.DEFAULT_MAX_TIMEOUT,
             SessionTimeouts.DEFAULT,
-            PurgePolicy.AT_ONCE);
+            PurgePolicy.AT_ONCE,
+            Optional::empty);
 
     public ControllerSettings {
         if (nodeTimeout.isNegative() || nodeTimeout.isZero() || tick.isNegative() || tick.isZero()) {
@@ -53,26 +58,30 @@ public record ControllerSettings(
 
     public ControllerSettings withPlacement(PlacementSettings other) {
         return new ControllerSettings(
-                other, nodeTimeout, tick, autoscale, historyRecords, maxTransactionTimeout, kafkaSessions, purges);
+                other, nodeTimeout, tick, autoscale, historyRecords, maxTransactionTimeout, kafkaSessions, purges, maxBackupAge);
     }
 
     public ControllerSettings withAutoscale(AutoscaleSettings other) {
         return new ControllerSettings(
-                placement, nodeTimeout, tick, other, historyRecords, maxTransactionTimeout, kafkaSessions, purges);
+                placement, nodeTimeout, tick, other, historyRecords, maxTransactionTimeout, kafkaSessions, purges, maxBackupAge);
     }
 
     public ControllerSettings withMaxTransactionTimeout(Duration other) {
         return new ControllerSettings(
-                placement, nodeTimeout, tick, autoscale, historyRecords, other, kafkaSessions, purges);
+                placement, nodeTimeout, tick, autoscale, historyRecords, other, kafkaSessions, purges, maxBackupAge);
     }
 
     public ControllerSettings withKafkaSessions(SessionTimeouts other) {
         return new ControllerSettings(
-                placement, nodeTimeout, tick, autoscale, historyRecords, maxTransactionTimeout, other, purges);
+                placement, nodeTimeout, tick, autoscale, historyRecords, maxTransactionTimeout, other, purges, maxBackupAge);
     }
 
     public ControllerSettings withPurges(PurgePolicy other) {
         return new ControllerSettings(
-                placement, nodeTimeout, tick, autoscale, historyRecords, maxTransactionTimeout, kafkaSessions, other);
+                placement, nodeTimeout, tick, autoscale, historyRecords, maxTransactionTimeout, kafkaSessions, other, maxBackupAge);
+    }
+
+    public ControllerSettings withMaxBackupAge(Supplier<Optional<Duration>> other) {
+        return new ControllerSettings(placement, nodeTimeout, tick, autoscale, historyRecords, maxTransactionTimeout, kafkaSessions, purges, other);
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.controller;
 
+import io.millrace.controller.command.BackupCommands;
+import java.time.Duration;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.feature.FeatureLevels;
@@ -72,13 +74,13 @@ final class LeaderDuties {
         return balancing.imbalances(image.get(), liveness.view(), time.monotonicNanos());
     }
 
-    void tick() {
+    void tick(Optional<Duration> maxBackupAge) {
         MetadataImage now = image.get();
         balancing.observe(now, liveness.view(), time.monotonicNanos());
         if (proposal.isDone() && proposer.term() == termWithSecrets) {
             endTerm();
         } else if (proposal.isDone()) {
-            next(now).ifPresent(this::propose);
+            next(now, maxBackupAge).ifPresent(this::propose);
         }
     }
 
@@ -91,7 +93,7 @@ final class LeaderDuties {
         });
     }
 
-    private Optional<MetadataEntry> next(MetadataImage now) {
+    private Optional<MetadataEntry> next(MetadataImage now, Optional<Duration> maxBackupAge) {
         if (now.cluster().clusterId().isEmpty()) {
             return Optional.of(MetadataCommands.createCluster(
                     randomHex(CLUSTER_ID_BYTES), randomHex(TOKEN_KEY_BYTES), FeatureLevels.KNOWN));
@@ -104,6 +106,7 @@ final class LeaderDuties {
         return balancing
                 .newGroups(now, heard, nanos)
                 .or(() -> keeper.due().map(MetadataCommands::keepTime))
+                .or(() -> maxBackupAge.filter(age -> now.cluster().time().isKnown()).flatMap(age -> BackupCommands.expect(now.cluster())))
                 .or(() -> sealer.due(now))
                 .or(() -> new HeardTier(now, heard, nanos).due().map(TierCommands::set))
                 .or(() -> balancing.nextMove(now, heard, nanos));

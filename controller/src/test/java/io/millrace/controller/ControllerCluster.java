@@ -1,5 +1,9 @@
 package io.millrace.controller;
 
+import io.millrace.proto.api.v1.ClusterStatusResponse;
+import io.millrace.proto.api.v1.ClusterStatusRequest;
+import java.util.stream.Collectors;
+import java.util.Collections;
 import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
@@ -57,6 +61,7 @@ final class ControllerCluster implements AutoCloseable {
     final List<CollectorRegistry> registries = new ArrayList<>();
     final FakeNodes nodes = new FakeNodes();
     final Replicas replicas = new Replicas();
+    Optional<Duration> maxBackupAge = Optional.empty();
     SealingKeys sealing = SealingKeys.of(List.of("old"));
     private final List<Server> servers = new ArrayList<>();
     private final Map<String, ManagedChannel> channels = new HashMap<>();
@@ -77,7 +82,7 @@ final class ControllerCluster implements AutoCloseable {
                             directory.resolve("c" + i),
                             () -> limits,
                             () -> sealing,
-                            ControllerSettings.DEFAULT),
+                            ControllerSettings.DEFAULT.withMaxBackupAge(() -> maxBackupAge)),
                     ClusterEnvironment.of(env),
                     toOthers,
                     registry,
@@ -216,7 +221,20 @@ final class ControllerCluster implements AutoCloseable {
         return internal(1).heartbeat(request(node, leads).build());
     }
 
-    private static HeartbeatRequest.Builder request(int node, Integer... leads) {
+    ClusterStatusResponse status(int controller) {
+        return admin(controller).clusterStatus(ClusterStatusRequest.getDefaultInstance());
+    }
+
+    /** Returns the values of a controller's {@code millrace_status_findings} that are not 0, by level and kind. */
+    Map<String, Double> findings(int controller) {
+        return Collections.list(registries.get(controller - 1).metricFamilySamples()).stream()
+                .filter(family -> family.name.equals("millrace_status_findings"))
+                .flatMap(family -> family.samples.stream())
+                .filter(sample -> sample.value != 0)
+                .collect(Collectors.toMap(sample -> String.join(" ", sample.labelValues), sample -> sample.value));
+    }
+
+    static HeartbeatRequest.Builder request(int node, Integer... leads) {
         HeartbeatRequest.Builder request = HeartbeatRequest.newBuilder()
                 .setNodeId("n" + node)
                 .setIncarnation(1)

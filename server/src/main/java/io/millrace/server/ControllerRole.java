@@ -55,6 +55,7 @@ final class ControllerRole implements AutoCloseable {
                         live::limits,
                         live::sealing,
                         settings(config)
+                                .withMaxBackupAge(() -> live.loaded().backup().maxAge())
                                 .withPurges(new PurgePolicy(
                                         config.retention().deletedStreams(),
                                         () -> live.watermarks().slowAt())),

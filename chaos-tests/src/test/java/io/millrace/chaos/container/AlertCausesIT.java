@@ -102,6 +102,12 @@ class AlertCausesIT {
     /** It needs 15 real minutes: {@code TransactionApiTest} has the cause and reads the metric. */
     private static final String TRANSACTION_OPEN = "MillraceTransactionOpen";
 
+    /** It accompanies most other alerts. {@code StatusFindingsTest} has its causes. */
+    private static final String STATUS = "MillraceStatusNeedsAttention";
+
+    /** {@code LastBackupTest} and {@code DeletedStreamsIT} have the causes and read the metrics. */
+    private static final Set<String> LOST_COPIES = Set.of("MillraceBackupOverdue", "MillraceStreamPurgedEarly");
+
     /** It needs a second cluster: {@code MirrorIT} has a cause and reads the metrics. */
     private static final String MIRROR_BEHIND = "MillraceMirrorBehind";
 
@@ -133,6 +139,8 @@ class AlertCausesIT {
         caused.add(LIMIT_NEARLY_REACHED);
         caused.add(TRANSACTION_OPEN);
         caused.add(MIRROR_BEHIND);
+        caused.add(STATUS);
+        caused.addAll(LOST_COPIES);
         caused.add(SHARE_GROUP_DISCARDS);
         EnumSet.allOf(AlertCause.class).forEach(cause -> caused.addAll(cause.alerts()));
         assertThat(caused).containsExactlyInAnyOrderElementsOf(ScaledRules.alerts(ScaledRules.original()));
@@ -187,6 +195,7 @@ class AlertCausesIT {
         long start = System.nanoTime();
         Set<String> allowed = new HashSet<>(cause.allowed());
         allowed.addAll(lasting);
+        allowed.add(STATUS);
         cause.begin(scene);
         scene.awaitFiring(cause.alerts());
         note(cause.name(), start, cause.alerts());

@@ -1,5 +1,7 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.common.feature.FeatureLevels;
+import java.time.temporal.ChronoUnit;
 import io.millrace.cli.terminal.Human;
 import io.millrace.cli.terminal.Json;
 import io.millrace.cli.terminal.Table;
@@ -24,6 +26,7 @@ final class ClusterViews {
                         "holds",
                         Human.count(status.streams(), "stream") + ", " + Human.count(status.openShards(), "open shard"))
                 .row("feature level", featureLevel(status))
+                .row("last backup", lastBackup(status))
                 .body());
         page.add("");
         page.addAll(nodes(status));
@@ -42,6 +45,16 @@ final class ClusterViews {
         return status.knownFeatureLevel() > status.featureLevel()
                 ? status.featureLevel() + "; " + status.knownFeatureLevel() + " after millrace cluster finalize-upgrade"
                 : String.valueOf(status.featureLevel());
+    }
+
+    private static String lastBackup(ClusterDescription status) {
+        return status.lastBackup()
+                .map(last -> last.started().truncatedTo(ChronoUnit.SECONDS) + ", " + Human.bytes(last.sizeBytes()) + ", " + last.place())
+                .orElse(recordsBackups(status) ? "never" : "not recorded until the upgrade to feature level " + FeatureLevels.LAST_BACKUP + " is finalized");
+    }
+
+    private static boolean recordsBackups(ClusterDescription status) {
+        return status.featureLevel() >= FeatureLevels.LAST_BACKUP;
     }
 
     private static String controllers(ClusterDescription status) {
@@ -104,10 +117,20 @@ final class ClusterViews {
         json.put("metadataVersion", status.metadataVersion());
         json.put("featureLevel", status.featureLevel());
         json.put("knownFeatureLevel", status.knownFeatureLevel());
+        json.put("recordsBackups", recordsBackups(status));
+        status.lastBackup().ifPresent(last -> json.put("lastBackup", json(last)));
         json.put("nodes", status.nodes().stream().map(ClusterViews::json).toList());
         json.put("groups", status.groups().stream().map(ClusterViews::json).toList());
         json.put("problems", status.problems());
         json.put("imbalances", status.imbalances());
+        return json;
+    }
+
+    private static Map<String, Object> json(ClusterDescription.Backup backup) {
+        Map<String, Object> json = Json.object();
+        json.put("started", backup.started().toString());
+        json.put("sizeBytes", backup.sizeBytes());
+        json.put("place", backup.place());
         return json;
     }
 

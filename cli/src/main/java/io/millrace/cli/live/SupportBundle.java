@@ -102,8 +102,12 @@ final class SupportBundle {
 
     /** Problems and imbalances may both quote the failure of another system. */
     static String describe(ServerConfig config, ClusterStatusResponse status) {
+        ClusterStatusResponse.Builder safe = status.toBuilder();
+        if (safe.hasLastBackup()) {
+            safe.getLastBackupBuilder().setPlace(SafeSettings.OMITTED);
+        }
         return TextFormat.printer()
-                .printToString(status.toBuilder()
+                .printToString(safe
                         .clearProblems()
                         .addAllProblems(redact(config, status.getProblemsList()))
                         .clearImbalances()

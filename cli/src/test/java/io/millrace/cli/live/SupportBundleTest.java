@@ -1,5 +1,6 @@
 package io.millrace.cli.live;
 
+import io.millrace.proto.api.v1.LastBackup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proto.api.v1.ClusterStatusResponse;
@@ -15,6 +16,7 @@ class SupportBundleTest {
         ClusterStatusResponse status = ClusterStatusResponse.newBuilder()
                 .addProblems("An upload failed: " + failure)
                 .addImbalances("A move is stalled: " + failure)
+                .setLastBackup(LastBackup.newBuilder().setPlace("/mnt/hidden"))
                 .build();
         assertThat(SupportBundle.describe(
                         ConfigLoader.of(Map.of(

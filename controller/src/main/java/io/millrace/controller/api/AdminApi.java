@@ -320,15 +320,7 @@ public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
 
     @Override
     public void clusterStatus(ClusterStatusRequest request, StreamObserver<ClusterStatusResponse> caller) {
-        calls.read(AdminServiceGrpc.getClusterStatusMethod(), request, caller, () -> {
-            ClusterStatusResponse report =
-                    status.report(backend.image(), backend.liveness(), time.monotonicNanos(), time.wallMillis());
-            return report.toBuilder()
-                    .addAllProblems(ClusterReport.laggingControllers(report, backend.laggingControllers()))
-                    .addAllProblems(backend.mirrorProblems())
-                    .addAllImbalances(backend.imbalances())
-                    .build();
-        });
+        calls.read(AdminServiceGrpc.getClusterStatusMethod(), request, caller, () -> status.report(backend, time));
     }
 
     private Optional<NodeId> leader(ShardInfo shard) {

@@ -1,5 +1,9 @@
 package io.millrace.controller.api;
 
+import io.millrace.controller.calls.AdminBackend;
+import io.millrace.common.env.TimeSource;
+import io.millrace.controller.status.Finding.Kind;
+import io.millrace.controller.status.Finding;
 import io.millrace.common.encryption.MissingKeys;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
@@ -30,7 +34,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** ClusterStatus: what there is and what is wrong, in sentences. Pure; meaningful on the leader. */
+/** ClusterStatus: what there is and what is wrong, in sentences. It changes nothing, and is meaningful on the leader. */
 public final class ClusterReport {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -53,7 +57,10 @@ public final class ClusterReport {
         this.placement = placement;
     }
 
-    ClusterStatusResponse report(MetadataImage image, Liveness liveness, long nowNanos, long nowMillis) {
+    ClusterStatusResponse report(AdminBackend backend, TimeSource time) {
+        MetadataImage image = backend.image();
+        Liveness liveness = backend.liveness();
+        long nowNanos = time.monotonicNanos();
         ClusterStatusResponse.Builder report = ClusterStatusResponse.newBuilder()
                 .setClusterId(image.cluster().clusterId())
                 .setControllerLeader(self.value())
@@ -65,7 +72,17 @@ public final class ClusterReport {
         controllers.forEach(controller -> report.addControllers(controller.value()));
         image.nodes().values().forEach(node -> report.addNodes(node(image, liveness, node, nowNanos)));
         image.groups().values().forEach(group -> report.addGroups(group(liveness, group)));
-        report.addAllProblems(problems(image, liveness, nowNanos, nowMillis));
+        image.cluster().backupHistory().last().ifPresent(last -> report.getLastBackupBuilder()
+                .setStartedMillis(last.getStartedMillis())
+                .setSizeBytes(last.getSizeBytes())
+                .setPlace(last.getPlace()));
+        for (Finding finding : findings(image, liveness, backend, time)) {
+            if (finding.kind().level() == Finding.Level.PROBLEM) {
+                report.addProblems(finding.text());
+            } else {
+                report.addImbalances(finding.text());
+            }
+        }
         return report.build();
     }
 
@@ -111,40 +128,63 @@ public final class ClusterReport {
         return status.build();
     }
 
-    private List<String> problems(MetadataImage image, Liveness liveness, long nowNanos, long nowMillis) {
-        List<String> problems = new ArrayList<>();
-        GroupPlanner.problem(image, placement).ifPresent(problems::add);
-        problems.addAll(new ReplicaGrowth(
-                        image, HeardHealth.of(liveness, nowNanos), HeardUsage.of(image, liveness, nowNanos), placement)
-                .problems());
-        for (NodeId node : image.nodes().keySet()) {
-            if (!liveness.isAlive(node, nowNanos)) {
-                long seconds = (nowNanos - liveness.lastHeardNanos(node)) / NANOS_PER_MILLI / 1000;
-                problems.add(
-                        liveness.hasStopped(node)
-                                ? "Node " + node + " was shut down cleanly " + seconds + " s ago."
-                                : "Node " + node + " has not sent a heartbeat for " + seconds + " s.");
-            } else {
-                liveness.report(node)
-                        .map(NodeReport::jobStalls)
-                        .orElse(List.of())
-                        .forEach(stall -> problems.add("Node " + node + " reports: " + stall));
+    /** Returns everything that the status says. Thread-safe. */
+    public List<Finding> findings(AdminBackend backend, TimeSource time) {
+        return findings(backend.image(), backend.liveness(), backend, time);
+    }
+
+    private List<Finding> findings(MetadataImage image, Liveness liveness, AdminBackend backend, TimeSource time) {
+        long nowNanos = time.monotonicNanos();
+        List<Finding> findings = new ArrayList<>(findings(image, liveness, nowNanos, time.wallMillis()));
+        backend.laggingControllers().forEach((controller, lag) -> {
+            // An absent node has been named already.
+            if (image.node(controller).isEmpty() || liveness.isAlive(controller, nowNanos)) {
+                findings.add(Kind.CONTROLLER.of("The metadata replica on " + controller + " " + lag + "."));
             }
-        }
+        });
+        findings.addAll(backend.findings());
+        return findings;
+    }
+
+    /** Returns what follows from the metadata and the heartbeats. */
+    List<Finding> findings(MetadataImage image, Liveness liveness, long nowNanos, long nowMillis) {
+        List<Finding> findings = new ArrayList<>();
+        GroupPlanner.problem(image, placement).map(Kind.REPLICATION::of).ifPresent(findings::add);
+        findings.addAll(Kind.REPLICATION.ofAll(new ReplicaGrowth(
+                        image, HeardHealth.of(liveness, nowNanos), HeardUsage.of(image, liveness, nowNanos), placement)
+                .problems()));
+        image.nodes().keySet().forEach(node -> findings.addAll(ofNode(node, liveness, nowNanos)));
         HeardClocks.of(liveness, nowNanos)
                 .wrong(nowMillis)
-                .forEach((node, ahead) -> problems.add("The clock of node " + node + " is "
-                        + HeardClocks.describe(ahead) + " the cluster's time; correct the clock."));
-        for (GroupInfo group : image.groups().values()) {
-            addProblems(group, liveness, nowNanos, problems);
-        }
-        addLostRecords(image, liveness, problems);
-        problems.addAll(new HeardTier(image, liveness, nowNanos).problems());
-        addMissingKeys(image, liveness, nowNanos, nowMillis, problems);
+                .forEach((node, ahead) -> findings.add(Kind.CLOCK.of("The clock of node " + node + " is "
+                        + HeardClocks.describe(ahead) + " the cluster's time; correct the clock.")));
+        image.groups().values().forEach(group -> findings.addAll(Kind.REPLICA_GROUP.ofAll(problems(group, liveness, nowNanos))));
+        findings.addAll(Kind.LOST_RECORDS.ofAll(lostRecords(image, liveness)));
+        findings.addAll(Kind.TIER.ofAll(new HeardTier(image, liveness, nowNanos).problems()));
+        findings.addAll(Kind.DATA_KEY.ofAll(missingKeys(image, liveness, nowNanos, nowMillis)));
         CleanerStalls.of(image, liveness, nowNanos)
                 .forEach((uid, reason) -> image.stream(uid)
                         .ifPresent(stream ->
-                                problems.add("The compaction of stream " + stream.name() + " is stalled. " + reason)));
+                                findings.add(Kind.COMPACTION.of("The compaction of stream " + stream.name() + " is stalled. " + reason))));
+        findings.addAll(Kind.SLOW_CHANGE.ofAll(slowChanges(image, nowMillis)));
+        return findings;
+    }
+
+    private static List<Finding> ofNode(NodeId node, Liveness liveness, long nowNanos) {
+        if (!liveness.isAlive(node, nowNanos)) {
+            long seconds = (nowNanos - liveness.lastHeardNanos(node)) / NANOS_PER_MILLI / 1000;
+            return List.of(Kind.ABSENT_NODE.of(
+                    liveness.hasStopped(node)
+                            ? "Node " + node + " was shut down cleanly " + seconds + " s ago."
+                            : "Node " + node + " has not sent a heartbeat for " + seconds + " s."));
+        }
+        return liveness.report(node).map(NodeReport::jobStalls).orElse(List.of()).stream()
+                .map(stall -> Kind.NODE.of("Node " + node + " reports: " + stall))
+                .toList();
+    }
+
+    private static List<String> slowChanges(MetadataImage image, long nowMillis) {
+        List<String> problems = new ArrayList<>();
         for (ProcessInfo process : image.processes().values()) {
             long age = nowMillis - process.startedMillis();
             if (process instanceof ProcessInfo.Relocating move) {
@@ -163,7 +203,8 @@ public final class ClusterReport {
         return problems;
     }
 
-    private static void addProblems(GroupInfo group, Liveness liveness, long nowNanos, List<String> problems) {
+    private static List<String> problems(GroupInfo group, Liveness liveness, long nowNanos) {
+        List<String> problems = new ArrayList<>();
         List<NodeId> silent = group.replicas().stream()
                 .filter(node -> !liveness.isAlive(node, nowNanos))
                 .toList();
@@ -190,9 +231,11 @@ public final class ClusterReport {
                     .ifPresent(replica -> problems.add("The replica of group "
                             + group.id().value() + " on " + node + " " + replica.problem() + "."));
         }
+        return problems;
     }
 
-    private static void addLostRecords(MetadataImage image, Liveness liveness, List<String> problems) {
+    private static List<String> lostRecords(MetadataImage image, Liveness liveness) {
+        List<String> problems = new ArrayList<>();
         Map<Long, Long> byStream = new TreeMap<>();
         for (GroupInfo group : image.groups().values()) {
             Map<Long, Long> inGroup = new TreeMap<>();
@@ -207,10 +250,11 @@ public final class ClusterReport {
                         + stream.name() + ", and readers stop there. Skipping them loses them for good; a backup"
                         + " may still have them, and can be restored on other servers. To skip them, run 'millrace cluster"
                         + " skip-lost-records " + stream.name() + "'.")));
+        return problems;
     }
 
-    private static void addMissingKeys(
-            MetadataImage image, Liveness liveness, long nowNanos, long nowMillis, List<String> problems) {
+    private static List<String> missingKeys(MetadataImage image, Liveness liveness, long nowNanos, long nowMillis) {
+        List<String> problems = new ArrayList<>();
         for (NodeId node : image.nodes().keySet()) {
             MissingKeys missing = liveness.missingKeys(node);
             String streams = MissingKeys.describe(image, missing.streams());
@@ -228,16 +272,7 @@ public final class ClusterReport {
             problems.add("No data key has been created for " + MissingKeys.describe(image, withoutAny)
                     + ", so writes are rejected. See the log of the leading controller.");
         }
-    }
-
-    /** Describes controllers whose metadata replicas lag, except those that the report names as absent already. */
-    static List<String> laggingControllers(ClusterStatusResponse report, Map<NodeId, String> lagging) {
-        return lagging.entrySet().stream()
-                .filter(controller -> report.getNodesList().stream()
-                        .noneMatch(node -> !node.getAlive()
-                                && node.getNodeId().equals(controller.getKey().value())))
-                .map(controller -> "The metadata replica on " + controller.getKey() + " " + controller.getValue() + ".")
-                .toList();
+        return problems;
     }
 
     /** Replicas that have nothing yet of what the leader has. */

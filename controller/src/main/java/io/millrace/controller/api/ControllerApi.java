@@ -416,12 +416,12 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
             return;
         }
         CompletableFuture<?> noted = backend.image().cluster().allows(FeatureLevels.TRANSACTIONS)
-                ? backend.propose(BackupCommands.announce(request))
+                ? backend.propose(BackupCommands.announce(backend.image().cluster(), request))
                 : backend.upToDate();
         answerWhen(
                 caller,
                 noted.thenApply(done -> AnnounceBackupResponse.newBuilder()
-                        .setListed(backend.image().cluster().backups().contains(request.getId()))
+                        .setListed(BackupCommands.isNoted(backend.image().cluster(), request))
                         .build()));
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.controller.calls;
 
+import io.millrace.controller.status.Finding;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.command.Response;
@@ -31,13 +32,8 @@ public interface AdminBackend {
         return Map.of();
     }
 
-    /** On the leader: describes the imbalances that the controllers cannot fix. */
-    default List<String> imbalances() {
-        return List.of();
-    }
-
-    /** On the leader: describes the mirrors that are stalled. */
-    default List<String> mirrorProblems() {
+    /** On the leader: what its own parts, such as the balancer, contribute to the cluster's status. */
+    default List<Finding> findings() {
         return List.of();
     }
 

@@ -31,7 +31,8 @@ public final class CommandHandlers {
             case FINISH_RESTORE -> FinishRestoreHandler.handle(image, entry.getFinishRestore());
             case SET_TIER -> TierCommands.handleSet(image, entry.getSetTier());
             case ADOPT_TIER -> TierCommands.handleAdopt(image, stamp, entry.getFeatureLevel());
-            case ANNOUNCE_BACKUP -> BackupCommands.handle(image, stamp, entry.getAnnounceBackup());
+            case ANNOUNCE_BACKUP -> BackupCommands.handle(image, stamp, entry);
+            case EXPECT_BACKUPS -> BackupCommands.handleExpect(image, stamp);
             case RAISE_LEVEL -> RaiseLevelHandler.handle(image, entry.getRaiseLevel());
             case KEEP_TIME -> KeepTimeHandler.handle(image, entry.getKeepTime());
             case REGISTER_NODE -> RegisterNodeHandler.handle(image, entry.getRegisterNode());

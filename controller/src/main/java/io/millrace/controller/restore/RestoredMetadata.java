@@ -1,5 +1,6 @@
 package io.millrace.controller.restore;
 
+import io.millrace.common.metadata.BackupHistory;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
@@ -141,6 +142,7 @@ public final class RestoredMetadata {
         return before.restoredAs(provisionalId, new RestoreInfo(provisionalId, backupMillis, 0))
                 .withTier(later.cluster().tier())
                 .withBackups(RunningBackups.NONE)
+                .withBackupHistory(BackupHistory.NONE)
                 .withNextUid(Math.max(before.nextUid(), later.cluster().nextUid()))
                 .withFeatureLevel(FeatureLevels.KNOWN);
     }

@@ -1,5 +1,7 @@
 package io.millrace.controller.undelete;
 
+import io.millrace.controller.status.Finding.Kind;
+import io.millrace.controller.status.Finding;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.DeletedStreams;
@@ -94,8 +96,8 @@ public final class StreamPurger {
         return earlyPurges.get();
     }
 
-    /** Returns sentences for the cluster's status. */
-    public List<String> notes(MetadataImage image) {
+    /** Returns what the cluster's status says about deleted streams. */
+    public List<Finding> findings(MetadataImage image) {
         List<String> notes = new ArrayList<>();
         int kept = DeletedStreams.kept(image).size();
         if (kept > 0) {
@@ -108,7 +110,8 @@ public final class StreamPurger {
             notes.add(
                     "Streams are deleted at once, because retention.deleted-streams takes effect only after `millrace cluster finalize-upgrade`.");
         }
-        within(NOTE_LIFETIME).map(EarlyPurge::sentence).ifPresent(notes::add);
-        return notes;
+        List<Finding> findings = new ArrayList<>(Kind.DELETED_STREAMS.ofAll(notes));
+        within(NOTE_LIFETIME).ifPresent(purge -> findings.add(Kind.EARLY_PURGE.of(purge.sentence())));
+        return findings;
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.controller.api;
 
+import io.millrace.controller.status.Finding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.clock.ClockReading;
@@ -85,7 +86,7 @@ class ClusterReportTest {
     }
 
     private List<String> problems(long now) {
-        return report.report(image, liveness, now, 0).getProblemsList();
+        return report.findings(image, liveness, now, 0).stream().map(Finding::text).toList();
     }
 
     @Test

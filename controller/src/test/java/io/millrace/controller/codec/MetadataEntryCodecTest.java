@@ -199,6 +199,7 @@ class MetadataEntryCodecTest {
                 CommandCase.UNDELETE_STREAM,
                 CommandCase.PURGE_STREAM,
                 CommandCase.ANNOUNCE_BACKUP,
+                CommandCase.EXPECT_BACKUPS,
                 CommandCase.TOPIC,
                 CommandCase.REGISTRY,
                 CommandCase.FOLLOW_SOURCE,

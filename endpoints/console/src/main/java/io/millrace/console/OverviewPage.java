@@ -1,5 +1,6 @@
 package io.millrace.console;
 
+import io.millrace.common.feature.FeatureLevels;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.console.Attention.Finding;
 import io.millrace.proto.api.v1.ClusterStatusResponse;
@@ -113,6 +114,13 @@ final class OverviewPage {
                 cluster.getGroupsList().stream()
                         .filter(group -> group.getLeader().isEmpty())
                         .count());
+        json.put("recordsBackups", cluster.getFeatureLevel() >= FeatureLevels.LAST_BACKUP);
+        if (cluster.hasLastBackup()) {
+            json.putObject("lastBackup")
+                    .put("startedMillis", cluster.getLastBackup().getStartedMillis())
+                    .put("bytes", cluster.getLastBackup().getSizeBytes())
+                    .put("place", cluster.getLastBackup().getPlace());
+        }
         json.set("nodes", Json.array(sorted(cluster.getNodesList().stream()), OverviewPage::node));
         return json;
     }

@@ -88,6 +88,7 @@ class ServerConfigTest {
         assertThat(config.retention())
                 .isEqualTo(new RetentionConfig(Duration.ofSeconds(5), Duration.ofSeconds(30), Optional.empty()));
         assertThat(config.audit()).isEqualTo(new AuditConfig(DataSize.mib(8), Duration.ofDays(1)));
+        assertThat(config.backup().maxAge()).isEmpty();
         assertThat(config.autoscale())
                 .isEqualTo(new AutoscaleConfig(
                         70,
@@ -276,6 +277,7 @@ class ServerConfigTest {
             cleaner: {read-rate: 5MiB, memory: 7MiB, interval: 2s}
             tier: {place: /mnt/tier, local-retention: 2h, delete-after: 3d, object-size: 8MiB, memory: 40MiB, upload-rate: 9MiB}
             audit: {read-rate: 3MiB, period: 6h}
+            backup: {max-age: 26h}
             autoscale:
               split-above: 80
               merge-below: 20
@@ -443,6 +445,7 @@ class ServerConfigTest {
                         DataSize.mib(40),
                         Optional.of(DataSize.mib(9))));
         assertThat(config.audit()).isEqualTo(new AuditConfig(DataSize.mib(3), Duration.ofHours(6)));
+        assertThat(config.backup()).isEqualTo(new BackupConfig(Optional.of(Duration.ofHours(26))));
         assertThat(config.autoscale())
                 .isEqualTo(new AutoscaleConfig(
                         80,

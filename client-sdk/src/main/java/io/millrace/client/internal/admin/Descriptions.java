@@ -1,5 +1,6 @@
 package io.millrace.client.internal.admin;
 
+import io.millrace.proto.api.v1.LastBackup;
 import io.millrace.client.ClusterDescription;
 import io.millrace.client.ConsumerDescription;
 import io.millrace.client.ShardDescription;
@@ -125,7 +126,12 @@ final class Descriptions {
                 status.getMetadataVersion(),
                 status.getFeatureLevel(),
                 status.getKnownFeatureLevel(),
-                status.getImbalancesList());
+                status.getImbalancesList(),
+                status.hasLastBackup() ? Optional.of(backup(status.getLastBackup())) : Optional.empty());
+    }
+
+    private static ClusterDescription.Backup backup(LastBackup backup) {
+        return new ClusterDescription.Backup(Instant.ofEpochMilli(backup.getStartedMillis()), backup.getSizeBytes(), backup.getPlace());
     }
 
     static ClusterDescription.Node node(NodeStatus node) {

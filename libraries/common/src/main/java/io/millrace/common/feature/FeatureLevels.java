@@ -260,6 +260,9 @@ public final class FeatureLevels {
     /** Delivery streams can compress their objects as Amazon does. */
     public static final int AMAZON_COMPRESSION = 9;
 
+    /** The metadata records the last successful backup, and since when backups are expected. */
+    public static final int LAST_BACKUP = 9;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 9;
 

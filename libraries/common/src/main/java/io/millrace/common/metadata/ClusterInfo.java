@@ -19,6 +19,7 @@ import java.util.HexFormat;
  * @param restore the restore that created the cluster, if any
  * @param tier the tier on which the servers have agreed, if any
  * @param backups the backups that are being taken
+ * @param backupHistory the last successful backup, and since when one is expected
  */
 public record ClusterInfo(
         String clusterId,
@@ -29,10 +30,17 @@ public record ClusterInfo(
         int madeAtLevel,
         RestoreInfo restore,
         TierInfo tier,
-        RunningBackups backups) {
+        RunningBackups backups,
+        BackupHistory backupHistory) {
 
     /** The value before the cluster has been created. */
     public static final ClusterInfo NONE = new ClusterInfo("", "", 1, 1);
+
+    /** Creates the information of a cluster without a history of backups. */
+    public ClusterInfo(
+            String clusterId, String tokenKeyHex, long nextUid, int featureLevel, ClusterTime time, int madeAtLevel, RestoreInfo restore, TierInfo tier, RunningBackups backups) {
+        this(clusterId, tokenKeyHex, nextUid, featureLevel, time, madeAtLevel, restore, tier, backups, BackupHistory.NONE);
+    }
 
     /** Creates the information of a cluster that was not restored. */
     public ClusterInfo(
@@ -94,22 +102,22 @@ public record ClusterInfo(
 
     /** Returns a copy with the given feature level. */
     public ClusterInfo withFeatureLevel(int level) {
-        return new ClusterInfo(clusterId, tokenKeyHex, nextUid, level, time, madeAtLevel, restore, tier, backups);
+        return new ClusterInfo(clusterId, tokenKeyHex, nextUid, level, time, madeAtLevel, restore, tier, backups, backupHistory);
     }
 
     /** Returns a copy with the given next UID. */
     public ClusterInfo withNextUid(long next) {
-        return new ClusterInfo(clusterId, tokenKeyHex, next, featureLevel, time, madeAtLevel, restore, tier, backups);
+        return new ClusterInfo(clusterId, tokenKeyHex, next, featureLevel, time, madeAtLevel, restore, tier, backups, backupHistory);
     }
 
     /** Returns a copy with the given time. */
     public ClusterInfo withTime(ClusterTime now) {
-        return new ClusterInfo(clusterId, tokenKeyHex, nextUid, featureLevel, now, madeAtLevel, restore, tier, backups);
+        return new ClusterInfo(clusterId, tokenKeyHex, nextUid, featureLevel, now, madeAtLevel, restore, tier, backups, backupHistory);
     }
 
     /** Returns a copy with the ID and the state of a restore. */
     public ClusterInfo restoredAs(String id, RestoreInfo state) {
-        return new ClusterInfo(id, tokenKeyHex, nextUid, featureLevel, time, madeAtLevel, state, tier, backups);
+        return new ClusterInfo(id, tokenKeyHex, nextUid, featureLevel, time, madeAtLevel, state, tier, backups, backupHistory);
     }
 
     /** Returns whether the cluster was restored with a tier, and only reads the objects of earlier clusters. */
@@ -120,12 +128,17 @@ public record ClusterInfo(
     /** Returns a copy with the given tier. */
     public ClusterInfo withTier(TierInfo other) {
         return new ClusterInfo(
-                clusterId, tokenKeyHex, nextUid, featureLevel, time, madeAtLevel, restore, other, backups);
+                clusterId, tokenKeyHex, nextUid, featureLevel, time, madeAtLevel, restore, other, backups, backupHistory);
     }
 
     /** Returns a copy with the given backups. */
     public ClusterInfo withBackups(RunningBackups others) {
-        return new ClusterInfo(clusterId, tokenKeyHex, nextUid, featureLevel, time, madeAtLevel, restore, tier, others);
+        return new ClusterInfo(clusterId, tokenKeyHex, nextUid, featureLevel, time, madeAtLevel, restore, tier, others, backupHistory);
+    }
+
+    /** Returns a copy with the given history of backups. */
+    public ClusterInfo withBackupHistory(BackupHistory other) {
+        return new ClusterInfo(clusterId, tokenKeyHex, nextUid, featureLevel, time, madeAtLevel, restore, tier, backups, other);
     }
 
     /** Returns the bytes of the secret, which are empty before the cluster exists. */

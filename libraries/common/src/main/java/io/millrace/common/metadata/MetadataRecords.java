@@ -1,5 +1,6 @@
 package io.millrace.common.metadata;
 
+import java.util.Optional;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.millrace.common.clock.ClusterTime;
@@ -65,7 +66,9 @@ public final class MetadataRecords {
                 .setNextUid(cluster.nextUid())
                 .setFeatureLevel(cluster.featureLevel())
                 .setMadeAtLevel(cluster.madeAtLevel())
-                .addAllBackups(cluster.backups().all());
+                .addAllBackups(cluster.backups().all())
+                .setBackupsExpectedMillis(cluster.backupHistory().expectedMillis());
+        cluster.backupHistory().last().ifPresent(state::setLastBackup);
         if (cluster.time().isKnown()) {
             state.setTime(time(cluster.time()));
         }
@@ -360,7 +363,8 @@ public final class MetadataRecords {
                         state.getRestore().getTierAdopted(),
                         state.getRestore().getAdoptedMillis()),
                 TierInfo.of(state.getTier()),
-                new RunningBackups(state.getBackupsList()));
+                new RunningBackups(state.getBackupsList()),
+                new BackupHistory(state.hasLastBackup() ? Optional.of(state.getLastBackup()) : Optional.empty(), state.getBackupsExpectedMillis()));
     }
 
     /** The cluster's time as it is written down: without doubts, which end with the controller that has them. */
