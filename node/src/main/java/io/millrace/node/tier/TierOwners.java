@@ -1,5 +1,6 @@
 package io.millrace.node.tier;
 
+import java.util.OptionalLong;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectStoreException;
@@ -132,15 +133,17 @@ public record TierOwners(String marker, List<Tenure> claims, List<Tenure> disput
 
     /** Returns when each cluster last used the tier with this marker, including those that were only rehearsals. Blocks. */
     public static Map<String, Long> lastSeen(ObjectStore store, String marker) {
-        Pattern expected = Pattern.compile(Pattern.quote(marker) + " ([0-9]{1,18})");
         Map<String, Long> seen = new TreeMap<>();
         for (String cluster : store.folders("")) {
-            Matcher sign = expected.matcher(text(store, lastSeenKey(cluster)));
-            if (sign.matches()) {
-                seen.put(cluster, Long.parseLong(sign.group(1)));
-            }
+            signedMillis(text(store, lastSeenKey(cluster)), marker).ifPresent(millis -> seen.put(cluster, millis));
         }
         return seen;
+    }
+
+    /** Returns the time in the text of a {@link #lastSeenKey}, unless that belongs to another tier or is empty. */
+    public static OptionalLong signedMillis(String sign, String marker) {
+        Matcher time = Pattern.compile(Pattern.quote(marker) + " ([0-9]{1,18})").matcher(sign);
+        return time.matches() ? OptionalLong.of(Long.parseLong(time.group(1))) : OptionalLong.empty();
     }
 
     /** Returns the text of a small object, which is empty if it does not exist. Blocks. */

@@ -21,6 +21,8 @@ public final class PlaceProbe {
     private static final String MARKERS = "/marker/";
 
     private static final Duration WRITE_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration OVERDUE = Duration.ofSeconds(90);
+    private static final Duration MAX_STAGGER = Duration.ofSeconds(30);
     private static final Duration RECENT = Duration.ofMinutes(5);
 
     /**
@@ -40,7 +42,10 @@ public final class PlaceProbe {
 
     private final ObjectStore store;
     private final RandomSource random;
-    private long nextWriteMillis = Long.MIN_VALUE;
+    private long nextSignMillis = Long.MIN_VALUE;
+
+    /** The sign that this node wrote last. */
+    private String written = "";
 
     public PlaceProbe(ObjectStore store, RandomSource random) {
         this.store = store;
@@ -57,9 +62,8 @@ public final class PlaceProbe {
         try {
             String marker = cluster.tier().exists() ? cluster.tier().marker() : offeredMarker(cluster);
             GuardedStore.requireMarker(store, marker);
-            if (nowMillis >= nextWriteMillis) {
-                write(TierOwners.lastSeenKey(cluster.clusterId()), marker + " " + nowMillis);
-                nextWriteMillis = nowMillis + WRITE_INTERVAL.toMillis();
+            if (nowMillis >= nextSignMillis) {
+                keepSign(TierOwners.lastSeenKey(cluster.clusterId()), marker, nowMillis);
             }
             return new Finding(
                     marker,
@@ -68,6 +72,25 @@ public final class PlaceProbe {
         } catch (ObjectStoreException e) {
             return Finding.of(e);
         }
+    }
+
+    /**
+     * All versions read one key for a whole cluster, but stores limit how often a key is overwritten, and some keep each version. So the node that
+     * wrote last goes on, and the others only read, until the sign is overdue. Each of them waits for another random time, so that
+     * one takes over. A node's first probe always writes, which shows whether it may.
+     */
+    private void keepSign(String key, String marker, long nowMillis) {
+        String found = written.isEmpty() ? "" : TierOwners.text(store, key);
+        long signedMillis = TierOwners.signedMillis(found, marker).orElse(0);
+        boolean keptByAnother = !found.isEmpty() && !found.equals(written) && Math.abs(nowMillis - signedMillis) < OVERDUE.toMillis();
+        if (keptByAnother) {
+            nextSignMillis = Math.min(signedMillis, nowMillis) + OVERDUE.toMillis() + Math.floorMod(random.nextLong(), MAX_STAGGER.toMillis());
+            return;
+        }
+        String sign = marker + " " + nowMillis;
+        write(key, sign);
+        written = sign;
+        nextSignMillis = nowMillis + WRITE_INTERVAL.toMillis();
     }
 
     /** Several nodes may offer a marker at once. All that share the place then choose the first one. */

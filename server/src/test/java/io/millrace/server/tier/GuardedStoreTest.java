@@ -1,5 +1,8 @@
 package io.millrace.server.tier;
 
+import io.millrace.node.tier.TierOwners;
+import java.util.stream.Stream;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -53,6 +56,31 @@ class GuardedStoreTest {
         assertThat(new PlaceProbe(store(unmounted), random).probe(cluster, 0).problem())
                 .contains("mount its directory");
         assertThat(unmounted).isEmptyDirectory();
+    }
+
+    @Test
+    void oneNodeKeepsTheSignAndAnotherTakesOverInTime() {
+        ClusterInfo cluster = agreed();
+        ObjectStore store = store(shared);
+        List<PlaceProbe> nodes = new ArrayList<>(Stream.generate(() -> new PlaceProbe(store, random)).limit(6).toList());
+        List<PlaceProbe> writers = new ArrayList<>();
+        for (long second = 0; second < 3600; second++) {
+            // Each node probes every ten seconds. The writer stops every ten minutes.
+            if (second > 0 && second % 600 == 0) {
+                nodes.remove(writers.get(writers.size() - 1));
+            }
+            long before = TierOwners.lastSeen(store, cluster.tier().marker()).get("old");
+            assertThat(second * 1000 - before).isLessThan(135_000);
+            if (second % 10 < nodes.size()) {
+                PlaceProbe node = nodes.get((int) (second % 10));
+                assertThat(node.probe(cluster, second * 1000).problem()).isEmpty();
+                if (TierOwners.lastSeen(store, cluster.tier().marker()).get("old") != before) {
+                    writers.add(node);
+                }
+            }
+        }
+
+        assertThat(writers).hasSizeBetween(45, 66);
     }
 
     @Test

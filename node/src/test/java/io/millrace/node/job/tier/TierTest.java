@@ -381,6 +381,23 @@ class TierTest {
     }
 
     @Test
+    void thePatrolReadsOneIntactObjectAndListsTheOthers() {
+        start(1);
+        world.tierAll();
+        List<String> keys = world.objectKeys();
+        assertThat(keys).hasSizeGreaterThan(3);
+        world.store.reads.set(0);
+        world.run(ObjectPatrol.PERIOD);
+        assertThat(world.store.reads).hasValue(1);
+        assertThat(world.leader().tier.problems()).isEmpty();
+
+        world.store.objects.remove(keys.get(1));
+        world.store.objects.put(keys.get(keys.size() - 1), new byte[3]);
+        world.run(ObjectPatrol.PERIOD);
+        assertThat(String.join(" ", world.leader().tier.problems())).contains(keys.get(1), keys.get(keys.size() - 1));
+    }
+
+    @Test
     void aClusterWhoseTierWasAdoptedKeepsItsRecordsOnDiskAndDeletesNothing() {
         start(1);
         world.tierAll();
