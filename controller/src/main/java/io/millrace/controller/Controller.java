@@ -140,7 +140,7 @@ public final class Controller implements AutoCloseable {
                 config.self(), config.members().keySet(), config.settings().placement());
         mirrors = new MirrorReports(env.time());
         purger = new StreamPurger(
-                config.settings().purges(), command -> running().proposer().propose(command), env.time());
+                config.settings().purges(), config.members().keySet(), command -> running().proposer().propose(command), groups -> running().balancer().measure(groups), env.time());
         mirrorMetrics = new MirrorMetrics(() -> leads() ? mirrors.list(image()) : List.of());
     }
 

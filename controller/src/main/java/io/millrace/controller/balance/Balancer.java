@@ -131,8 +131,8 @@ public final class Balancer {
         });
     }
 
-    /** Asks the groups' leaders. The shards of a group that does not respond stay unknown. */
-    private CompletableFuture<MoveSpace.Sizes> measure(Set<GroupId> groups) {
+    /** Asks the groups' leaders. The shards of a group that does not respond stay unknown. Thread-safe. */
+    public CompletableFuture<MoveSpace.Sizes> measure(Set<GroupId> groups) {
         Map<GroupId, Map<Long, Long>> sizes = new ConcurrentHashMap<>();
         return CompletableFuture.allOf(groups.stream()
                         .map(group -> ports.groups()

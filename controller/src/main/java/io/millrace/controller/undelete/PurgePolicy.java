@@ -1,5 +1,9 @@
 package io.millrace.controller.undelete;
 
+import io.millrace.controller.placement.MoveSpace;
+import io.millrace.common.metadata.ShardInfo;
+import java.util.stream.Stream;
+import java.util.ArrayList;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.ClusterInfo;
@@ -24,8 +28,10 @@ public record PurgePolicy(Optional<Duration> configured, DoubleSupplier slowAt) 
 
     private static final Duration DEFAULT = Duration.ofHours(24);
 
-    /** A tier keeps the disks five points below the mark, which must not count as full. */
-    private static final double DISK_MARGIN = 0.03;
+    /** Deleted streams that together take a smaller share of a disk are not why it is full. */
+    private static final double MIN_GAIN = 0.01;
+
+    private static final int MAX_PURGES_AT_ONCE = 100;
 
     /**
      * A stream to purge now.
@@ -48,14 +54,8 @@ public record PurgePolicy(Optional<Duration> configured, DoubleSupplier slowAt) 
                 + configured.orElse(DEFAULT).toMillis();
     }
 
-    /**
-     * Returns the oldest stream that is due, or whose room is needed.
-     *
-     * @param fills the fill of each live node's disk
-     * @param settled whether the disks show the effect of the last purge; otherwise, only one that slows writers counts as full
-     */
-    Optional<Purge> next(
-            MetadataImage image, long nowMillis, long maxShards, Map<NodeId, Double> fills, boolean settled) {
+    /** Returns the oldest stream, if it is due or its shards are needed. */
+    Optional<Purge> next(MetadataImage image, long nowMillis, long maxShards) {
         List<StreamInfo> kept = DeletedStreams.kept(image);
         if (kept.isEmpty()) {
             return Optional.empty();
@@ -72,20 +72,33 @@ public record PurgePolicy(Optional<Duration> configured, DoubleSupplier slowAt) 
                     kept.get(0),
                     Optional.of("the cluster needed its shards to stay within the limit of " + maxShards)));
         }
-        double full = slowAt.getAsDouble() - (settled ? DISK_MARGIN : 0);
-        return fills.keySet().stream()
-                .filter(node -> fills.getOrDefault(node, 0.0) >= full)
-                .flatMap(node -> kept.stream()
-                        .filter(stream -> isOn(image, stream, node))
-                        .map(stream -> new Purge(
-                                stream,
-                                Optional.of("the disk of node " + node + " was close to data.slow-at-percent"))))
-                .findFirst();
+        return Optional.empty();
     }
 
-    private static boolean isOn(MetadataImage image, StreamInfo stream, NodeId node) {
+    /** Returns as few streams as make room on a disk. A shard that was not measured counts as empty. */
+    static List<Purge> relieving(MetadataImage image, DiskPressure.Shortage disk, MoveSpace.Sizes sizes) {
+        List<Map.Entry<StreamInfo, Long>> largestFirst = DeletedStreams.kept(image).stream()
+                .map(stream -> Map.entry(stream, shardsOn(image, stream, disk.node())
+                        .mapToLong(shard -> sizes.of(shard.group(), shard.uid()).orElse(0))
+                        .sum()))
+                .sorted(Map.Entry.<StreamInfo, Long>comparingByValue().reversed())
+                .toList();
+        long total = largestFirst.stream().mapToLong(Map.Entry::getValue).sum();
+        long freed = 0;
+        List<Purge> purges = new ArrayList<>();
+        for (Map.Entry<StreamInfo, Long> stream : largestFirst) {
+            if (freed > disk.neededBytes() || total - freed <= MIN_GAIN * disk.sizeBytes() || purges.size() == MAX_PURGES_AT_ONCE) {
+                break;
+            }
+            freed += stream.getValue();
+            purges.add(new Purge(stream.getKey(), Optional.of("the disk of node " + disk.node() + " stayed near or above data.slow-at-percent")));
+        }
+        return purges;
+    }
+
+    /** Returns the shards of a stream that have a replica on a node. */
+    static Stream<ShardInfo> shardsOn(MetadataImage image, StreamInfo stream, NodeId node) {
         return stream.allShards().stream()
-                .flatMap(shard -> image.group(shard.group()).stream())
-                .anyMatch(group -> group.replicas().contains(node));
+                .filter(shard -> image.group(shard.group()).filter(group -> group.replicas().contains(node)).isPresent());
     }
 }

@@ -1,5 +1,14 @@
 package io.millrace.controller.undelete;
 
+import io.millrace.common.error.SafeText;
+import io.millrace.controller.placement.MoveSpace;
+import io.millrace.common.metadata.ShardInfo;
+import io.millrace.common.id.GroupId;
+import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
+import java.util.Collection;
+import java.util.TreeSet;
+import java.util.Set;
 import io.millrace.controller.status.Finding.Kind;
 import io.millrace.controller.status.Finding;
 import io.millrace.common.env.TimeSource;
@@ -25,21 +34,29 @@ import org.slf4j.LoggerFactory;
 public final class StreamPurger {
     private static final Logger LOG = LoggerFactory.getLogger(StreamPurger.class);
 
-    /** About how long the nodes take to free the space of a stream. */
-    private static final Duration SETTLING = Duration.ofMinutes(1);
+    /** The pause between two measurements of deleted streams. */
+    private static final Duration MEASURING_INTERVAL = Duration.ofSeconds(10);
 
     private static final Duration NOTE_LIFETIME = Duration.ofDays(1);
 
     private final PurgePolicy policy;
     private final Function<MetadataEntry, CompletableFuture<?>> log;
+    private final Function<Set<GroupId>, CompletableFuture<MoveSpace.Sizes>> meter;
+    private final DiskPressure pressure;
     private final TimeSource time;
     private final AtomicLong earlyPurges = new AtomicLong();
     private CompletableFuture<?> proposal = CompletableFuture.completedFuture(null);
+    private @Nullable CompletableFuture<MoveSpace.Sizes> sizes;
+    private long nextMeasuringNanos;
     private volatile Optional<EarlyPurge> last = Optional.empty();
 
     private record EarlyPurge(String sentence, long nanos) {}
 
-    public StreamPurger(PurgePolicy policy, Function<MetadataEntry, CompletableFuture<?>> log, TimeSource time) {
+    /** @param meter measures the shards of replica groups; its futures do not fail */
+    public StreamPurger(PurgePolicy policy, Collection<NodeId> controllers, Function<MetadataEntry, CompletableFuture<?>> log, Function<Set<GroupId>, CompletableFuture<MoveSpace.Sizes>> meter, TimeSource time) {
+        this.meter = meter;
+        pressure = new DiskPressure(controllers);
+        nextMeasuringNanos = time.monotonicNanos();
         this.policy = policy;
         this.log = log;
         this.time = time;
@@ -57,28 +74,51 @@ public final class StreamPurger {
         if (!proposal.isDone() || image.cluster().restore().isPending()) {
             return;
         }
-        Map<NodeId, Double> fills = new TreeMap<>();
-        image.nodes().keySet().stream()
-                .filter(node -> heard.isAlive(node, time.monotonicNanos()))
-                .forEach(node -> heard.report(node).ifPresent(report -> fills.put(node, report.diskFill())));
-        policy.next(
-                        image,
-                        time.clusterTime().expiryMillis(),
-                        maxShards,
-                        fills,
-                        within(SETTLING).isEmpty())
-                .ifPresent(this::propose);
+        List<DiskPressure.Shortage> shortages = pressure.observe(image, heard, policy.slowAt().getAsDouble(), time.monotonicNanos());
+        List<PurgePolicy.Purge> purges = policy.next(image, time.clusterTime().expiryMillis(), maxShards)
+                .map(List::of)
+                .orElseGet(() -> relieving(image, shortages));
+        if (!purges.isEmpty()) {
+            // The disks get time to show the effect before anything else is purged for them.
+            if (!shortages.isEmpty()) {
+                pressure.restart();
+            }
+            proposal = CompletableFuture.allOf(purges.stream().map(this::propose).toArray(CompletableFuture<?>[]::new));
+        }
     }
 
-    private void propose(PurgePolicy.Purge purge) {
+    /** Measures the deleted streams on the disks that need room. A later call gets the result, and relieves one disk. */
+    private List<PurgePolicy.Purge> relieving(MetadataImage image, List<DiskPressure.Shortage> shortages) {
+        Set<GroupId> groups = shortages.stream()
+                .flatMap(disk -> DeletedStreams.kept(image).stream().flatMap(stream -> PurgePolicy.shardsOn(image, stream, disk.node())))
+                .map(ShardInfo::group)
+                .collect(Collectors.toCollection(TreeSet::new));
+        if (groups.isEmpty()) {
+            sizes = null;
+        } else if (sizes == null && time.monotonicNanos() - nextMeasuringNanos >= 0) {
+            nextMeasuringNanos = time.monotonicNanos() + MEASURING_INTERVAL.toNanos();
+            sizes = meter.apply(groups);
+        } else if (sizes != null && sizes.isDone()) {
+            MoveSpace.Sizes measured = sizes.join();
+            sizes = null;
+            return shortages.stream()
+                    .map(disk -> PurgePolicy.relieving(image, disk, measured))
+                    .filter(purges -> !purges.isEmpty())
+                    .findFirst()
+                    .orElse(List.of());
+        }
+        return List.of();
+    }
+
+    private CompletableFuture<?> propose(PurgePolicy.Purge purge) {
         String name = DeletedStreams.publicName(purge.stream());
-        proposal = log.apply(UndeleteCommands.purge(name, purge.stream().uid())).whenComplete((done, failure) -> {
+        return log.apply(UndeleteCommands.purge(name, purge.stream().uid())).whenComplete((done, failure) -> {
             if (failure != null) {
                 LOG.info("The deleted stream {} was not purged: {}", name, failure.toString());
             } else if (purge.shortage().isPresent()) {
                 String sentence = "The deleted stream " + name + " was purged early, because "
                         + purge.shortage().get() + ".";
-                LOG.warn("{}", sentence);
+                LOG.warn("{}", SafeText.of(sentence));
                 earlyPurges.incrementAndGet();
                 last = Optional.of(new EarlyPurge(sentence, time.monotonicNanos()));
             } else {

@@ -31,26 +31,18 @@ class PurgePolicyTest {
     @Test
     void aStreamIsPurgedAfterADay() {
         world.wait(Duration.ofHours(23).minusSeconds(1));
-        assertThat(next(100, 0, true)).isEmpty();
+        assertThat(next(100)).isEmpty();
         world.wait(Duration.ofSeconds(1));
-        assertThat(next(100, 0, true)).isEqualTo("b");
+        assertThat(next(100)).isEqualTo("b");
         world.accept(UndeleteCommands.purge("b", 0));
-        assertThat(next(100, 0, true)).isEmpty();
+        assertThat(next(100)).isEmpty();
     }
 
     @Test
     void theOldestMakesRoomForShards() {
         assertThat(world.image().openShardCount()).isEqualTo(2);
-        assertThat(next(6, 0, true)).isEmpty();
-        assertThat(next(5, 0, true)).startsWith("b: the cluster needed its shards");
-    }
-
-    @Test
-    void aFillingDiskWaitsForTheLastPurgeUnlessWritersAreSlowed() {
-        assertThat(next(100, 0.81, true)).isEmpty();
-        assertThat(next(100, 0.83, true)).startsWith("b: the disk");
-        assertThat(next(100, 0.83, false)).isEmpty();
-        assertThat(next(100, 0.85, false)).startsWith("b: the disk");
+        assertThat(next(6)).isEmpty();
+        assertThat(next(5)).startsWith("b: the cluster needed its shards");
     }
 
     @Test
@@ -75,13 +67,11 @@ class PurgePolicyTest {
         return new ClusterInfo("id", "", 1, level, ClusterTime.UNKNOWN, madeAt);
     }
 
-    private String next(int maxShards, double fill, boolean settled) {
+    private String next(int maxShards) {
         return policy.next(
                         world.image(),
                         world.nowMillis(),
-                        maxShards,
-                        Map.of(world.image().nodes().firstKey(), fill),
-                        settled)
+                        maxShards)
                 .map(purge -> DeletedStreams.publicName(purge.stream())
                         + purge.shortage().map(": "::concat).orElse(""))
                 .orElse("");
