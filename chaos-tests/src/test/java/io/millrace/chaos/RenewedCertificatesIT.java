@@ -102,8 +102,8 @@ class RenewedCertificatesIT {
                     steps.done(direct.calls + " direct calls");
                 }
                 Await.until(
-                        "nothing is wrong",
-                        () -> client.admin().clusterStatus().problems().isEmpty(),
+                        "nothing is wrong, except that the certificates are about to expire",
+                        () -> client.admin().clusterStatus().problems().stream().allMatch(problem -> problem.contains("The certificate")),
                         () -> client.admin().clusterStatus().problems().toString());
             }
         } finally {

@@ -70,7 +70,8 @@ final class ServerModel {
                 8,
                 Map.of(),
                 List.of(),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
     /** Sizes are reported up to 2% wrong and rates up to 10%, as measurements fluctuate. */

@@ -1,5 +1,6 @@
 package io.millrace.controller;
 
+import io.millrace.proto.internal.v1.CertificateReport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.limits.Limits;
@@ -48,6 +49,15 @@ class StatusFindingsTest {
 
         cluster.heartbeats();
         assertThat(cluster.findings(1)).isEmpty();
+    }
+
+    @Test
+    void onlyAnUrgentCertificateMakesTheClusterUnhealthy() {
+        send(ControllerCluster.request(1, 1).setCertificates(CertificateReport.newBuilder().addProblems("It ends now.").addWarnings("It ends soon.")));
+
+        assertThat(cluster.status(1).getProblemsList()).containsExactly("Node n1 reports: It ends now.");
+        assertThat(cluster.status(1).getImbalancesList()).containsExactly("Node n1 reports: It ends soon.");
+        assertThat(cluster.findings(1)).containsOnlyKeys("problem certificate-expiry", "warning certificate");
     }
 
     @Test

@@ -77,7 +77,8 @@ final class NodeRole implements AutoCloseable {
             ServerChannels channels,
             NodeCluster cluster,
             ControllerCalls controllers,
-            IdentityWatch identity) {
+            IdentityWatch identity,
+            ServerCertificates certificates) {
         environment = context.environment();
         ComponentSettings settings = new ComponentSettings(config);
         storage = new NodeStorage(
@@ -141,6 +142,7 @@ final class NodeRole implements AutoCloseable {
                         .flatMap(sentences -> sentences)
                         .toList(),
                 () -> tier.report(dataPlane.tierProblems()),
+                certificates::report,
                 environment);
         readiness = new NodeReadiness(
                 cluster,

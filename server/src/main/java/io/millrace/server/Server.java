@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.common.error.SafeText;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -143,7 +144,7 @@ public final class Server implements AutoCloseable {
     }
 
     private void open() throws IOException {
-        config.warnings().forEach(LOG::warn);
+        config.warnings().forEach(warning -> LOG.warn("{}", SafeText.of(warning)));
         context.metrics().register(new ClockMetrics(context.environment().time()));
         DataDirectory directory =
                 DataDirectory.open(config.data().dir(), config.node().id());
@@ -185,7 +186,7 @@ public final class Server implements AutoCloseable {
         obstacle = watch::obstacle;
         ControllerCalls controllers = new ControllerCalls(controllerEndpoints(), channels, context.environment());
         progress.begin("opening its stores");
-        Roles roles = roles(directory, raft, channels, cluster, controllers, watch);
+        Roles roles = roles(directory, raft, channels, cluster, controllers, watch, certificates);
         AdminHttp admin = new AdminHttp(
                 config.listen(),
                 context.metrics(),
@@ -282,7 +283,8 @@ public final class Server implements AutoCloseable {
             ServerChannels channels,
             NodeCluster cluster,
             ControllerCalls controllers,
-            IdentityWatch watch)
+            IdentityWatch watch,
+            ServerCertificates certificates)
             throws IOException {
         KeyServices keys = new KeyServices(
                 config.encryption(),
@@ -305,7 +307,8 @@ public final class Server implements AutoCloseable {
                         channels,
                         cluster,
                         controllers,
-                        watch))
+                        watch,
+                        certificates))
                 : Optional.empty();
         running = new Roles(controllerRole, nodeRole);
         return running;

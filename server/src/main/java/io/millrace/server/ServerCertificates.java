@@ -1,5 +1,9 @@
 package io.millrace.server;
 
+import io.millrace.proto.internal.v1.CertificateReport;
+import io.millrace.common.tls.Expiry;
+import java.util.Comparator;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.env.Timers;
@@ -30,11 +34,15 @@ final class ServerCertificates extends Collector implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServerCertificates.class);
     private static final Duration PAUSE = Duration.ofMinutes(1);
 
+    /** A file may hold hundreds of authorities. */
+    private static final int MAX_REPORTED = 5;
+
     private final TimeSource machine;
     private final Timers.Timer looks;
     private final Optional<TlsFiles> servers;
     private final Optional<TlsFiles> gateway;
     private final Optional<TlsFiles> externalKafka;
+    private volatile CertificateReport report;
 
     /**
      * Reads the files that the settings name.
@@ -53,6 +61,7 @@ final class ServerCertificates extends Collector implements AutoCloseable {
         externalKafka =
                 open(config.kafka().externalCertificate(), config.kafka().externalPrivateKey(), machine);
         warnOfRefusals();
+        report = describe();
         looks = environment.timers().every(PAUSE, () -> executor.execute(this::look));
     }
 
@@ -91,9 +100,7 @@ final class ServerCertificates extends Collector implements AutoCloseable {
      */
     List<String> reload() {
         List<String> renewed = look();
-        List<String> problems = states().map(TlsFiles.State::problem)
-                .filter(problem -> !problem.isEmpty())
-                .toList();
+        List<String> problems = unusable();
         if (!problems.isEmpty()) {
             throw new MillraceException(
                     ErrorCode.INVALID_ARGUMENT,
@@ -110,20 +117,47 @@ final class ServerCertificates extends Collector implements AutoCloseable {
         if (!renewed.isEmpty()) {
             warnOfRefusals();
         }
+        report = describe();
         return renewed;
+    }
+
+    /** Returns what the cluster's status says about the certificates, as of the last look. */
+    CertificateReport report() {
+        return report;
+    }
+
+    private CertificateReport describe() {
+        Instant now = Instant.ofEpochMilli(machine.wallMillis());
+        CertificateReport.Builder described = CertificateReport.newBuilder();
+        List<Expiry> expiring = files().flatMap(files -> files.expiries().stream())
+                .filter(expiry -> expiry.warning(now).isPresent())
+                .distinct()
+                .sorted(Comparator.comparing((Expiry expiry) -> !expiry.isUrgent(now)).thenComparing(Expiry::ends))
+                .limit(MAX_REPORTED)
+                .toList();
+        for (Expiry expiry : expiring) {
+            expiry.warning(now).ifPresent(expiry.isUrgent(now) ? described::addProblems : described::addWarnings);
+        }
+        unusable().forEach(problem -> described.addWarnings(problem + "; the version that was loaded last stays in use."));
+        return described.build();
+    }
+
+    /** Returns why files cannot be used as they are now. */
+    List<String> unusable() {
+        return states().map(TlsFiles.State::problem).filter(problem -> !problem.isEmpty()).toList();
     }
 
     /** Servers trust the same authorities, and show each other their certificates as clients too. */
     private void warnOfRefusals() {
         servers.flatMap(TlsFiles::refusalByOthers)
-                .ifPresent(why -> LOG.warn("Other servers will reject connections with this server: {}", why));
+                .ifPresent(why -> LOG.warn("Other servers will reject connections with this server: {}", SafeText.of(why)));
     }
 
     @Override
     public List<MetricFamilySamples> collect() {
         GaugeMetricFamily expires = new GaugeMetricFamily(
                 "millrace_certificate_expires_seconds",
-                "Remaining validity of the certificate in use; negative if it has expired.",
+                "Remaining validity of the certificate or authority in use that ends first in a file; negative if it has expired.",
                 List.of("file"));
         GaugeMetricFamily failed = new GaugeMetricFamily(
                 "millrace_certificate_failed",

@@ -1,5 +1,8 @@
 package io.millrace.cli.server;
 
+import io.millrace.server.CertificateCheck;
+import java.util.ArrayList;
+import java.util.List;
 import io.millrace.server.config.ConfigDocs;
 import io.millrace.server.config.ConfigLoader;
 import io.millrace.server.config.ServerConfig;
@@ -35,7 +38,7 @@ public final class ConfigCommand implements Runnable {
 
     @Command(
             name = "check",
-            description = "Validate a settings file together with the environment variables.",
+            description = "Validate a settings file together with the environment variables and the certificate files.",
             mixinStandardHelpOptions = true)
     void check(
             @Option(
@@ -46,11 +49,13 @@ public final class ConfigCommand implements Runnable {
                     Path file) {
         Map<String, String> environment = System.getenv();
         ServerConfig config = ConfigLoader.load(file, environment);
+        List<String> warnings = new ArrayList<>(config.warnings());
+        warnings.addAll(CertificateCheck.warnings(config));
         spec.commandLine()
                 .getOut()
                 .println(file + " is valid: node " + config.node().id() + " of cluster "
                         + config.cluster().name() + ", roles " + config.roles());
-        config.warnings().forEach(warning -> spec.commandLine().getOut().println("Warning: " + warning));
+        warnings.forEach(warning -> spec.commandLine().getOut().println("Warning: " + warning));
         spec.commandLine().getOut().flush();
     }
 }

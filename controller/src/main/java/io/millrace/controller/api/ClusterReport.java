@@ -1,5 +1,6 @@
 package io.millrace.controller.api;
 
+import java.util.stream.Stream;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.common.env.TimeSource;
 import io.millrace.controller.status.Finding.Kind;
@@ -178,8 +179,9 @@ public final class ClusterReport {
                             ? "Node " + node + " was shut down cleanly " + seconds + " s ago."
                             : "Node " + node + " has not sent a heartbeat for " + seconds + " s."));
         }
-        return liveness.report(node).map(NodeReport::jobStalls).orElse(List.of()).stream()
-                .map(stall -> Kind.NODE.of("Node " + node + " reports: " + stall))
+        return liveness.report(node).stream()
+                .flatMap(report -> Stream.concat(report.jobStalls().stream().map(Kind.NODE::of), report.certificates().stream()))
+                .map(finding -> finding.kind().of("Node " + node + " reports: " + finding.text()))
                 .toList();
     }
 

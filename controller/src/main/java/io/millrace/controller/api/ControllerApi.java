@@ -1,5 +1,6 @@
 package io.millrace.controller.api;
 
+import io.millrace.controller.status.Finding;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.clock.codec.ClockMessages;
@@ -257,7 +258,10 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                 request.getCores(),
                 request.getCleanerStallsMap(),
                 request.getJobStallsList(),
-                request.hasTier() ? Optional.of(TierViews.read(request.getTier())) : Optional.empty());
+                request.hasTier() ? Optional.of(TierViews.read(request.getTier())) : Optional.empty(),
+                Stream.concat(
+                        request.getCertificates().getProblemsList().stream().map(Finding.Kind.CERTIFICATE_EXPIRY::of),
+                        request.getCertificates().getWarningsList().stream().map(Finding.Kind.CERTIFICATE::of)).toList());
     }
 
     private HeartbeatResponse news(NodeId node) {

@@ -1,5 +1,6 @@
 package io.millrace.controller.liveness;
 
+import io.millrace.controller.status.Finding;
 import io.millrace.common.clock.ClockReading;
 import io.millrace.common.encryption.MissingKeys;
 import io.millrace.common.id.GroupId;
@@ -27,6 +28,7 @@ import java.util.Optional;
  * @param cleanerStalls why its cleaner keeps failing, by the UID of the stream
  * @param jobStalls a sentence for everything else that makes no progress there
  * @param tier what it knows of the tier; empty when it has not looked yet, or its version has no tier
+ * @param certificates what is wrong with its certificates
  */
 public record NodeReport(
         NodeId node,
@@ -44,13 +46,15 @@ public record NodeReport(
         int cores,
         Map<Long, String> cleanerStalls,
         List<String> jobStalls,
-        Optional<TierReport> tier) {
+        Optional<TierReport> tier,
+        List<Finding> certificates) {
 
     public NodeReport {
         replicas = List.copyOf(replicas);
         roles = List.copyOf(roles);
         cleanerStalls = Map.copyOf(cleanerStalls);
         jobStalls = List.copyOf(jobStalls);
+        certificates = List.copyOf(certificates);
     }
 
     /** Of a server that does not say what its roles are. */
@@ -81,7 +85,7 @@ public record NodeReport(
                 0,
                 Map.of(),
                 List.of(),
-                Optional.empty());
+                Optional.empty(), List.of());
     }
 
     /** What is known of a node that has just announced itself. */
@@ -102,7 +106,7 @@ public record NodeReport(
                 cores,
                 Map.of(),
                 List.of(),
-                Optional.empty());
+                Optional.empty(), List.of());
     }
 
     /** False for {@link #ofNew}, which does not know of the node's replicas. */

@@ -40,6 +40,8 @@ public record Finding(Kind kind, String text) {
         SLOW_CHANGE(Level.PROBLEM),
         CONTROLLER(Level.PROBLEM),
         MIRROR(Level.PROBLEM),
+        CERTIFICATE_EXPIRY(Level.PROBLEM),
+        CERTIFICATE(Level.WARNING),
         BALANCER(Level.WARNING),
         PLACEMENT(Level.WARNING),
         EARLY_PURGE(Level.WARNING),

@@ -32,7 +32,7 @@ public final class Reports {
                 0,
                 Map.of(),
                 List.of(),
-                Optional.empty());
+                Optional.empty(), List.of());
     }
 
     /** Returns a heartbeat with a report about the tier. */
@@ -53,7 +53,7 @@ public final class Reports {
                 0,
                 Map.of(),
                 List.of(),
-                Optional.of(tier));
+                Optional.of(tier), List.of());
     }
 
     public static NodeReport of(NodeId node, long incarnation, List<NodeReport.Replica> replicas) {

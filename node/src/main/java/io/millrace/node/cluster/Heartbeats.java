@@ -1,5 +1,6 @@
 package io.millrace.node.cluster;
 
+import io.millrace.proto.internal.v1.CertificateReport;
 import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.clock.codec.ClockMessages;
 import io.millrace.common.encryption.MissingKeys;
@@ -72,6 +73,7 @@ public final class Heartbeats implements AutoCloseable {
     private final Supplier<Map<Long, String>> cleanerStalls;
     private final Supplier<List<String>> jobStalls;
     private final Supplier<NodeTierReport> tier;
+    private final Supplier<CertificateReport> certificates;
     private final AtomicBoolean underWay = new AtomicBoolean();
     private final Set<GroupId> transferring = ConcurrentHashMap.newKeySet();
     private long loadReported;
@@ -93,6 +95,7 @@ public final class Heartbeats implements AutoCloseable {
             Supplier<Map<Long, String>> cleanerStalls,
             Supplier<List<String>> jobStalls,
             Supplier<NodeTierReport> tier,
+            Supplier<CertificateReport> certificates,
             ClusterEnvironment env) {
         this.self = self;
         this.identity = identity;
@@ -105,6 +108,7 @@ public final class Heartbeats implements AutoCloseable {
         this.cleanerStalls = cleanerStalls;
         this.jobStalls = jobStalls;
         this.tier = tier;
+        this.certificates = certificates;
         this.env = env;
         clock = env.time();
     }
@@ -242,6 +246,7 @@ public final class Heartbeats implements AutoCloseable {
                 .putAllCleanerStalls(cleanerStalls.get())
                 .addAllJobStalls(jobStalls.get())
                 .setTier(tier.get())
+                .setCertificates(certificates.get())
                 .setCores(self.cores())
                 .putAllKafkaAddresses(self.kafkaAddresses());
         cluster.replicas().forEach(replica -> request.addReplicas(report(replica)));

@@ -63,8 +63,13 @@ public final class TestAuthority {
 
     /** An authority that vouches for itself. */
     public TestAuthority(String name) {
+        this(name, FAR_AWAY);
+    }
+
+    /** Creates an authority whose own certificate ends at the given time. */
+    public TestAuthority(String name, Instant until) {
         this.name = name;
-        certificate = certificate(name(name), keys, IS_AUTHORITY, LONG_AGO, FAR_AWAY);
+        certificate = certificate(name(name), keys, IS_AUTHORITY, LONG_AGO, until);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.millrace.common.tls;
 
+import io.millrace.common.error.SafeText;
 import java.util.Optional;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -37,7 +38,7 @@ final class Renewed<T> {
         value = source.read();
         problem = objection.apply(value).orElse("");
         if (!problem.isEmpty()) {
-            LOG.warn("{}; it is used because there is no other", problem);
+            LOG.warn("{}; it is used because there is no other", SafeText.of(problem));
         }
     }
 
@@ -74,7 +75,7 @@ final class Renewed<T> {
 
     private void keep(String why) {
         if (!why.equals(problem)) {
-            LOG.warn("{}; the previously loaded version stays in use", why);
+            LOG.warn("{}; the previously loaded version stays in use", SafeText.of(why));
         }
         problem = why;
     }

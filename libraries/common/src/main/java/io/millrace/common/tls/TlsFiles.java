@@ -1,5 +1,6 @@
 package io.millrace.common.tls;
 
+import java.util.Comparator;
 import io.millrace.common.env.TimeSource;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -49,7 +50,7 @@ public final class TlsFiles {
     /**
      * How a file is.
      *
-     * @param expires when the certificate that is in use ends; empty for trusted ones
+     * @param expires when the first of the file's {@link #expiries} comes
      * @param problem why the file's present contents are not used, or should not be; empty when all is well
      */
     public record State(Path file, Optional<Instant> expires, String problem) {}
@@ -138,15 +139,29 @@ public final class TlsFiles {
 
     /** How each file is, as of the last look. */
     public List<State> states() {
+        List<Expiry> expiries = expiries();
         List<State> states = new ArrayList<>();
-        own.ifPresent(pair -> states.add(new State(
-                pair.certificate(),
-                Optional.of(pair.key().value().expires()),
-                pair.key().problem())));
-        authorities()
-                .forEach(one -> states.add(new State(
-                        one.file(), Optional.empty(), one.certificates().problem())));
+        own.ifPresent(pair -> states.add(state(pair.certificate(), pair.key().problem(), expiries)));
+        authorities().forEach(one -> states.add(state(one.file(), one.certificates().problem(), expiries)));
         return states;
+    }
+
+    private static State state(Path file, String problem, List<Expiry> expiries) {
+        return new State(file, expiries.stream().filter(expiry -> expiry.file().equals(file)).map(Expiry::ends).min(Comparator.naturalOrder()), problem);
+    }
+
+    /** Returns when the certificates in use end: this side's own, those on which it depends, and the other authorities. */
+    public List<Expiry> expiries() {
+        List<X509Certificate> trusted = trust.map(one -> one.certificates().value()).orElse(List.of());
+        List<X509Certificate> chain = own.map(pair -> pair.key().value().chain()).orElse(List.of());
+        List<X509Certificate> path = chain.isEmpty() ? List.of() : Chain.path(chain, trusted);
+        List<Expiry> expiries = new ArrayList<>();
+        own.ifPresent(pair -> path.stream()
+                .filter(chain::contains)
+                .forEach(certificate -> expiries.add(Expiry.of(pair.certificate(), certificate, true))));
+        authorities().forEach(one -> Chain.withoutRenewed(one.certificates().value())
+                .forEach(authority -> expiries.add(Expiry.of(one.file(), authority, path.contains(authority)))));
+        return expiries;
     }
 
     private KeyPair keyPair(Path certificate, Path privateKey) throws UnusableFileException {
