@@ -29,6 +29,7 @@ class SupportBundleIT {
                 .servers(1)
                 .setting("security.partition-keys-in-metrics", "true")
                 .setting("limits.profile", "aws-2026")
+                .setting("cluster.bootstrap", "true")
                 .setting("security.sealing-keys", "[" + MARKER + "-of-the-sealing-key]")
                 .setting("gateway.access-keys", "['id:" + MARKER + "']")
                 .setting("delivery.functions", "['f=http://127.0.0.1:" + TestPorts.next() + "/" + MARKER + "']")
@@ -52,7 +53,7 @@ class SupportBundleIT {
                             (name, text) -> assertThat(text).as(name).doesNotContain(MARKER, ClusterUnderTest.SECRET));
             assertThat(files.get("server-1/settings.txt"))
                     .contains("cluster.secret: [omitted]", "data.slow-at-percent: 85");
-            assertThat(files.get("server-1/log.txt")).contains("Controller server-1 became the leader");
+            assertThat(files.get("server-1/log.txt")).contains("Controller server-1 became the leader", "cluster.bootstrap is set");
             assertThat(files.get("server-1/threads.txt")).contains("millrace-timer");
             assertThat(files.get("server-1/metrics-2.txt")).contains("millrace_raft_leader");
             assertThat(files.get("status.txt")).contains("stream_count: 1");

@@ -1,5 +1,6 @@
 package io.millrace.controller;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.GroupInfo;
@@ -135,7 +136,7 @@ final class Balancing {
                         node));
         after.spared().forEach((node, reason) -> {
             if (!before.spared().containsKey(node)) {
-                LOG.warn("Node {} is not replaced automatically, because {}", node, reason);
+                LOG.warn("Node {} is not replaced automatically, because {}", node, SafeText.of(reason));
             }
         });
     }

@@ -1,5 +1,6 @@
 package io.millrace.controller;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.MillraceException;
@@ -106,7 +107,7 @@ final class Coordination implements GroupBackend, CoordinationLog {
                         later,
                         () -> onThread(proposer.upToDate()),
                         transactionMetrics::decided,
-                        warning -> LOG.warn("{}", warning)));
+                        warning -> LOG.warn("{}", withoutTransactionalId(warning))));
         meter = settings.meter();
         kafka = new KafkaCoordinator(
                 this,
@@ -316,5 +317,10 @@ final class Coordination implements GroupBackend, CoordinationLog {
                         decision.failed(GrpcErrors.fromStatus(failure));
                     }
                 }));
+    }
+
+    /** Applications choose these IDs freely, and the warnings quote them. */
+    private static SafeText withoutTransactionalId(String warning) {
+        return new SafeText(warning, warning.replaceAll("(?s)'.*'", "[omitted]"));
     }
 }

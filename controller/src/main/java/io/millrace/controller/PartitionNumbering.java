@@ -1,5 +1,6 @@
 package io.millrace.controller;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
@@ -67,8 +68,7 @@ final class PartitionNumbering {
                     } else if (reported.add(stream.uid())) {
                         LOG.warn(
                                 "Kafka clients cannot read stream {} until its partitions are numbered, which is retried"
-                                        + " every second: {}",
-                                stream.name(),
+                                        + " every second: {}", SafeText.of(stream.name()),
                                 failure.toString());
                     }
                     return null;

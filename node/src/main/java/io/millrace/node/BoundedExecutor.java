@@ -1,5 +1,6 @@
 package io.millrace.node;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.prometheus.client.Counter;
@@ -51,7 +52,7 @@ final class BoundedExecutor implements Executor {
         if (waiting.getAndUpdate(count -> count < limit ? count + 1 : count) >= limit) {
             overflows.inc();
             if (logged.compareAndSet(false, true)) {
-                LOG.warn("The node is overloaded: its queue '{}' is full ({} tasks)", name, limit);
+                LOG.warn("The node is overloaded: its queue '{}' is full ({} tasks)", SafeText.of(name), limit);
             }
             return false;
         }

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.raft.FatalHandler;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ public final class HaltingFatalHandler implements FatalHandler {
         try {
             // Any component can be the one that runs out of files, and its own advice would then mislead.
             String reason = OpenFileLimit.advice(cause).orElse(message);
-            LOG.error("{}", reason, cause);
+            LOG.error("{}", new SafeText(reason, "The server stops."), cause);
             System.err.println("millrace: stopped: " + reason);
             System.err.flush();
         } finally {

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.Timers;
 import io.millrace.common.metadata.ClusterInfo;
@@ -188,7 +189,7 @@ final class NodeTier implements AutoCloseable {
 
     private void found(PlaceProbe.Finding now) {
         if (!now.problem().isEmpty() && finding.problem().isEmpty()) {
-            LOG.warn("{}", now.problem());
+            LOG.warn("{}", SafeText.of(now.problem()));
         }
         finding = now;
     }

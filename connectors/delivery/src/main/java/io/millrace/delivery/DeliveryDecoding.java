@@ -1,5 +1,6 @@
 package io.millrace.delivery;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.schema.Column;
@@ -109,7 +110,7 @@ final class DeliveryDecoding {
                     refresh();
                 } catch (NotYetException e) {
                     if (!wasStalled) {
-                        LOG.warn("Delivery {} cannot start yet: {}", delivery.getName(), e.getMessage());
+                        LOG.warn("Delivery {} cannot start yet: {}", SafeText.of(delivery.getName()), e.getMessage());
                     }
                 } finally {
                     fetching.set(false);

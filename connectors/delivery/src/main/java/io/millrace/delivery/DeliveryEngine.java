@@ -1,5 +1,6 @@
 package io.millrace.delivery;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.client.MillraceClient;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.delivery.SealedUrls;
@@ -258,7 +259,7 @@ public final class DeliveryEngine implements AutoCloseable {
                             .build());
         } catch (MillraceException e) {
             LOG.warn(
-                    "The message of delivery {} could not be stored; retrying: {}", delivery.getName(), e.getMessage());
+                    "The message of delivery {} could not be stored; retrying: {}", SafeText.of(delivery.getName()), e.getMessage());
         }
     }
 
@@ -345,7 +346,7 @@ public final class DeliveryEngine implements AutoCloseable {
             defaultMessage.ifPresent(message -> pin(delivery, message));
         } catch (MillraceException e) {
             LOG.warn(
-                    "The check of delivery {} could not be reported; retrying: {}", delivery.getName(), e.getMessage());
+                    "The check of delivery {} could not be reported; retrying: {}", SafeText.of(delivery.getName()), e.getMessage());
         }
     }
 

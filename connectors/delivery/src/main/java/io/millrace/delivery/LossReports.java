@@ -1,5 +1,6 @@
 package io.millrace.delivery;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.error.MillraceException;
 import io.millrace.delivery.format.Losses;
@@ -46,7 +47,7 @@ final class LossReports {
             series.inexact(count);
             Set<String> clauses = seen.computeIfAbsent(key, unused -> ConcurrentHashMap.newKeySet());
             if (!clauses.contains(clause) && clauses.size() < MAX_CLAUSES && clauses.add(clause)) {
-                LOG.warn("Delivery {} does not store all values exactly: {}", delivery.getName(), clause);
+                LOG.warn("Delivery {} does not store all values exactly: {}", SafeText.of(delivery.getName()), clause);
             }
         };
     }

@@ -1,5 +1,6 @@
 package io.millrace.functions;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.client.MillraceClient;
 import io.millrace.common.env.Environment;
 import io.millrace.common.error.MillraceException;
@@ -258,8 +259,7 @@ public final class FunctionEngine implements AutoCloseable {
                 } catch (MillraceException e) {
                     if (unreported.add(function.getId())) {
                         LOG.warn(
-                                "The check of function {} could not be reported; retrying: {}",
-                                function.getName(),
+                                "The check of function {} could not be reported; retrying: {}", SafeText.of(function.getName()),
                                 e.getMessage());
                     }
                 } finally {

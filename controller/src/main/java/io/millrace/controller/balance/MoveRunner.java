@@ -1,5 +1,6 @@
 package io.millrace.controller.balance;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.common.error.MillraceException;
@@ -115,13 +116,11 @@ public final class MoveRunner {
         void start() {
             if (move.getPhase() == PartitionMove.Phase.CANCELING) {
                 LOG.warn(
-                        "{} is canceled. {}",
-                        name,
-                        ports.image()
+                        "{} is canceled. {}", SafeText.of(name), SafeText.of(ports.image()
                                 .get()
                                 .balance()
                                 .history(move.getStreamUid(), move.getPartition())
-                                .getCancellation());
+                                .getCancellation()));
             } else {
                 LOG.info("{} is in the phase {}", name, move.getPhase());
             }

@@ -1,5 +1,6 @@
 package io.millrace.controller.encryption;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.encryption.MasterKeys;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.grpc.GrpcErrors;
@@ -116,8 +117,7 @@ public final class DataKeyKeeper {
         return update(stream, key -> !needsKey && isOutdated(key), needsKey).whenComplete((done, failure) -> {
             if (failure != null) {
                 LOG.warn(
-                        "The data keys of stream {} cannot be updated yet: {}",
-                        stream.name(),
+                        "The data keys of stream {} cannot be updated yet: {}", SafeText.of(stream.name()),
                         GrpcErrors.unwrap(failure).getMessage());
             }
         });

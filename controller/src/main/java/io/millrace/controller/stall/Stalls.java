@@ -1,5 +1,6 @@
 package io.millrace.controller.stall;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.function.Functions;
@@ -88,8 +89,7 @@ public final class Stalls {
         if (loggedGroups.add(group.name())) {
             LOG.warn(
                     "The {} {} has been stalled on {} since {}: {}",
-                    definition.getKind(),
-                    definition.getName(),
+                    definition.getKind(), SafeText.of(definition.getName()),
                     longest.shardId(),
                     Instant.ofEpochMilli(longest.sinceMillis()),
                     longest.reason());

@@ -1,5 +1,6 @@
 package io.millrace.workers;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.env.Timers;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
@@ -33,7 +34,7 @@ public final class PeriodicTask {
                 try {
                     task.run();
                 } catch (RuntimeException e) {
-                    LOG.error("{}", failure, e);
+                    LOG.error("{}", SafeText.of(failure), e);
                 } finally {
                     busy.set(false);
                 }

@@ -1,5 +1,6 @@
 package io.millrace.workers;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
@@ -120,8 +121,7 @@ public final class StallReporter<D> {
             logged = same.loggedMillis();
         } else {
             LOG.warn(
-                    "{} has been stalled since {}: {}",
-                    kind.title(definition),
+                    "{} has been stalled since {}: {}", SafeText.of(kind.title(definition)),
                     Instant.ofEpochMilli(longest.sinceMillis()),
                     (longest.shardId() + " " + longest.reason()).strip());
         }

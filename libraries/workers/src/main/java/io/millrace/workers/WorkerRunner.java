@@ -1,5 +1,6 @@
 package io.millrace.workers;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.env.TimeSource;
 import java.time.Duration;
 import java.util.HashMap;
@@ -95,7 +96,7 @@ public final class WorkerRunner {
             failed.computeIfPresent(name, (key, stall) -> stall.reason().startsWith(NO_START) ? null : stall);
         } catch (RuntimeException e) {
             delayRestart(name, NO_START + reasons.apply(e));
-            LOG.warn("{} {} cannot start on this server; retrying: {}", kind, name, e.getMessage());
+            LOG.warn("{} {} cannot start on this server; retrying: {}", kind, SafeText.of(name), e.getMessage());
         }
     }
 

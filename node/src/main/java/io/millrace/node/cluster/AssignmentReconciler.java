@@ -1,5 +1,6 @@
 package io.millrace.node.cluster;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.Timers;
 import io.millrace.common.id.GroupId;
@@ -111,7 +112,7 @@ public final class AssignmentReconciler implements AutoCloseable {
             step.run();
             LOG.debug("{} replica of {}: done", what, group);
         } catch (RuntimeException e) {
-            LOG.warn("Cannot {} the replica of {}; retrying in {} s", what, group, RETRY.toSeconds(), e);
+            LOG.warn("Cannot {} the replica of {}; retrying in {} s", SafeText.of(what), group, RETRY.toSeconds(), e);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.node.encryption;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.encryption.Keyring;
 import io.millrace.common.encryption.MasterKeys;
 import io.millrace.common.encryption.MissingKeys;
@@ -252,7 +253,7 @@ public final class DataKeys {
             MillraceException cause = GrpcErrors.fromStatus(error);
             Failure before = failures.put(id, new Failure(cause, time.monotonicNanos()));
             if (before == null || before.cause().code() != cause.code()) {
-                LOG.warn("{} cannot be unwrapped; retrying: {}", describe(id), cause.getMessage());
+                LOG.warn("{} cannot be unwrapped; retrying: {}", SafeText.of(describe(id)), SafeText.of(String.valueOf(cause.getMessage())));
             }
         } else if (plain != null) {
             unwrapped.put(id, plain);

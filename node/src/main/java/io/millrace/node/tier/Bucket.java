@@ -1,5 +1,6 @@
 package io.millrace.node.tier;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -155,7 +156,7 @@ public final class Bucket {
     MillraceException failed(Operation operation, ObjectStoreException cause) {
         String message = String.valueOf(cause.getMessage());
         if (!isFailing(operation)) {
-            LOG.warn("Cannot {} objects in tier.place: {}", operation.label(), message);
+            LOG.warn("Cannot {} objects in tier.place: {}", SafeText.of(operation.label()), SafeText.of(message));
         }
         failures.put(operation, new Failure(message, time.monotonicNanos()));
         return new MillraceException(ErrorCode.UNAVAILABLE, sentence(operation, message), cause);

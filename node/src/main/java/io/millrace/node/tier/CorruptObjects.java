@@ -1,5 +1,6 @@
 package io.millrace.node.tier;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -44,7 +45,7 @@ public final class CorruptObjects {
         String key = ObjectNames.key(object);
         if ((findings.size() < MAX_LISTED || findings.containsKey(key))
                 && findings.put(key, new Finding(group, object, message, time.monotonicNanos())) == null) {
-            LOG.error("{}: {}", group, message);
+            LOG.error("{}: {}", group, SafeText.of(message));
         }
     }
 

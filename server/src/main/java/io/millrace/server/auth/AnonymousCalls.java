@@ -1,5 +1,6 @@
 package io.millrace.server.auth;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.console.Guard;
@@ -86,8 +87,7 @@ final class AnonymousCalls {
         if (logged.size() < MAX_ADDRESSES && logged.add(address)) {
             LOG.warn(
                     "{} calls {} without credentials; security.authentication: required would reject this call",
-                    address,
-                    method);
+                    address, SafeText.of(method));
         }
     }
 }

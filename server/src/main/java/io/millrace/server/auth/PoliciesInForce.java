@@ -1,5 +1,6 @@
 package io.millrace.server.auth;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.access.ClusterPolicies;
 import io.millrace.access.QueueResources;
 import io.millrace.access.ResourceNames;
@@ -80,7 +81,7 @@ final class PoliciesInForce extends Collector {
         } else {
             ClusterPolicies own = ClusterPolicies.of(account, now.access(), Map.of());
             ClusterPolicies all = resources.isEmpty() ? own : ClusterPolicies.of(account, now.access(), resources);
-            all.warnings().forEach(LOG::warn);
+            all.warnings().forEach(warning -> LOG.warn("{}", new SafeText(warning, "A policy does not work as written; see 'millrace policy list'.")));
             next = new Compiled(now.access(), now.streams(), resources, own, all);
         }
         latest = next;

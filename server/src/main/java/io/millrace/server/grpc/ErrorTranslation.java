@@ -1,5 +1,6 @@
 package io.millrace.server.grpc;
 
+import io.millrace.common.error.SafeText;
 import io.grpc.ForwardingServerCall;
 import io.grpc.ForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -75,7 +76,7 @@ final class ErrorTranslation implements ServerInterceptor {
             Throwable cause = GrpcErrors.unwrap(failure);
             boolean known = cause instanceof MillraceException || cause instanceof StatusRuntimeException;
             if (!known) {
-                LOG.error("{} failed", getMethodDescriptor().getFullMethodName(), cause);
+                LOG.error("{} failed", SafeText.of(getMethodDescriptor().getFullMethodName()), cause);
             } else if (cause instanceof MillraceException e && e.code().blame() == Blame.SERVICE) {
                 LOG.debug("{}: {}", getMethodDescriptor().getFullMethodName(), e.getMessage());
             }

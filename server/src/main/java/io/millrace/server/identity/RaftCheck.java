@@ -1,5 +1,6 @@
 package io.millrace.server.identity;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.id.NodeId;
@@ -50,7 +51,7 @@ public final class RaftCheck implements PeerCheck {
             String reason = sender + " belongs to " + (id.isEmpty() ? "an unknown cluster" : "cluster " + id)
                     + ", but the receiver belongs to cluster " + own.id();
             if (warnings.admit(sender)) {
-                LOG.warn("The Raft port rejected {}: {}", sender, reason);
+                LOG.warn("The Raft port rejected {}: {}", sender, SafeText.of(reason));
             }
             return reason;
         });

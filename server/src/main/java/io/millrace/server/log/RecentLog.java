@@ -1,5 +1,13 @@
 package io.millrace.server.log;
 
+import ch.qos.logback.classic.spi.ThrowableProxy;
+import io.millrace.common.error.MillraceException;
+import io.grpc.StatusRuntimeException;
+import java.util.stream.Collectors;
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import java.time.Instant;
+import io.millrace.common.error.SafeText;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -26,7 +34,8 @@ import org.slf4j.helpers.MessageFormatter;
 
 /**
  * Keeps the last log lines for support bundles. A line has its message only if that is a constant of the program, and
- * only those arguments whose types cannot hold users' data. Exceptions have their classes and frames, but no messages.
+ * only those arguments whose types cannot hold users' data, or that are declared a {@link SafeText}. A warning that lacks
+ * anything names its line in the source code. Exceptions have their classes, error codes and frames, but no messages.
  * Thread-safe.
  */
 public final class RecentLog extends AppenderBase<ILoggingEvent> {
@@ -36,11 +45,16 @@ public final class RecentLog extends AppenderBase<ILoggingEvent> {
     private static final int MAX_LINE_CHARACTERS = 8 << 10;
     private static final int MAX_FRAMES = 12;
     private static final int MAX_CAUSES = 4;
+    private static final int MAX_CALLERS = 2;
+
+    /** Ratis begins most of its lines with such a name, for example {@code n1@group-000000000001->n2-GrpcLogAppender}. */
+    private static final Pattern RAFT_REPLICA = Pattern.compile("[\\w.-]{1,64}@group-[0-9A-F]{12}[\\w.>-]{0,128}");
     private static final List<Class<?>> SAFE_TYPES = List.of(
             Number.class,
             Boolean.class,
             Enum.class,
             Duration.class,
+            Instant.class,
             NodeId.class,
             GroupId.class,
             ShardId.class,
@@ -89,14 +103,48 @@ public final class RecentLog extends AppenderBase<ILoggingEvent> {
         if (event.getLoggerName().startsWith(SAFE_LOGGERS)) {
             return event.getFormattedMessage();
         }
-        if (event.getMessage() == null || !isConstant(event.getMessage())) {
+        String message = event.getMessage() == null || !isConstant(event.getMessage())
+                ? unknown(event.getMessage())
+                : MessageFormatter.basicArrayFormat(event.getMessage(), Stream.ofNullable(event.getArgumentArray())
+                        .flatMap(Arrays::stream)
+                        .map(RecentLog::shown)
+                        .toArray());
+        return message.contains(SafeSettings.OMITTED) && event.getLevel().isGreaterOrEqual(Level.WARN) ? message + origin(event) : message;
+    }
+
+    private static String shown(@Nullable Object argument) {
+        if (argument instanceof SafeText text) {
+            return text.safe();
+        }
+        if (argument instanceof Throwable failure) {
+            return failure.getClass().getName() + code(failure);
+        }
+        return isSafe(argument) ? String.valueOf(argument) : unknown(argument);
+    }
+
+    /** Of a text that may hold anything, only the name of a Raft replica at its start is kept. */
+    private static String unknown(@Nullable Object argument) {
+        String text = String.valueOf(argument);
+        Matcher replica = RAFT_REPLICA.matcher(text);
+        if (!replica.lookingAt()) {
             return SafeSettings.OMITTED;
         }
-        Object[] arguments = Stream.ofNullable(event.getArgumentArray())
-                .flatMap(Arrays::stream)
-                .map(argument -> isSafe(argument) ? argument : SafeSettings.OMITTED)
-                .toArray();
-        return MessageFormatter.basicArrayFormat(event.getMessage(), arguments);
+        return replica.end() == text.length() ? text : replica.group() + " " + SafeSettings.OMITTED;
+    }
+
+    /** The line of the source code tells what an omitted text was about. */
+    private static String origin(ILoggingEvent event) {
+        return Stream.of(event.getCallerData())
+                .limit(MAX_CALLERS)
+                .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
+                .collect(Collectors.joining(" from ", " (at ", ")"));
+    }
+
+    private static String code(Throwable failure) {
+        if (failure instanceof MillraceException known) {
+            return " " + known.code();
+        }
+        return failure instanceof StatusRuntimeException call ? " " + call.getStatus().getCode() : "";
     }
 
     private static boolean isSafe(@Nullable Object argument) {
@@ -116,6 +164,9 @@ public final class RecentLog extends AppenderBase<ILoggingEvent> {
                 .limit(MAX_CAUSES)
                 .forEach(cause -> {
                     trace.append("\n  ").append(cause.getClassName());
+                    if (cause instanceof ThrowableProxy proxy) {
+                        trace.append(code(proxy.getThrowable()));
+                    }
                     Arrays.stream(cause.getStackTraceElementProxyArray())
                             .limit(MAX_FRAMES)
                             .forEach(frame -> trace.append("\n    ").append(frame));

@@ -1,5 +1,6 @@
 package io.millrace.server.tier;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.feature.FeatureLevels;
@@ -102,7 +103,7 @@ public final class TierOwnership {
             }
         }
         if (!found.equals(standing)) {
-            found.problem().ifPresent(problem -> LOG.warn("{}", problem));
+            found.problem().ifPresent(problem -> LOG.warn("{}", SafeText.of(problem)));
         }
         standing = found;
         return found;

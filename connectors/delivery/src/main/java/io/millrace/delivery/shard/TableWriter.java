@@ -1,5 +1,6 @@
 package io.millrace.delivery.shard;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.Timers.Timer;
@@ -226,8 +227,7 @@ final class TableWriter implements DeliveryMemory.Holder {
             }
             if (++failures == 1) {
                 LOG.warn(
-                        "Delivery {} is stalled on {} and keeps retrying: {}",
-                        parts.target().name(),
+                        "Delivery {} is stalled on {} and keeps retrying: {}", SafeText.of(parts.target().name()),
                         sink,
                         Reasons.of(e));
             }

@@ -1,5 +1,6 @@
 package io.millrace.functions.stream;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.client.NewMessage;
 import io.millrace.client.QueueClient;
 import io.millrace.common.error.MillraceException;
@@ -67,8 +68,7 @@ final class FailureWriter {
                                     ObjectStore.Traits.NONE);
                 case DESTINATION_NOT_SET ->
                     LOG.warn(
-                            "Function {} has no failure destination and drops {} records of {} from offset {}: {}",
-                            context.name(),
+                            "Function {} has no failure destination and drops {} records of {} from offset {}: {}", SafeText.of(context.name()),
                             step.records().size(),
                             shardId,
                             step.first().offset(),

@@ -1,5 +1,6 @@
 package io.millrace.functions.stream;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.RecordDetails;
 import io.millrace.client.ShardProcessor;
@@ -212,7 +213,7 @@ final class ShardRunner implements ShardProcessor {
         try {
             result = step.kind() == Step.Kind.CALL ? context.call(events.invocation(step)) : failures.write(step);
         } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.warn("Function {} cannot make a call for {}", context.name(), shardId, e);
+            LOG.warn("Function {} cannot make a call for {}", SafeText.of(context.name()), shardId, e);
             result = StepResult.deferred(
                     "the server cannot make the call: " + e.getClass().getSimpleName());
         }

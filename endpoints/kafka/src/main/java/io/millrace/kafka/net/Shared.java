@@ -1,5 +1,6 @@
 package io.millrace.kafka.net;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.kafka.KafkaSettings;
 import io.millrace.kafka.api.Backend;
 import io.millrace.kafka.api.ByteBudget;
@@ -81,7 +82,7 @@ final class Shared {
         String line = message.replaceAll("\\p{Cntrl}", " ");
         if (last == null || now - last >= WARNING_INTERVAL.toNanos()) {
             warnedNanos.put(kind, now);
-            LOG.warn("{}", line);
+            LOG.warn("{}", new SafeText(line, "A Kafka client caused a warning of the kind '" + kind + "'."));
         } else {
             LOG.debug("{}", line);
         }

@@ -1,5 +1,6 @@
 package io.millrace.common.job;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.common.error.MillraceException;
@@ -64,9 +65,9 @@ public final class JobFailures<K> {
         Duration pause = policy.backoff().delay(count);
         failures.put(work, new Failure(stall, count, before.firstNanos(), now + pause.toNanos(), stalled));
         if (!(cause instanceof MillraceException)) {
-            LOG.error("{} has failed and will be retried", subject, cause);
+            LOG.error("{} has failed and will be retried", SafeText.of(subject), cause);
         } else if (stalled && !before.stalled()) {
-            LOG.warn("{}", stall.sentence());
+            LOG.warn("{}", SafeText.of(stall.sentence()));
         } else {
             LOG.debug("{} has failed and will be retried", subject, cause);
         }

@@ -1,5 +1,6 @@
 package io.millrace.node.job.audit;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.node.catalog.Refusals;
@@ -66,8 +67,7 @@ final class LostRecords {
         return replica.log().propose(ByteBuffer.wrap(entry)).thenApply(committed -> {
             response.getRangesList()
                     .forEach(range -> LOG.warn(
-                            "Stream {}, {}: an operator skipped {} lost records from sequence number {}",
-                            stream.name(),
+                            "Stream {}, {}: an operator skipped {} lost records from sequence number {}", SafeText.of(stream.name()),
                             range.getShardId(),
                             range.getRecords(),
                             range.getFirstSequenceNumber()));

@@ -1,5 +1,6 @@
 package io.millrace.node.job.hold;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -114,6 +115,6 @@ public final class HoldExpiry {
 
     private static void lift(GroupReplica replica, long backup, String reason) {
         var unused = ShardRewriter.commit(replica, ReplicaHolds.command(backup, BackupHold.Step.LIFT, 0));
-        LOG.warn("{}: the hold of a backup was lifted, because {}", replica.group(), reason);
+        LOG.warn("{}: the hold of a backup was lifted, because {}", replica.group(), SafeText.of(reason));
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.node.job.tier;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.node.catalog.StreamCatalog;
@@ -85,8 +86,7 @@ final class LostObjects {
                                 .addAllRanges(lost)));
         corrupt.forget(object);
         LOG.warn(
-                "Stream {}: an operator skipped {} lost records of the object {}",
-                stream.name(),
+                "Stream {}: an operator skipped {} lost records of the object {}", SafeText.of(stream.name()),
                 lost.stream()
                         .mapToLong(range -> range.getToOffset() - range.getFromOffset())
                         .sum(),

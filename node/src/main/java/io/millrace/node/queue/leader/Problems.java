@@ -1,5 +1,6 @@
 package io.millrace.node.queue.leader;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.grpc.GrpcErrors;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -29,7 +30,7 @@ final class Problems {
 
     void report(Work work, String sentence) {
         if (current.put(work, sentence) == null) {
-            LOG.warn("Queue {}: {}", queue, sentence);
+            LOG.warn("Queue {}: {}", SafeText.of(queue), sentence);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.node.store.reclaim;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.SpaceBudget;
@@ -173,8 +174,7 @@ public final class SpaceReclaimer implements AutoCloseable {
             if (stall.isEmpty()) {
                 LOG.warn(
                         "Store {}: packing records or freeing the space of deleted ones {}; it is retried",
-                        database.directories().base(),
-                        obstacle.get());
+                        database.directories().base(), SafeText.of(obstacle.get()));
             }
             schedule();
         }

@@ -1,5 +1,6 @@
 package io.millrace.delivery.destination.iceberg;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.schema.Column;
 import io.millrace.common.schema.ColumnType;
 import io.millrace.delivery.destination.TableException;
@@ -84,8 +85,7 @@ final class TableSetup {
             if (evolution.changes().isEmpty()) {
                 if (!evolution.dropped().isEmpty()) {
                     LOG.warn(
-                            "Delivery {} leaves out {}, because the table has dropped these columns; add them to the table to deliver them",
-                            definition.delivery().getName(),
+                            "Delivery {} leaves out {}, because the table has dropped these columns; add them to the table to deliver them", SafeText.of(definition.delivery().getName()),
                             evolution.dropped());
                 }
                 return new TableLayout(evolution, base, definition.conversions());
