@@ -34,9 +34,9 @@ final class ManualPod implements AutoCloseable {
         TestAuthority signer = new TestAuthority("authority");
         authority = Files.writeString(work.resolve("ca.crt"), signer.certificate());
         DevCertificate own = new DevCertificate(work.resolve("server.crt"), work.resolve("server.key"));
-        Instant tomorrow = Instant.now().plus(Duration.ofDays(1));
-        signer.certify("server", tomorrow).write(own.certificate(), own.privateKey());
-        signer.certify("billing", tomorrow).write(work.resolve("billing.crt"), work.resolve("billing.key"));
+        Instant nextYear = Instant.now().plus(Duration.ofDays(365));
+        signer.certify("server", nextYear).write(own.certificate(), own.privateKey());
+        signer.certify("billing", nextYear).write(work.resolve("billing.crt"), work.resolve("billing.key"));
         provider = LocalIdentityProvider.start(own);
         provider.awaitReady();
         token = directory.resolve("token");
