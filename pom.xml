@@ -107,6 +107,11 @@
     <pcollections.version>5.0.0</pcollections.version>
     <re2j.version>1.8</re2j.version>
     <netty.version>4.2.22.Final</netty.version>
+    <!-- From 12.36 on, the client of Azure Blob Storage also brings Apache Arrow. The other versions go with it. -->
+    <azure-storage-blob.version>12.35.2</azure-storage-blob.version>
+    <azure-core.version>1.60.0</azure-core.version>
+    <azure-identity.version>1.18.7</azure-identity.version>
+    <azure-jdk-httpclient.version>1.1.7</azure-jdk-httpclient.version>
     <!-- nimbus-jose-jwt: tokens of identity providers, their keys and signatures. Has no dependencies of its own. -->
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <!-- Parquet's writer has methods with classes of Hadoop in them, which only the compiler needs to see. -->
@@ -626,6 +631,47 @@
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
         <version>${nimbus-jose-jwt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.azure</groupId>
+        <artifactId>azure-core</artifactId>
+        <version>${azure-core.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.azure</groupId>
+        <artifactId>azure-core-http-jdk-httpclient</artifactId>
+        <version>${azure-jdk-httpclient.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.azure</groupId>
+        <artifactId>azure-storage-blob</artifactId>
+        <version>${azure-storage-blob.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.azure</groupId>
+            <artifactId>azure-core-http-netty</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <!-- Without the native code that keeps tokens in the keyring of a desktop. -->
+      <dependency>
+        <groupId>com.azure</groupId>
+        <artifactId>azure-identity</artifactId>
+        <version>${azure-identity.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.azure</groupId>
+            <artifactId>azure-core-http-netty</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.microsoft.azure</groupId>
+            <artifactId>msal4j-persistence-extension</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>net.java.dev.jna</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <!-- Without its native codecs: module delivery brings others. -->
       <dependency>

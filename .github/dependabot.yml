@@ -31,6 +31,8 @@ updates:
       - dependency-name: io.grpc:*
       - dependency-name: com.google.code.gson:gson
       - dependency-name: org.slf4j:slf4j-api
+      # Later releases of the Blob client bring Apache Arrow, and the other parts must match it.
+      - dependency-name: com.azure:*
       # These follow Armeria, Jackson, gRPC and Guava.
       - dependency-name: io.netty:*
         update-types: [version-update:semver-major, version-update:semver-minor]

@@ -10,7 +10,7 @@
 
   <artifactId>millrace-object-store</artifactId>
   <name>Millrace :: Object store</name>
-  <description>Stores objects in S3 or in a directory, for deliveries, backups and tiered storage.</description>
+  <description>Stores objects in S3, Azure Blob Storage or a directory, for deliveries, backups and tiered storage.</description>
 
   <dependencies>
     <dependency>
@@ -62,6 +62,18 @@
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>url-connection-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.azure</groupId>
+      <artifactId>azure-storage-blob</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.azure</groupId>
+      <artifactId>azure-identity</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.azure</groupId>
+      <artifactId>azure-core-http-jdk-httpclient</artifactId>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>

@@ -13,6 +13,8 @@
   <logger name="com.linecorp.armeria.internal.common" level="ERROR" />
   <!-- Kafka clients warn of every retry. -->
   <logger name="org.apache.kafka" level="ERROR" />
+  <logger name="com.azure" level="OFF" />
+  <logger name="com.microsoft.aad" level="OFF" />
   <root level="WARN">
     <appender-ref ref="console" />
   </root>

@@ -14,7 +14,7 @@ public interface Content {
     /** Opens a range that lies within the content. The caller closes the stream. */
     InputStream open(long from, long count) throws IOException;
 
-    /** Returns the SHA-256 of the whole content in hexadecimal, if it is already known. A store may verify an upload against it. */
+    /** Returns the SHA-256 of the whole content in hexadecimal, if it is already known. A remote store refuses content that does not have it. */
     default Optional<String> sha256() {
         return Optional.empty();
     }

@@ -1,5 +1,6 @@
 package io.millrace.objectstore;
 
+import java.time.Instant;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -121,6 +122,34 @@ public interface ObjectStore {
     default boolean mayKeepVersions() {
         return false;
     }
+
+    /**
+     * A retention period, during which the store refuses to destroy an object.
+     *
+     * @param mode the store's name for who is bound by it
+     */
+    record Lock(String mode, Instant until) {}
+
+    /**
+     * Returns the retention period of an object that exists, such as that of S3 Object Lock.
+     *
+     * @throws ObjectStoreException with {@link Problem#DENIED} if the object may have one that cannot be read or extended
+     */
+    default Optional<Lock> lock(String key) {
+        return Optional.empty();
+    }
+
+    /** Makes an object's retention period last at least as long as one that {@link #lock} has returned. */
+    default void extendLock(String key, Lock lock) {
+        throw new ObjectStoreException("the store cannot lock " + key);
+    }
+
+    /**
+     * Deletes the folders without objects, in a store that keeps those.
+     *
+     * @param prefix the topmost folder, ending in a slash
+     */
+    default void deleteEmptyFolders(String prefix) {}
 
     /** Removes what interrupted writes of an object left behind. Leftovers only cost space, so a failure is logged and not thrown. */
     void discardInterrupted(String key);

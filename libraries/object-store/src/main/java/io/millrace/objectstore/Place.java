@@ -1,5 +1,6 @@
 package io.millrace.objectstore;
 
+import io.millrace.common.env.RandomSource;
 import io.millrace.common.file.UserPath;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -14,7 +15,7 @@ import java.util.regex.Pattern;
 
 /**
  * Where the objects of some buckets go, as the operator has written it: {@code [BUCKET=]TARGET}. The target is the absolute path of a directory,
- * the URL of an S3 store, or {@code amazon:REGION}.
+ * the URL of an S3 store, {@code amazon:REGION} or {@code azure:ACCOUNT}.
  *
  * @param written the whole text
  * @param bucket name of the bucket; {@code *} at its end stands for anything, and alone for all
@@ -23,16 +24,33 @@ import java.util.regex.Pattern;
 public record Place(String written, String bucket, Target target) {
 
     private static final Pattern FORM =
-            Pattern.compile("(?:([a-z0-9][a-z0-9.-]*\\*?|\\*)=)?((?:/|~|https?://|amazon:).*)");
+            Pattern.compile("(?:([a-z0-9][a-z0-9.-]*\\*?|\\*)=)?((?:/|~|https?://|amazon:|azure:).*)");
     private static final Pattern CREDENTIALS = Pattern.compile("://.*@");
-    private static final Set<String> OPTIONS = Set.of("region", "path-style", "profile");
+    private static final Map<String, String> OPTIONS = Map.of("region", ".+", "path-style", "true|false", "profile", ".+");
     private static final String AMAZON = "amazon:";
+    private static final String AZURE = "azure:";
 
     /** What a place is. */
-    public sealed interface Target {}
+    public sealed interface Target permits Directory, Store, AzureAccount {
+
+        /**
+         * Creates a client.
+         *
+         * @param random names the temporary files of a directory
+         */
+        StoreConnection connect(RandomSource random);
+    }
 
     /** Files of this machine, or of what is mounted there. */
-    public record Directory(Path path) implements Target {}
+    public record Directory(Path path) implements Target {
+
+        /** A bucket is a subdirectory, and {@code *} is the directory itself. */
+        @Override
+        public StoreConnection connect(RandomSource random) {
+            return (bucket, remedies) ->
+                    new DirectoryObjectStore(path, bucket.equals("*") ? "" : bucket, random::nextLong, remedies);
+        }
+    }
 
     /**
      * An S3 store.
@@ -44,8 +62,9 @@ public record Place(String written, String bucket, Target target) {
     public record Store(Optional<URI> endpoint, String region, boolean pathStyle, Optional<String> profile)
             implements Target {
 
-        /** Creates a client. The machine's role is used only for Amazon S3: elsewhere the metadata address may not respond, or may belong to someone else. */
-        public S3Connection connect() {
+        /** The machine's role is used only for Amazon S3: elsewhere the metadata address may not respond, or may belong to someone else. */
+        @Override
+        public StoreConnection connect(RandomSource random) {
             return new S3Connection(
                     new S3Settings(endpoint, Optional.of(region), pathStyle, profile, endpoint.isEmpty()));
         }
@@ -67,6 +86,12 @@ public record Place(String written, String bucket, Target target) {
         }
         String bucket = form.group(1) == null ? "*" : form.group(1);
         String target = form.group(2);
+        if (target.startsWith(AZURE)) {
+            return new Place(
+                    written,
+                    bucket,
+                    AzureAccount.parse(PlaceSyntax.withoutOptions(target).substring(AZURE.length()), written));
+        }
         return new Place(
                 written,
                 bucket,
@@ -76,19 +101,14 @@ public record Place(String written, String bucket, Target target) {
     }
 
     private static IllegalArgumentException wrong(String written, String problem) {
-        return new IllegalArgumentException("'" + withoutOptions(written) + "' " + problem
-                + "; write BUCKET=/absolute/directory, BUCKET=https://store:port or BUCKET=amazon:REGION");
-    }
-
-    /** An unknown option may be a secret, which must not reach a log. */
-    private static String withoutOptions(String written) {
-        return written.replaceFirst("(?s)\\?.*", "");
+        return new IllegalArgumentException("'" + PlaceSyntax.withoutOptions(written) + "' " + problem
+                + "; write BUCKET=/absolute/directory, BUCKET=https://store:port, BUCKET=amazon:REGION or CONTAINER=azure:ACCOUNT");
     }
 
     private static Target store(String written, String target) {
-        int question = target.indexOf('?');
-        String address = question < 0 ? target : target.substring(0, question);
-        Map<String, String> options = question < 0 ? Map.of() : options(written, target.substring(question + 1));
+        String address = PlaceSyntax.withoutOptions(target);
+        Map<String, String> options =
+                PlaceSyntax.options(written, OPTIONS, "region=NAME, path-style=true or false, profile=NAME");
         Optional<String> profile = Optional.ofNullable(options.get("profile"));
         if (address.startsWith(AMAZON)) {
             String region = address.substring(AMAZON.length());
@@ -102,40 +122,10 @@ public record Place(String written, String bucket, Target target) {
                     profile);
         }
         return new Store(
-                Optional.of(url(written, address)),
+                Optional.of(PlaceSyntax.url(address).orElseThrow(() -> wrong(written, "has no URL like https://minio.example:9000"))),
                 options.getOrDefault("region", S3Settings.DEFAULT_REGION),
                 options.getOrDefault("path-style", "true").equals("true"),
                 profile);
-    }
-
-    private static URI url(String written, String address) {
-        try {
-            URI url = new URI(address);
-            if (url.getHost() != null && url.getRawFragment() == null) {
-                return url;
-            }
-        } catch (URISyntaxException notOne) {
-            // refused below
-        }
-        throw wrong(written, "has no URL like https://minio.example:9000");
-    }
-
-    private static Map<String, String> options(String written, String text) {
-        Map<String, String> options = new LinkedHashMap<>();
-        Arrays.stream(text.split("&")).forEach(option -> {
-            String[] pair = option.split("=", 2);
-            boolean isTruth = pair[0].equals("path-style");
-            if (pair.length != 2
-                    || !OPTIONS.contains(pair[0])
-                    || pair[1].isEmpty()
-                    || (isTruth && !pair[1].matches("true|false"))) {
-                throw new IllegalArgumentException("'" + withoutOptions(written) + "' has the option '"
-                        + (OPTIONS.contains(pair[0]) ? option : pair[0])
-                        + "'; use region=NAME, path-style=true or false, profile=NAME");
-            }
-            options.put(pair[0], pair[1]);
-        });
-        return options;
     }
 
     /** Whether objects of the bucket go here. */

@@ -4,7 +4,7 @@ package io.millrace.objectstore;
 public enum Problem {
     /** The root directory of a directory store does not exist. */
     NO_DIRECTORY,
-    /** The S3 bucket does not exist. */
+    /** The bucket or container does not exist. */
     NO_BUCKET,
     /** The bucket is in another region than the configured one. */
     OTHER_REGION,
@@ -18,7 +18,7 @@ public enum Problem {
     NO_CREDENTIALS,
     /** The store rejects signatures because the local clock is wrong. */
     WRONG_CLOCK,
-    /** The credentials lack an S3 permission. */
+    /** The credentials lack a permission. */
     DENIED,
     /** The store is unreachable or does not respond. */
     NO_RESPONSE,

@@ -1,5 +1,6 @@
 package io.millrace.objectstore;
 
+import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import java.net.URI;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
 /** The client of one S3 store, shared by its buckets. It neither connects nor looks up credentials before the first call. Thread-safe. */
-public final class S3Connection implements AutoCloseable {
+public final class S3Connection implements StoreConnection {
 
     private final S3Settings settings;
     private @Nullable S3Client client;
@@ -47,11 +48,7 @@ public final class S3Connection implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns a bucket without checking that it exists. It is usable until this connection is closed.
-     *
-     * @throws ObjectStoreException if the client cannot be configured, for example because no region is known
-     */
+    @Override
     public ObjectStore bucket(String name, Remedies remedies) {
         S3Failures failures =
                 new S3Failures(name, settings.endpoint().map(URI::toString).orElse("Amazon S3"), remedies);
@@ -66,6 +63,7 @@ public final class S3Connection implements AutoCloseable {
                     // Older stores reject the checksums that newer clients add by default. S3Upload sends its own.
                     .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                     .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                    .addPlugin(LegacyMd5Plugin.create())
                     .serviceConfiguration(service -> service.chunkedEncodingEnabled(false))
                     .forcePathStyle(settings.pathStyle());
             settings.endpoint().ifPresent(builder::endpointOverride);

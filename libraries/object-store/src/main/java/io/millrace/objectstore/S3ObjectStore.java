@@ -246,6 +246,16 @@ final class S3ObjectStore implements ObjectStore {
     }
 
     @Override
+    public Optional<Lock> lock(String key) {
+        return new S3Locks(client, bucket, failures).of(key);
+    }
+
+    @Override
+    public void extendLock(String key, Lock lock) {
+        new S3Locks(client, bucket, failures).extend(key, lock);
+    }
+
+    @Override
     public void discardInterrupted(String key) {
         try {
             client.listMultipartUploads(list -> list.bucket(bucket).prefix(key)).uploads().stream()

@@ -21,7 +21,7 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /**
- * One upload of an object. It streams the content, and sends a large one as sequential parts. Every request carries a checksum, because a
+ * One upload of an object. It streams the content, and sends a large one as sequential parts. Every request carries an MD5, because a
  * bucket with object lock rejects requests without one (Amazon S3 User Guide, "Object Lock considerations"). Not thread-safe.
  */
 final class S3Upload {
@@ -38,6 +38,7 @@ final class S3Upload {
     private final String bucket;
     private final String key;
     private final Content contents;
+    private final UploadDigests digests;
     private final @Nullable String bucketOwner;
     private final @Nullable String storageClass;
     private final @Nullable String contentEncoding;
@@ -50,6 +51,7 @@ final class S3Upload {
         this.bucket = bucket;
         this.key = key;
         this.contents = contents;
+        digests = new UploadDigests(key, contents);
         bucketOwner = traits.bucketOwner().isEmpty() ? null : traits.bucketOwner();
         storageClass = traits.storageClass().isEmpty() ? null : traits.storageClass();
         contentEncoding = traits.contentEncoding().isEmpty() ? null : traits.contentEncoding();
@@ -79,11 +81,8 @@ final class S3Upload {
                 .key(key)
                 .expectedBucketOwner(bucketOwner)
                 .contentEncoding(contentEncoding)
-                .storageClass(storageClass);
-        contents.sha256()
-                .ifPresentOrElse(
-                        hash -> put.checksumSHA256(base64(HexFormat.of().parseHex(hash))),
-                        () -> put.contentMD5(md5(0, contents.length())));
+                .storageClass(storageClass)
+                .contentMD5(md5(contents.length()));
         client.putObject(put.build(), body(0, contents.length()));
     }
 
@@ -115,7 +114,7 @@ final class S3Upload {
                                 .key(key)
                                 .uploadId(upload)
                                 .partNumber(number)
-                                .contentMD5(md5(from, count)),
+                                .contentMD5(md5(count)),
                         body(from, count))
                 .eTag();
         return CompletedPart.builder().partNumber(number).eTag(tag).build();
@@ -140,7 +139,7 @@ final class S3Upload {
             body = contents.open(from, count);
             return body;
         } catch (IOException e) {
-            throw unreadable(e);
+            throw UploadDigests.unreadable(key, e);
         }
     }
 
@@ -152,22 +151,7 @@ final class S3Upload {
         }
     }
 
-    /** MD5 is the only checksum that all stores verify. */
-    private String md5(long from, long count) {
-        MessageDigest digest = MessageDigests.md5();
-        try (InputStream in = new DigestInputStream(contents.open(from, count), digest)) {
-            in.transferTo(OutputStream.nullOutputStream());
-        } catch (IOException e) {
-            throw unreadable(e);
-        }
-        return base64(digest.digest());
-    }
-
-    private static String base64(byte[] hash) {
-        return Base64.getEncoder().encodeToString(hash);
-    }
-
-    private ObjectStoreException unreadable(IOException e) {
-        return new ObjectStoreException("cannot read the content for " + key + ": " + e, e);
+    private String md5(long count) {
+        return Base64.getEncoder().encodeToString(digests.next(count));
     }
 }

@@ -25,6 +25,12 @@ class PlaceTest {
                         Optional.of(URI.create("http://10.0.0.9:9000")), "eu-1", false, Optional.of("logs")));
         assertThat(Place.parse("*=amazon:eu-central-1").target())
                 .isEqualTo(new Place.Store(Optional.empty(), "eu-central-1", false, Optional.empty()));
+        assertThat(Place.parse("logs=azure:shop?credential=workload-identity").target())
+                .isEqualTo(new AzureAccount(
+                        "shop",
+                        URI.create("https://shop.blob.core.windows.net"),
+                        AzureAccount.Credential.WORKLOAD_IDENTITY,
+                        Optional.empty()));
     }
 
     @Test
@@ -37,7 +43,7 @@ class PlaceTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            archive                          | 'archive' is not a place; write BUCKET=/absolute/directory, BUCKET=https://store:port or BUCKET=amazon:REGION
+            archive                          | 'archive' is not a place; write BUCKET=/absolute/directory, BUCKET=https://store:port, BUCKET=amazon:REGION or CONTAINER=azure:ACCOUNT
             archive=relative                 | 'archive=relative' is not a place
             Archive=/a                       | 'Archive=/a' is not a place
             ftp://a                          | 'ftp://a' is not a place
@@ -48,6 +54,12 @@ class PlaceTest {
             https://h?region                 | 'https://h' has the option 'region'; use region=NAME
             https://h?secret=a               | 'https://h' has the option 'secret'; use region=NAME
             https://h?path-style=maybe       | 'https://h' has the option
+            azure:My_Account                 | 'azure:My_Account' names no storage account
+            azure:acct?sig=secret            | 'azure:acct' has the option 'sig'; use credential=key
+            azure:acct?credential=default    | 'azure:acct' has the option 'credential=default'; use
+            azure:acct?key-file=Eby8vdM02xNOcqFlqUwJPLlmEtlCDXJ1 | 'azure:acct' has the option 'key-file'; use
+            azure:acct?credential=managed-identity&key-file=/k | 'azure:acct' has both an identity and a key-file
+            azure:acct?credential=managed-identity&endpoint=http://h | 'azure:acct' would send the token of an identity without TLS
             """)
     void saysWhatIsWrong(String written, String message) {
         assertThatThrownBy(() -> Place.parse(written))

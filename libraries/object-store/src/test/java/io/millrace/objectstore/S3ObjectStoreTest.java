@@ -1,5 +1,9 @@
 package io.millrace.objectstore;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Files;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -59,6 +63,15 @@ class S3ObjectStoreTest extends ObjectStoreContractTest {
         assertThat(client.headObject(head -> head.bucket("archive").key("encoded"))
                         .contentEncoding())
                 .isEqualTo("gzip");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 9_000_000})
+    void aDamagedFileIsNotStored(int bytes, @TempDir Path local) throws IOException {
+        Content damaged = new FileContent(Files.write(local.resolve("file"), new byte[bytes]), bytes, Optional.of("00"));
+
+        assertThatThrownBy(() -> objects().write("damaged", damaged, Traits.NONE)).hasMessageContaining("instead of 00");
+        assertThat(objects().exists("damaged")).isFalse();
     }
 
     @Test

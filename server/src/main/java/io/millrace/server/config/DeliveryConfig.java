@@ -16,7 +16,8 @@ public record DeliveryConfig(
                         + " wildcard, and an entry without `BUCKET=` matches all buckets. Options follow a `?` and"
                         + " are separated by `&`: `region=NAME`, `path-style=false`, and `profile=NAME` to use"
                         + " credentials from an AWS profile. Otherwise, credentials come from the server's"
-                        + " environment.")
+                        + " environment. `CONTAINER=azure:ACCOUNT` selects Azure Blob Storage, with the options"
+                        + " `credential=key`, `workload-identity` or `managed-identity`, `key-file=/PATH` and `endpoint=URL`.")
         List<Place> places,
 
         @Setting(

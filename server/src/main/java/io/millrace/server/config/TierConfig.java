@@ -10,8 +10,8 @@ public record TierConfig(
         @Setting(
                 doc =
                         "Where old records are stored; if it is empty, they stay on the servers' disks. `BUCKET=https://store:9000` selects"
-                                + " an S3-compatible store, `BUCKET=amazon:REGION` selects Amazon S3, and `/directory` selects a directory that all nodes"
-                                + " share. The options and credentials are those of `delivery.places`.")
+                                + " an S3-compatible store, `BUCKET=amazon:REGION` selects Amazon S3, `CONTAINER=azure:ACCOUNT` selects Azure Blob Storage,"
+                                + " and `/directory` selects a directory that all nodes share. The options and credentials are those of `delivery.places`.")
         Optional<Place> place,
 
         @Setting(
@@ -53,7 +53,7 @@ public record TierConfig(
                                 || (it.bucket().equals("*") && it.target() instanceof Place.Directory),
                         "place",
                         "'" + it
-                                + "' does not name one bucket; write BUCKET=https://store:port or BUCKET=amazon:REGION, where BUCKET has 3 to 63 characters"));
+                                + "' does not name one bucket; write BUCKET=https://store:port, BUCKET=amazon:REGION or BUCKET=azure:ACCOUNT, where BUCKET has 3 to 63 characters"));
         Check.between(Duration.ofSeconds(1), MAX_AGE, "local-retention", localRetention);
         Check.between(Duration.ZERO, MAX_AGE, "delete-after", deleteAfter);
         Check.between(DataSize.parse("64KiB"), DataSize.mib(1024), "object-size", objectSize);

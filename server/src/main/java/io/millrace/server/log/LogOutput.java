@@ -108,6 +108,9 @@ public final class LogOutput extends ContextAwareBase implements Configurator {
         // A migration ends a full poll by failing a deserializer, which Kafka's consumer logs as an error.
         context.getLogger("org.apache.kafka.clients.consumer.internals.CompletedFetch")
                 .setLevel(Level.OFF);
+        // Azure's SDK logs each exception that it throws, including those for a missing blob.
+        context.getLogger("com.azure").setLevel(Level.OFF);
+        context.getLogger("com.microsoft.aad").setLevel(Level.OFF);
         context.addTurboFilter(new StartNoise());
         java.util.logging.Logger.getLogger("").setLevel(java.util.logging.Level.WARNING);
         context.getLogger(OURS).setLevel(Level.toLevel(config.level().name()));

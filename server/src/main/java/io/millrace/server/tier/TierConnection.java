@@ -1,5 +1,6 @@
 package io.millrace.server.tier;
 
+import io.millrace.objectstore.StoreConnection;
 import io.millrace.common.env.RandomSource;
 import io.millrace.objectstore.DirectoryObjectStore;
 import io.millrace.objectstore.ObjectStore;
@@ -10,22 +11,12 @@ import java.util.Optional;
 
 /** The bucket or directory that {@code tier.place} names. Nothing is contacted before the first call. Thread-safe. */
 public final class TierConnection implements AutoCloseable {
-    private final Optional<S3Connection> s3;
+    private final StoreConnection connection;
     private final ObjectStore store;
 
     public TierConnection(Place place, RandomSource random) {
-        if (place.target() instanceof Place.Directory directory) {
-            s3 = Optional.empty();
-            store = new DirectoryObjectStore(
-                    directory.path(),
-                    place.bucket().equals("*") ? "" : place.bucket(),
-                    random::nextLong,
-                    TierConnection::remedy);
-        } else {
-            S3Connection connection = ((Place.Store) place.target()).connect();
-            s3 = Optional.of(connection);
-            store = connection.bucket(place.bucket(), TierConnection::remedy);
-        }
+        connection = place.target().connect(random);
+        store = connection.bucket(place.bucket(), TierConnection::remedy);
     }
 
     public ObjectStore store() {
@@ -50,6 +41,6 @@ public final class TierConnection implements AutoCloseable {
 
     @Override
     public void close() {
-        s3.ifPresent(S3Connection::close);
+        connection.close();
     }
 }

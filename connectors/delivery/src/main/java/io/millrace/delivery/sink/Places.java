@@ -1,5 +1,7 @@
 package io.millrace.delivery.sink;
 
+import io.millrace.objectstore.AzureAccount;
+import io.millrace.objectstore.StoreConnection;
 import io.millrace.common.delivery.Buckets;
 import io.millrace.common.env.RandomSource;
 import io.millrace.objectstore.DirectoryObjectStore;
@@ -22,7 +24,7 @@ public final class Places implements Stores, AutoCloseable {
 
     private final List<Place> places;
     private final RandomSource random;
-    private final Map<Place.Store, S3Connection> connections = new ConcurrentHashMap<>();
+    private final Map<Place.Target, StoreConnection> connections = new ConcurrentHashMap<>();
 
     /** @param places the first one that matches a bucket is used */
     public Places(List<Place> places, RandomSource random) {
@@ -32,12 +34,8 @@ public final class Places implements Stores, AutoCloseable {
 
     @Override
     public ObjectStore sink(String bucket) {
-        Place place = place(bucket);
-        if (place.target() instanceof Place.Directory directory) {
-            return new DirectoryObjectStore(directory.path(), bucket, random::nextLong, Places::remedy);
-        }
         return connections
-                .computeIfAbsent((Place.Store) place.target(), Place.Store::connect)
+                .computeIfAbsent(place(bucket).target(), target -> target.connect(random))
                 .bucket(bucket, Places::remedy);
     }
 
@@ -55,7 +53,12 @@ public final class Places implements Stores, AutoCloseable {
 
     @Override
     public String location(String bucket) {
-        return place(bucket).target() instanceof Place.Directory directory
+        Place.Target target = place(bucket).target();
+        if (target instanceof AzureAccount) {
+            throw new ObjectStoreException("the bucket '" + bucket + "' is a container in Azure, where Iceberg tables and"
+                    + " the files for Redshift cannot be stored; choose a bucket that delivery.places has in S3");
+        }
+        return target instanceof Place.Directory directory
                 ? FILE + directory.path().toAbsolutePath().normalize().resolve(bucket)
                 : "s3://" + bucket;
     }
@@ -111,6 +114,6 @@ public final class Places implements Stores, AutoCloseable {
 
     @Override
     public void close() {
-        connections.values().forEach(S3Connection::close);
+        connections.values().forEach(StoreConnection::close);
     }
 }

@@ -1,0 +1,88 @@
+package io.millrace.objectstore;
+
+import com.azure.core.http.rest.PagedResponse;
+import com.azure.storage.blob.BlobClient;
+import com.azure.storage.blob.BlobContainerClient;
+import com.azure.storage.blob.models.BlobItem;
+import com.azure.storage.blob.models.BlobListDetails;
+import com.azure.storage.blob.models.ListBlobsOptions;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Finds what a container keeps of deleted and replaced blobs: previous versions, snapshots and soft-deleted blobs. The first two can be
+ * deleted, but become soft-deleted if the account has that setting. A position is the marker of a page, and advances only after a
+ * page that has none of them.
+ */
+record AzureVersions(Supplier<BlobContainerClient> container, AzureFailures failures) {
+
+    private static final int PAGE_BLOBS = 1000;
+
+    /** See {@link ObjectStore#findOldVersions}. */
+    ObjectStore.VersionSearch find(String prefix, String position) {
+        Page page = page(prefix, position);
+        return new ObjectStore.VersionSearch(!page.old().isEmpty(), page.next());
+    }
+
+    /** See {@link ObjectStore#deleteOldVersions}. */
+    Optional<String> delete(String prefix, String position) {
+        Page page = page(prefix, position);
+        for (BlobItem item : page.old()) {
+            if (item.isDeleted()) {
+                throw new ObjectStoreException("the account keeps the soft-deleted blob " + item.getName()
+                        + "; turn off soft deletion for blobs, and wait until its retention period has ended");
+            }
+            call(() -> {
+                BlobClient blob = container.get().getBlobClient(item.getName());
+                return item.getSnapshot() != null
+                        ? blob.getSnapshotClient(item.getSnapshot()).deleteIfExists()
+                        : blob.getVersionClient(item.getVersionId()).deleteIfExists();
+            });
+        }
+        if (page.old().isEmpty()) {
+            return page.next();
+        }
+        return Optional.of(position);
+    }
+
+    private record Page(List<BlobItem> old, Optional<String> next) {}
+
+    private Page page(String prefix, String position) {
+        return call(() -> {
+            // An account with a hierarchical namespace has no versions, and rejects the full listing.
+            boolean isFlat = !container.get().getAccountInfo(null).isHierarchicalNamespaceEnabled();
+            ListBlobsOptions options = new ListBlobsOptions()
+                    .setPrefix(prefix)
+                    .setMaxResultsPerPage(PAGE_BLOBS)
+                    .setDetails(new BlobListDetails()
+                            .setRetrieveDeletedBlobs(true)
+                            .setRetrieveVersions(isFlat)
+                            .setRetrieveSnapshots(isFlat));
+            PagedResponse<BlobItem> page = container
+                    .get()
+                    .listBlobs(options, position.isEmpty() ? null : position, null)
+                    .iterableByPage()
+                    .iterator()
+                    .next();
+            return new Page(
+                    page.getValue().stream().filter(AzureVersions::isOld).toList(),
+                    Optional.ofNullable(page.getContinuationToken()).filter(marker -> !marker.isEmpty()));
+        });
+    }
+
+    private static boolean isOld(BlobItem item) {
+        return item.isDeleted()
+                || item.getSnapshot() != null
+                || (item.getVersionId() != null && !Boolean.TRUE.equals(item.isCurrentVersion()));
+    }
+
+    /** Callers answer {@link Problem#DENIED} with the permissions of S3, so a failure keeps only its message. */
+    private <T> T call(Supplier<T> call) {
+        try {
+            return failures.translate(call);
+        } catch (ObjectStoreException e) {
+            throw new ObjectStoreException(String.valueOf(e.getMessage()), e);
+        }
+    }
+}
