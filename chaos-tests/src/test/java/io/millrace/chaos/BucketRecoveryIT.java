@@ -1,5 +1,12 @@
 package io.millrace.chaos;
 
+import io.millrace.testkit.Tool;
+import io.millrace.testkit.Needs;
+import io.millrace.objectstore.DirectoryObjectStore;
+import io.millrace.objectstore.Content;
+import io.millrace.objectstore.ObjectStore;
+import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
 import static io.millrace.chaos.Recoveries.configOf;
 import static io.millrace.chaos.Recoveries.millrace;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -34,14 +41,15 @@ class BucketRecoveryIT {
     @TempDir
     Path directory;
 
-    private Path bucket;
+    private ObjectStore bucket;
     private String place;
     private int rescues;
 
     @BeforeEach
     void createBucket() throws IOException {
-        bucket = Files.createDirectories(directory.resolve("store/records"));
-        place = bucket.toString();
+        Path root = Files.createDirectories(directory.resolve("store/records"));
+        bucket = new DirectoryObjectStore(root, "", () -> 0, problem -> "");
+        place = root.toString();
     }
 
     @Test
@@ -68,66 +76,81 @@ class BucketRecoveryIT {
     void aBackupTakesInWhatWasTieredAfterIt() throws IOException {
         try (S3Proxy store = S3Proxy.start(directory.resolve("store"))) {
             place = "records=" + store.url();
-            String base = directory.resolve("base").toString();
-            NumberedWriter orders;
-            NumberedWriter later;
-            try (ClusterUnderTest cluster = ClusterUnderTest.of(servers(3).start())) {
-                String endpoint = cluster.server(0).endpoint();
-                cluster.createStream(ORDERS, 2);
-                cluster.createStream("deleted", 1);
-                orders = writer(cluster, ORDERS).write(5000);
-                cluster.client().put(ORDERS, "erased", new byte[1]);
-                millrace("cluster", "backup", "--config", configOf(cluster.server(0)), "--to", base);
-                cluster.client().admin().deleteStream("deleted");
-                orders.write(30_000);
-                millrace("stream", "scale", ORDERS, "4", "--endpoint", endpoint);
-                cluster.client().put(ORDERS, "erased", new byte[1]);
-                orders.write(30_000).finish();
-                cluster.createStream("later", 2);
-                later = writer(cluster, "later").write(10_000);
-                later.finish();
-                awaitOffsets(cluster, 75_002);
-                millrace("stream", "erase", ORDERS, "--key", "erased", "--yes", "--endpoint", endpoint);
-                IntStream.range(0, 3).forEach(server -> cluster.server(server).kill());
-            }
-            String second;
-            try (ClusterUnderTest cluster = recover(3, "--base", base)) {
-                check(cluster, ORDERS, orders, 65_000);
-                check(cluster, "later", later, 10_000);
-                assertThat(cluster.client().admin().listStreams())
-                        .extracting(stream -> stream.name())
-                        .containsExactly("later", ORDERS);
-                millrace(
-                        "tier",
-                        "adopt",
-                        "--force",
-                        "--endpoint",
-                        cluster.server(0).endpoint());
-                second = cluster.probe(0).status().getClusterId();
-                Await.until(
-                        "the inherited objects of all shards are in the new catalog",
-                        TIMEOUT,
-                        () -> catalog(cluster, "shards")
-                                        .map(Path::getParent)
-                                        .distinct()
-                                        .count()
-                                >= 8,
-                        cluster::logs);
-                assertThat(Recoveries.attempt(
-                                        "cluster",
-                                        "backup",
-                                        "--config",
-                                        configOf(cluster.server(0)),
-                                        "--from-tier",
-                                        "--to",
-                                        base)
-                                .output())
-                        .contains("--cluster-id", second);
-            }
-            try (ClusterUnderTest cluster = recover(3, "--cluster-id", second)) {
-                check(cluster, ORDERS, orders, 65_000);
-                check(cluster, "later", later, 10_000);
-            }
+            checkWhatWasTieredAfterABackup();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    @Needs(Tool.NODE)
+    void theSameHoldsInAzure() throws IOException {
+        try (AzureContainer container = new AzureContainer(directory, "records")) {
+            place = container.place();
+            bucket = container.objects();
+            checkWhatWasTieredAfterABackup();
+        }
+    }
+
+    private void checkWhatWasTieredAfterABackup() throws IOException {
+        String base = directory.resolve("base").toString();
+        NumberedWriter orders;
+        NumberedWriter later;
+        try (ClusterUnderTest cluster = ClusterUnderTest.of(servers(3).start())) {
+            String endpoint = cluster.server(0).endpoint();
+            cluster.createStream(ORDERS, 2);
+            cluster.createStream("deleted", 1);
+            orders = writer(cluster, ORDERS).write(5000);
+            cluster.client().put(ORDERS, "erased", new byte[1]);
+            millrace("cluster", "backup", "--config", configOf(cluster.server(0)), "--to", base);
+            cluster.client().admin().deleteStream("deleted");
+            orders.write(30_000);
+            millrace("stream", "scale", ORDERS, "4", "--endpoint", endpoint);
+            cluster.client().put(ORDERS, "erased", new byte[1]);
+            orders.write(30_000).finish();
+            cluster.createStream("later", 2);
+            later = writer(cluster, "later").write(10_000);
+            later.finish();
+            awaitOffsets(cluster, 75_002);
+            millrace("stream", "erase", ORDERS, "--key", "erased", "--yes", "--endpoint", endpoint);
+            IntStream.range(0, 3).forEach(server -> cluster.server(server).kill());
+        }
+        String second;
+        try (ClusterUnderTest cluster = recover(3, "--base", base)) {
+            check(cluster, ORDERS, orders, 65_000);
+            check(cluster, "later", later, 10_000);
+            assertThat(cluster.client().admin().listStreams())
+                    .extracting(stream -> stream.name())
+                    .containsExactly("later", ORDERS);
+            millrace(
+                    "tier",
+                    "adopt",
+                    "--force",
+                    "--endpoint",
+                    cluster.server(0).endpoint());
+            second = cluster.probe(0).status().getClusterId();
+            Await.until(
+                    "the inherited objects of all shards are in the new catalog",
+                    TIMEOUT,
+                    () -> catalog(cluster, "shards")
+                                    .map(Path::getParent)
+                                    .distinct()
+                                    .count()
+                            >= 8,
+                    cluster::logs);
+            assertThat(Recoveries.attempt(
+                                    "cluster",
+                                    "backup",
+                                    "--config",
+                                    configOf(cluster.server(0)),
+                                    "--from-tier",
+                                    "--to",
+                                    base)
+                            .output())
+                    .contains("--cluster-id", second);
+        }
+        try (ClusterUnderTest cluster = recover(3, "--cluster-id", second)) {
+            check(cluster, ORDERS, orders, 65_000);
+            check(cluster, "later", later, 10_000);
         }
     }
 
@@ -137,40 +160,57 @@ class BucketRecoveryIT {
         try (S3Proxy store = S3Proxy.start(directory.resolve("store"));
                 FaultProxy link = new FaultProxy(URI.create(store.url()).getAuthority())) {
             place = "records=http://" + link.endpoint();
-            String backup = directory.resolve("backup").toString();
-            try (ClusterUnderTest cluster = ClusterUnderTest.of(servers(1).start())) {
-                cluster.createStream(ORDERS, 1);
-                writer(cluster, ORDERS).write(1).finish();
-                awaitOffsets(cluster, 1);
-                awaitProblems(cluster, List::isEmpty);
-                link.delay(TIMEOUT.toNanos());
-                awaitProblems(cluster, problems -> problems.toString().contains("has not responded"));
-                link.delay(0);
-                link.reset();
-                awaitProblems(cluster, List::isEmpty);
-                millrace("cluster", "backup", "--config", configOf(cluster.server(0)), "--from-tier", "--to", backup);
-            }
-            Path object = FileTree.childrenFirst(bucket).stream()
-                    .filter(file -> file.getFileName().toString().startsWith("0".repeat(19) + "-"))
-                    .findFirst()
-                    .orElseThrow();
-            Path aside = Files.move(object, directory.resolve("aside"));
-            try (ClusterUnderTest cluster = ClusterUnderTest.of(servers(1).prepare())) {
-                millrace(
-                        "cluster",
-                        "restore",
-                        "--config",
-                        configOf(cluster.server(0)),
-                        "--from",
-                        backup,
-                        "--accept-missing-records");
-                cluster.server(0).start();
-                MillraceProcess status = MillraceProcess.run(
-                        "cluster", "status", "--endpoint", cluster.server(0).endpoint());
-                assertThat(status.output()).contains(object.getFileName().toString(), "missing");
-                Files.move(aside, object);
-                awaitProblems(cluster, List::isEmpty);
-            }
+            checkFreezeAndLoss(link);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    @Needs(Tool.NODE)
+    void theStatusShowsThemInAzureToo() throws IOException {
+        try (AzureContainer container = new AzureContainer(directory, "records")) {
+            place = container.place();
+            bucket = container.objects();
+            checkFreezeAndLoss(container.link());
+        }
+    }
+
+    private void checkFreezeAndLoss(FaultProxy link) throws IOException {
+        String backup = directory.resolve("backup").toString();
+        try (ClusterUnderTest cluster = ClusterUnderTest.of(servers(1).start())) {
+            cluster.createStream(ORDERS, 1);
+            writer(cluster, ORDERS).write(1).finish();
+            awaitOffsets(cluster, 1);
+            awaitProblems(cluster, List::isEmpty);
+            link.delay(TIMEOUT.toNanos());
+            awaitProblems(cluster, problems -> problems.toString().contains("has not responded"));
+            link.delay(0);
+            link.reset();
+            awaitProblems(cluster, List::isEmpty);
+            millrace("cluster", "backup", "--config", configOf(cluster.server(0)), "--from-tier", "--to", backup);
+        }
+        Path object = bucket.list("", "", ObjectStore.UNLIMITED).stream()
+.map(Path::of)
+                .filter(file -> file.getFileName().toString().startsWith("0".repeat(19) + "-"))
+                .findFirst()
+                .orElseThrow();
+        byte[] aside = read(object.toString());
+bucket.delete(object.toString());
+        try (ClusterUnderTest cluster = ClusterUnderTest.of(servers(1).prepare())) {
+            millrace(
+                    "cluster",
+                    "restore",
+                    "--config",
+                    configOf(cluster.server(0)),
+                    "--from",
+                    backup,
+                    "--accept-missing-records");
+            cluster.server(0).start();
+            MillraceProcess status = MillraceProcess.run(
+                    "cluster", "status", "--endpoint", cluster.server(0).endpoint());
+            assertThat(status.output()).contains(object.getFileName().toString(), "missing");
+            bucket.write(object.toString(), Content.of(aside), ObjectStore.Traits.NONE);
+            awaitProblems(cluster, List::isEmpty);
         }
     }
 
@@ -198,7 +238,7 @@ class BucketRecoveryIT {
     private ClusterUnderTest recover(int servers, String... options) throws IOException {
         Path rescue = directory.resolve("rescue-" + rescues++);
         LocalCluster fresh = servers(servers).prepare();
-        Map<Path, String> before = Recoveries.hashes(bucket);
+        Map<String, Integer> before = hashes();
         assertThat(millrace(Stream.concat(
                                 Stream.of(
                                         "cluster",
@@ -211,7 +251,7 @@ class BucketRecoveryIT {
                                 Stream.of(options))
                         .toArray(String[]::new)))
                 .contains("Stream orders has records in the tier");
-        assertThat(Recoveries.hashes(bucket)).isEqualTo(before);
+        assertThat(hashes()).isEqualTo(before);
         Recoveries.restore(fresh, rescue);
         return ClusterUnderTest.of(fresh);
     }
@@ -249,17 +289,20 @@ class BucketRecoveryIT {
     }
 
     private Stream<Path> catalog(ClusterUnderTest cluster, String folder) {
-        return files(bucket.resolve(cluster.probe(0).status().getClusterId())
-                .resolve("catalog")
-                .resolve(folder)
-                .toFile());
+        String prefix = cluster.probe(0).status().getClusterId() + "/catalog/" + folder;
+        return bucket.list(prefix, "", ObjectStore.UNLIMITED).stream()
+                .map(Path::of)
+                .filter(file -> file.getFileName().toString().matches("[0-9]+(-[0-9]+-[0-9a-f]+)?"));
     }
 
-    /** Leaves out the temporary files of writes in progress. */
-    private static Stream<Path> files(File file) {
-        File[] children = file.listFiles();
-        return children == null
-                ? Stream.of(file.toPath()).filter(path -> file.getName().matches("[0-9]+(-[0-9]+-[0-9a-f]+)?"))
-                : Stream.of(children).flatMap(BucketRecoveryIT::files);
+    private Map<String, Integer> hashes() {
+        return bucket.list("", "", ObjectStore.UNLIMITED).stream()
+                .collect(Collectors.toMap(key -> key, key -> Arrays.hashCode(read(key))));
+    }
+
+    private byte[] read(String key) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        bucket.readTo(key, bytes);
+        return bytes.toByteArray();
     }
 }

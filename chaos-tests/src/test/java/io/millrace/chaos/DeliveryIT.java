@@ -1,5 +1,11 @@
 package io.millrace.chaos;
 
+import io.millrace.testkit.Tool;
+import io.millrace.testkit.Needs;
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
+import java.io.IOException;
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proto.api.v1.ObjectCompression;
@@ -24,35 +30,49 @@ class DeliveryIT {
 
     @Test
     void everyLineIsInOneObjectOfEachPlace() {
-        List<String> lines = DeliveryRun.log();
         try (DeliveryRun run = DeliveryRun.start("delivery", 3)) {
-            run.deliver("to-store", "logs", ObjectCompression.COMPRESSION_GZIP);
-            run.deliver("to-files", "files", ObjectCompression.COMPRESSION_NONE);
-            run.deliverToEndpoint("to-endpoint");
-            steps.done("all deliveries are active");
-            run.write(lines.subList(0, 3000));
-            Await.until("objects are written", () -> !run.inStore().isEmpty());
-            run.split();
-            run.store().stop();
-            run.endpoint().hold();
-            run.write(lines.subList(3000, 6000));
-            Await.until(
-                    "the metric shows that the store is away", () -> run.metric("millrace_delivery_retries_total") > 0);
-            steps.done("a shard was split, the store is away");
-            Await.until(
-                    "the endpoint has records and has not said so",
-                    () -> run.endpoint().held() > 0);
-            run.cluster().server(2).kill();
-            run.endpoint().goOn();
-            run.merge();
-            run.write(lines.subList(6000, 9000));
-            run.store().goOn();
-            steps.done("a server was killed, two shards were merged, the store is back");
-            run.cluster().server(2).start();
-            run.write(lines.subList(9000, lines.size()));
-            run.awaitEveryLineOnce(Await.LIMIT);
-            steps.done("all lines are there");
+            check(run, run.store()::stop, run.store()::goOn);
         }
+    }
+
+    @Test
+    @Tag("long")
+    @Needs(Tool.NODE)
+    void everyLineIsInOneBlobAlthoughAzureFreezes(@TempDir Path directory) throws IOException {
+        try (AzureContainer container = new AzureContainer(directory, "logs");
+                DeliveryRun run = DeliveryRun.start("delivery-azure", 3, Optional.of(container))) {
+            check(run, container::freeze, container::thaw);
+        }
+    }
+
+    private void check(DeliveryRun run, Runnable storeLeaves, Runnable storeReturns) {
+        List<String> lines = DeliveryRun.log();
+        run.deliver("to-store", "logs", ObjectCompression.COMPRESSION_GZIP);
+        run.deliver("to-files", "files", ObjectCompression.COMPRESSION_NONE);
+        run.deliverToEndpoint("to-endpoint");
+        steps.done("all deliveries are active");
+        run.write(lines.subList(0, 3000));
+        Await.until("objects are written", () -> !run.inStore().isEmpty());
+        run.split();
+        storeLeaves.run();
+        run.endpoint().hold();
+        run.write(lines.subList(3000, 6000));
+        Await.until(
+                "the metric shows that the store is away", Duration.ofMinutes(4), () -> run.metric("millrace_delivery_retries_total") > 0, run.cluster()::logs);
+        steps.done("a shard was split, the store is away");
+        Await.until(
+                "the endpoint has records and has not said so",
+                () -> run.endpoint().held() > 0);
+        run.cluster().server(2).kill();
+        run.endpoint().goOn();
+        run.merge();
+        run.write(lines.subList(6000, 9000));
+        storeReturns.run();
+        steps.done("a server was killed, two shards were merged, the store is back");
+        run.cluster().server(2).start();
+        run.write(lines.subList(9000, lines.size()));
+        run.awaitEveryLineOnce(Await.LIMIT);
+        steps.done("all lines are there");
     }
 
     /** 200,000 lines through 8 shards. Servers are killed all the time; the store is away for two minutes and refuses for one. */

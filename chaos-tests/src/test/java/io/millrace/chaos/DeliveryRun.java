@@ -1,5 +1,7 @@
 package io.millrace.chaos;
 
+import io.millrace.objectstore.ObjectStore;
+import java.util.Optional;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -54,12 +56,15 @@ final class DeliveryRun implements AutoCloseable {
 
     private final Path directory;
     private final S3Proxy store;
+    private final Optional<AzureContainer> container;
     private final RememberingEndpoint endpoint = new RememberingEndpoint();
     private final ClusterUnderTest cluster;
     private final Producer producer;
     private final List<String> written = new ArrayList<>();
 
-    private DeliveryRun(Path directory, S3Proxy store, ClusterUnderTest cluster, int shards) {
+    private DeliveryRun(
+            Path directory, S3Proxy store, Optional<AzureContainer> container, ClusterUnderTest cluster, int shards) {
+        this.container = container;
         this.directory = directory;
         this.store = store;
         this.cluster = cluster;
@@ -69,6 +74,11 @@ final class DeliveryRun implements AutoCloseable {
 
     /** Starts store and servers. */
     static DeliveryRun start(String name, int shards) {
+        return start(name, shards, Optional.empty());
+    }
+
+    /** Like {@link #start(String, int)}. A container in Azure takes the place of the store's bucket. */
+    static DeliveryRun start(String name, int shards, Optional<AzureContainer> container) {
         Path directory = Path.of("target", "chaos", name + "-objects").toAbsolutePath();
         try {
             LocalCluster.deleteTree(directory);
@@ -84,9 +94,9 @@ final class DeliveryRun implements AutoCloseable {
                 .jvmOptions(credentials)
                 .setting("roles", ROLES)
                 .setting("delivery.allowed-hosts", "['http://127.0.0.1:*']")
-                .setting("delivery.places", "['files=" + directory + "', '" + store.url() + "']")
+                .setting("delivery.places", "['files=" + directory + "', '" + container.map(AzureContainer::place).orElse(store.url()) + "']")
                 .start());
-        return new DeliveryRun(directory, store, cluster, shards);
+        return new DeliveryRun(directory, store, container, cluster, shards);
     }
 
     /** Lines of the shipped web log. */
@@ -254,7 +264,19 @@ final class DeliveryRun implements AutoCloseable {
     }
 
     List<String> inStore() {
+        container.map(AzureContainer::objects).ifPresent(this::download);
         return lines(directory.resolve("store/logs"), ".gz");
+    }
+
+    private void download(ObjectStore objects) {
+        for (String key : objects.list(STREAM, "", ObjectStore.UNLIMITED)) {
+            Path file = directory.resolve("store/logs").resolve(key.replace('/', '-'));
+            try (InputStream in = objects.read(key).orElseGet(InputStream::nullInputStream)) {
+                Files.write(file, in.readAllBytes());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
     }
 
     List<String> inDirectory() {

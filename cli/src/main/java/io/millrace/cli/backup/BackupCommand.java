@@ -1,5 +1,13 @@
 package io.millrace.cli.backup;
 
+import io.millrace.proto.storage.v1.BackupPhase;
+import io.millrace.proto.storage.v1.BackupAnnouncement;
+import io.millrace.common.error.MillraceException;
+import io.millrace.backup.place.StoredFile;
+import java.time.Instant;
+import io.millrace.backup.PruneJob;
+import io.millrace.backup.VerifyJob;
+import java.util.Optional;
 import io.millrace.backup.Backup;
 import io.millrace.backup.BackupJob;
 import io.millrace.backup.BackupSource;
@@ -32,7 +40,7 @@ import picocli.CommandLine.Option;
 /** {@code millrace cluster backup}. */
 @Command(
         name = "backup",
-        description = "Back up the metadata and records of a running or lost cluster to a directory or an S3 store.",
+        description = "Back up the metadata and records of a running or lost cluster to a directory, S3 or Azure.",
         footer = {
             "",
             "The backup contains everything that was acknowledged before the command started. Each "
@@ -42,13 +50,15 @@ import picocli.CommandLine.Option;
                     + "contains the cluster's secrets, so protect it accordingly.",
             "",
             "Credentials for s3:// come from the standard AWS sources: AWS_ACCESS_KEY_ID and "
-                    + "AWS_SECRET_ACCESS_KEY, AWS_PROFILE, or the role of the machine or pod.",
+                    + "AWS_SECRET_ACCESS_KEY, AWS_PROFILE, or the role of the machine or pod. For azure://, set AZURE_STORAGE_KEY, "
+                    + "or end the address with ?credential=workload-identity or ?credential=managed-identity.",
             "",
             "The command needs the settings of any server in the cluster, for the controller "
                     + "addresses, cluster.secret and TLS.",
             "",
             "Examples:",
             "  millrace cluster backup --config /etc/millrace/millrace.yaml --to /backups/orders",
+            "  millrace cluster backup --config millrace.yaml --to s3://backups/orders --incremental --keep 14",
             "  millrace cluster backup --config millrace.yaml --from-data-dir /var/lib/millrace/data --to /backups/rescue",
             "  millrace cluster backup --config millrace.yaml --from-tier --base /backups/orders --to /backups/rescue",
             "  millrace cluster backup --config millrace.yaml --to s3://backups/orders --s3-endpoint https://store:9000"
@@ -65,7 +75,7 @@ public final class BackupCommand implements Callable<Integer> {
             paramLabel = "PLACE",
             required = true,
             description =
-                    "Backup directory, which is created if necessary, or s3://BUCKET/PREFIX in an existing bucket.")
+                    "Backup directory, which is created if necessary, or s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX in an existing bucket or container.")
     private String to = "";
 
     @Mixin
@@ -78,7 +88,7 @@ public final class BackupCommand implements Callable<Integer> {
             names = "--scratch",
             paramLabel = "DIR",
             description =
-                    "Directory in which files are staged for upload to s3://. It must have room for two packs and "
+                    "Directory in which files are staged for upload to a bucket. It must have room for two packs and "
                             + "the index of a replica group (default: data.dir on a server, otherwise the system's temporary "
                             + "directory). For a lost cluster, it needs room for all groups (default: --to, if that is a directory).")
     private @Nullable Path scratch;
@@ -95,8 +105,15 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(
             names = "--incremental",
             description =
-                    "For s3://, share unchanged records with earlier backups instead of copying them. Delete such backups with prune-backups, never with a lifecycle rule.")
+                    "In a bucket, share unchanged records with earlier backups instead of copying them. Delete such backups with --keep or prune-backups, never with a lifecycle rule.")
     private boolean incremental;
+
+    @Option(
+            names = "--keep",
+            paramLabel = "NUMBER",
+            description =
+                    "Verify the new backup, and then delete all but this many of the newest backups in PLACE, and the unfinished ones that are older.")
+    private @Nullable Integer keep;
 
     /** The command, with what it needs from the outside. */
     public BackupCommand(CommandContext context) {
@@ -109,6 +126,13 @@ public final class BackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (keep != null) {
+            PruneJob.check(keep);
+            if (remains.isWanted()) {
+                throw CommandFailure.usage(
+                        "--keep is only for a running cluster, because earlier backups of a lost one may have records that this one lacks; leave it out");
+            }
+        }
         ServerConfig config = settings.load();
         if (withTier && config.tier().place().isEmpty()) {
             throw CommandFailure.usage("--with-tier needs the setting tier.place; use the settings of a node");
@@ -130,7 +154,20 @@ public final class BackupCommand implements Callable<Integer> {
         ExecutorService callbacks = Executors.newCachedThreadPool(DaemonThreads.numbered("millrace-backup-"));
         try (ServerChannels channels = ServerChannels.ofCommand(config, context.environment(), callbacks);
                 BackupPlace place = places.open(to, scratch(config.data()))) {
-            backUp(config, new GrpcBackupSource(config, channels, narrator), place, narrator);
+            BackupSource cluster = new GrpcBackupSource(config, channels, narrator);
+            Backup made = backUp(config, cluster, place, narrator);
+            if (keep != null) {
+                verify(made, config, narrator);
+            }
+            record(made, cluster, narrator);
+            if (keep != null) {
+                PruneJob.Result pruned =
+                        new PruneJob(place, false, narrator::say).run(keep, true, Optional.of(made.folder()));
+                narrator.result(pruned.summary(false));
+                if (!pruned.unfinished().isEmpty()) {
+                    narrator.result(pruned.leftovers());
+                }
+            }
         } finally {
             callbacks.shutdownNow();
         }
@@ -139,23 +176,47 @@ public final class BackupCommand implements Callable<Integer> {
     /** Nothing is staged in data.dir, which may be the last copy. */
     private void backUpLost(ServerConfig config, Narrator narrator) throws IOException {
         Path work =
-                scratch != null ? scratch : Path.of(to.startsWith("s3://") ? System.getProperty("java.io.tmpdir") : to);
+                scratch != null ? scratch : Path.of(PlaceOptions.isBucket(to) ? System.getProperty("java.io.tmpdir") : to);
         try (BackupPlace place = places.open(to, Scratch.chosen(work));
                 Salvage salvage = new Salvage(config, work, narrator)) {
             backUp(config, remains.source(salvage, places, config.tier().place()), place, narrator);
         }
     }
 
-    private void backUp(ServerConfig config, BackupSource source, BackupPlace place, Narrator narrator)
+    private Backup backUp(ServerConfig config, BackupSource source, BackupPlace place, Narrator narrator)
             throws IOException {
-        Backup made = new BackupJob(
-                        config.cluster().name(),
-                        source,
-                        place,
-                        config.tier().place().filter(tier -> withTier),
-                        narrator)
-                .run(new BackupJob.Options(full, incremental));
+        BackupJob job = new BackupJob(
+                config.cluster().name(), source, place, config.tier().place().filter(tier -> withTier), narrator);
+        Backup made = StopOnSignal.run(job, new BackupJob.Options(full, incremental), context.terminal());
         narrator.result("backed up " + Human.bytes(made.manifest().bytes()) + " in "
                 + Human.count(made.manifest().groups().size(), "group") + " to " + made.location());
+        return made;
+    }
+
+    /** The backup is good even if the cluster has become unavailable, and then its alert fires. */
+    private static void record(Backup made, BackupSource cluster, Narrator narrator) throws IOException {
+        try {
+            if (!cluster.announce(BackupAnnouncement.newBuilder()
+                    .setPhase(BackupPhase.BACKUP_PHASE_SUCCEEDED)
+                    .setStartedMillis(Instant.parse(made.manifest().created()).toEpochMilli())
+                    .setSizeBytes(made.files().stream().mapToLong(StoredFile::bytes).sum())
+                    .setPlace(made.location())
+                    .build())) {
+                narrator.say("warning: the cluster has not recorded this backup as its last one, which needs a finalized upgrade");
+            }
+        } catch (CommandFailure | MillraceException e) {
+            narrator.say("warning: the cluster has not recorded this backup as its last one: " + e.getMessage());
+        }
+    }
+
+    private static void verify(Backup made, ServerConfig config, Narrator narrator) throws IOException {
+        try {
+            new VerifyJob(config.tier().place(), false, narrator).run(made);
+        } catch (CommandFailure | ObjectStoreException e) {
+            throw CommandFailure.refused(
+                    "the new backup could not be verified, so no backup was deleted. If one of its files is corrupt, later backups"
+                            + " inherit that until one is made with --full. The reason: " + e.getMessage(),
+                    e);
+        }
     }
 }

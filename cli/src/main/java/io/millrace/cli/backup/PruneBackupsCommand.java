@@ -1,5 +1,6 @@
 package io.millrace.cli.backup;
 
+import java.util.Optional;
 import io.millrace.backup.Narrator;
 import io.millrace.backup.PruneJob;
 import io.millrace.backup.place.BackupPlace;
@@ -34,7 +35,7 @@ public final class PruneBackupsCommand implements Callable<Integer> {
             names = "--from",
             paramLabel = "PLACE",
             required = true,
-            description = "A directory or s3://BUCKET/PREFIX of backups.")
+            description = "A place of backups: a directory, s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX.")
     private String from = "";
 
     @Option(
@@ -43,6 +44,12 @@ public final class PruneBackupsCommand implements Callable<Integer> {
             required = true,
             description = "The number of complete backups to keep, at least 1.")
     private int keep;
+
+    @Option(
+            names = "--delete-unfinished",
+            description =
+                    "Also delete the unfinished backups that are older than a complete one. If one of them is still running, it fails.")
+    private boolean deleteUnfinished;
 
     @Option(names = "--dry-run", description = "Show what would be deleted, and delete nothing.")
     private boolean dryRun;
@@ -61,18 +68,15 @@ public final class PruneBackupsCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Narrator narrator = new TerminalNarrator(context, verbose ? Verbosity.VERBOSE : Verbosity.NORMAL);
         try (BackupPlace place = places.open(from)) {
-            PruneJob.Result result = new PruneJob(place, dryRun, narrator::say).run(keep);
-            narrator.result((dryRun ? "would delete " : "deleted ")
-                    + Human.count(result.deleted().size(), "backup") + " and "
-                    + Human.count(result.sharedFiles(), "shared file") + " of " + Human.bytes(result.sharedBytes()));
+            PruneJob.Result result = new PruneJob(place, dryRun, narrator::say).run(keep, deleteUnfinished, Optional.empty());
+            narrator.result(result.summary(dryRun));
             if (!result.unfinished().isEmpty()) {
-                String kept = "all shared files were kept, because these backups are unfinished: "
-                        + String.join(", ", result.unfinished())
-                        + ". Prune again when they have finished. If their commands were killed, delete their folders first";
-                if (result.overtaken()) {
-                    throw CommandFailure.refused(kept);
+                String left = result.leftovers()
+                        + (deleteUnfinished ? "" : ". If their commands were killed, add --delete-unfinished");
+                if (result.overtaken() && !deleteUnfinished) {
+                    throw CommandFailure.refused(left);
                 }
-                narrator.result(kept);
+                narrator.result(left);
             }
             return ExitCode.OK;
         }

@@ -1,5 +1,7 @@
 package io.millrace.cli.backup;
 
+import io.millrace.backup.VerifyJob;
+import java.util.Optional;
 import io.millrace.backup.Backup;
 import io.millrace.backup.BackupManifest;
 import io.millrace.backup.Narrator;
@@ -45,7 +47,7 @@ public final class VerifyBackupCommand implements Callable<Integer> {
             names = "--from",
             paramLabel = "PLACE",
             required = true,
-            description = "A backup, or a directory or s3://BUCKET/PREFIX of backups, of which the latest is used.")
+            description = "A backup, or a place of backups, of which the latest is used: a directory, s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX.")
     private String from = "";
 
     @Mixin
@@ -74,47 +76,19 @@ public final class VerifyBackupCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         try (BackupPlace place = places.open(from)) {
-            return verify(Backup.open(place));
+            Narrator narrator = new TerminalNarrator(context, verbose ? Verbosity.VERBOSE : Verbosity.NORMAL);
+            new VerifyJob(chosenTier(), readTier, narrator).run(Backup.open(place));
+            return ExitCode.OK;
         } catch (ObjectStoreException e) {
             throw CommandFailure.refused(String.valueOf(e.getMessage()));
         }
     }
 
-    private int verify(Backup backup) throws IOException {
-        List<StoredFile> files = backup.files();
-        long total = files.stream().mapToLong(StoredFile::bytes).sum();
-        long done = 0;
-        Narrator narrator = new TerminalNarrator(context, verbose ? Verbosity.VERBOSE : Verbosity.NORMAL);
-        try (ProgressDisplay progress = narrator.bytes("verifying")) {
-            for (StoredFile file : files) {
-                backup.copy(file, OutputStream.nullOutputStream());
-                done += file.bytes();
-                progress.update(done, total, "");
-            }
-        }
-        BackupManifest.Tier tier = backup.manifest().tier();
-        if (tier != null && !tier.copied() && tier.rows().bytes() > 0) {
-            verifyTier(backup, tier, narrator);
-        }
-        narrator.result(Human.count(files.size(), "file") + " of " + backup.location() + " verified, "
-                + Human.bytes(total) + ", created " + backup.manifest().created());
-        return ExitCode.OK;
-    }
-
-    private void verifyTier(Backup backup, BackupManifest.Tier tier, Narrator narrator) throws IOException {
-        Place place;
+    private Optional<Place> chosenTier() {
         try {
-            place = Place.parse(tierPlace.isEmpty() ? tier.place() : tierPlace);
+            return Optional.of(tierPlace).filter(text -> !text.isEmpty()).map(Place::parse);
         } catch (IllegalArgumentException e) {
             throw CommandFailure.usage("--tier-place: " + e.getMessage());
         }
-        TierComparison found = new TierBackup(narrator).compare(backup, tier, place, readTier);
-        if (!found.faults().isEmpty()) {
-            throw CommandFailure.refused(found.faults().size() + " of " + Human.count(found.objects(), "tiered object")
-                    + " are missing or corrupt in " + place + ", where they were to be kept until " + tier.keptUntil()
-                    + ". " + found.faults().get(0));
-        }
-        narrator.result(Human.count(found.objects(), "tiered object") + " found in " + place
-                + ", where they are kept at least until " + tier.keptUntil());
     }
 }

@@ -33,6 +33,19 @@ class DirectoryPlaceTest extends BackupPlaceContractTest {
     }
 
     @Test
+    void aDraftThatWasDeletedCannotBeFinished() throws IOException {
+        try (BackupDraft draft = place().begin("one", KeptFiles.NONE)) {
+            assertThat(place().drafts()).containsExactly("one.partial");
+            place().deleteDraft("one.partial");
+            assertThat(place().drafts()).isEmpty();
+
+            Files.createDirectories(draft.gather("part"));
+            assertThatThrownBy(() -> draft.finish("last", new byte[0])).hasMessageContaining("was deleted meanwhile");
+        }
+        assertThat(directory.resolve("backups")).isEmptyDirectory();
+    }
+
+    @Test
     void backUpsAreForTheirOwnerOnly() throws IOException {
         try (BackupDraft draft = place().begin("one", KeptFiles.NONE)) {
             draft.finish("last", new byte[0]);

@@ -1,5 +1,6 @@
 package io.millrace.backup;
 
+import org.jspecify.annotations.Nullable;
 import io.millrace.backup.place.BackupDraft;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.KeptFiles;
@@ -46,7 +47,8 @@ public final class BackupJob {
     static final String CUT = "metadata-cut";
     static final String LATER = "metadata-later";
 
-    private static final DateTimeFormatter NAME =
+    /** The name of a backup's folder. */
+    static final DateTimeFormatter NAME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
     private final String clusterName;
@@ -61,11 +63,14 @@ public final class BackupJob {
 
     private final Map<Integer, BackupManifest.Origin> origins = new HashMap<>();
 
+    private volatile boolean isStopped;
+    private volatile @Nullable BackupLease currentLease;
+
     /**
      * How a backup relates to the previous one.
      *
      * @param full whether it reuses nothing
-     * @param series whether it shares objects with other backups in S3
+     * @param series whether it shares objects with other backups in a bucket
      */
     public record Options(boolean full, boolean series) {}
 
@@ -97,13 +102,27 @@ public final class BackupJob {
                         backup -> !options.full() && cluster.stoppedAt().isEmpty())
                 .map(Backup::kept)
                 .orElse(KeptFiles.NONE);
-        try (BackupDraft draft = options.series() ? place.beginInSeries(folder, kept) : place.begin(folder, kept);
+        try (BackupDraft draft = options.series() ? place.beginInSeries(folder, kept, narrator::say) : place.begin(folder, kept);
                 BackupLease lease = new BackupLease(cluster, narrator)) {
+            currentLease = lease;
+            if (isStopped) {
+                lease.abort();
+            }
+            lease.check();
             BackupManifest manifest = copy(draft, lease, before, options);
             lease.confirm();
             Backup.finish(draft, manifest);
         }
         return Backup.open(place, folder);
+    }
+
+    /** Releases the cluster's holds, and makes {@link #run} fail at its next step. Any thread may call this. */
+    public void stop() {
+        isStopped = true;
+        BackupLease lease = currentLease;
+        if (lease != null) {
+            lease.abort();
+        }
     }
 
     private BackupManifest copy(BackupDraft draft, BackupLease lease, Optional<Backup> before, Options options)
@@ -157,7 +176,7 @@ public final class BackupJob {
                 ShardDigest.FORMAT,
                 groups,
                 tier.exists()
-                        ? new TierBackup(narrator).add(draft, tier, began, List.copyOf(objects), tierToCopy)
+                        ? new TierBackup(narrator).add(draft, tier, began, List.copyOf(objects), tierToCopy, lease)
                         : null,
                 origins,
                 draft.shared());

@@ -93,6 +93,12 @@ final class BackupLease implements AutoCloseable {
         }
     }
 
+    /** Makes the backup fail, and releases the cluster without waiting for that. Any thread may call this. */
+    void abort() {
+        broken = "the backup was stopped";
+        close();
+    }
+
     /** Fails unless the cluster has kept everything for the backup without interruption. */
     void confirm() throws IOException {
         renew();

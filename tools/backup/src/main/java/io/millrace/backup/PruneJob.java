@@ -1,5 +1,8 @@
 package io.millrace.backup;
 
+import java.util.Optional;
+import java.time.Instant;
+import java.time.Duration;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.KeptFiles;
 import io.millrace.backup.place.StoredFile;
@@ -21,15 +24,28 @@ import java.util.regex.Pattern;
  * <p>It lists the shared files first, and the folders after that. If every folder has a manifest, a backup that it has missed began
  * later. Such a backup names only files of those manifests, and new files, which are not in the list. If a folder has no manifest, no
  * shared file is deleted.
+ *
+ * <p>It can also delete the unfinished backups that a complete one has overtaken. Their commands were usually killed, but one may still
+ * run, and must then fail. A backup writes the hash of its manifest, checks that its folder has exactly its own files, and writes the
+ * manifest. The pruner first adds a file to the folder, and then looks for the hash. If there is none, that check is yet to come, and fails.
  */
 public final class PruneJob {
 
     private static final Pattern FOLDER = Pattern.compile("\\d{8}T\\d{6}Z");
+    private static final Pattern DRAFT = Pattern.compile(FOLDER.pattern() + "\\..+");
 
     /** Tells a partly deleted backup from an unfinished one. */
     private static final String PRUNED = "/pruned";
 
     private static final String MANIFEST = "/" + BackupManifest.FILE;
+
+    private static final String HASH = "/" + BackupManifest.HASH_FILE;
+
+    /** Makes an unfinished backup fail. */
+    private static final String ABANDONED = "/abandoned";
+
+    /** A backup that has passed its check gets until a backup that began this much later is complete. */
+    private static final Duration MANIFEST_DELAY = Duration.ofDays(1);
 
     private final BackupPlace place;
     private final boolean dryRun;
@@ -38,11 +54,24 @@ public final class PruneJob {
     /**
      * What was deleted, or would be in a dry run.
      *
-     * @param unfinished the folders without a manifest, because of which all shared files were kept
-     * @param overtaken whether one of those is older than a complete backup, so that its command has probably been killed
+     * @param unfinished the folders without a manifest that are left
+     * @param keptShared whether all shared files were kept because of those
+     * @param overtaken whether they were kept for a folder that is older than a complete backup, so that its command has probably been killed
      */
     public record Result(
-            List<String> deleted, int sharedFiles, long sharedBytes, List<String> unfinished, boolean overtaken) {}
+            List<String> deleted, int sharedFiles, long sharedBytes, List<String> unfinished, boolean keptShared, boolean overtaken) {
+
+        public String summary(boolean dryRun) {
+            return (dryRun ? "would delete " : "deleted ") + Human.count(deleted.size(), "backup") + " and "
+                    + Human.count(sharedFiles, "shared file") + " of " + Human.bytes(sharedBytes);
+        }
+
+        /** Names the unfinished backups, of which there must be some. */
+        public String leftovers() {
+            return (keptShared ? "all shared files were kept for a later run, because " : "")
+                    + "these backups are unfinished: " + String.join(", ", unfinished);
+        }
+    }
 
     public PruneJob(BackupPlace place, boolean dryRun, Consumer<String> progress) {
         this.place = place;
@@ -50,15 +79,23 @@ public final class PruneJob {
         this.progress = progress;
     }
 
-    /**
-     * Keeps the newest backups.
-     *
-     * @throws CommandFailure before anything is deleted, if one of those lacks a file
-     */
-    public Result run(int keep) throws IOException {
+    /** Rejects a number of backups to keep that is too small. */
+    public static void check(int keep) {
         if (keep < 1) {
             throw CommandFailure.usage("--keep is " + keep + ", but must be at least 1");
         }
+    }
+
+    /**
+     * Keeps the newest backups.
+     *
+     * @param deleteUnfinished whether to delete the unfinished backups that are older than a complete one
+     * @param verified the folder of a backup that must be among those to keep
+     * @throws CommandFailure before anything is deleted, if one of those lacks a file
+     */
+    public Result run(int keep, boolean deleteUnfinished, Optional<String> verified) throws IOException {
+        check(keep);
+        List<String> others = new ArrayList<>();
         List<String> complete = new ArrayList<>();
         List<String> old = new ArrayList<>();
         for (String folder : folders()) {
@@ -66,6 +103,8 @@ public final class PruneJob {
                 complete.add(folder);
             } else if (place.exists(folder + PRUNED)) {
                 old.add(folder);
+            } else {
+                others.add(folder);
             }
         }
         if (complete.isEmpty()) {
@@ -74,12 +113,36 @@ public final class PruneJob {
         }
         Map<String, Long> shared = new HashMap<>(place.files(BackupPlace.SHARED));
         int firstKept = Math.max(0, complete.size() - keep);
+        String newest = complete.get(complete.size() - 1);
+        if (verified.filter(folder -> complete.indexOf(folder) < firstKept).isPresent()) {
+            throw CommandFailure.refused("nothing was deleted, because the new backup " + verified.get()
+                    + " is not among the newest " + keep + ", which end with " + newest
+                    + "; check the clocks of the machines that make backups");
+        }
         for (String folder : complete.subList(firstKept, complete.size())) {
             checkFiles(Backup.open(place, folder), shared);
         }
         old.addAll(complete.subList(0, firstKept));
+        for (String folder : others) {
+            if (deleteUnfinished && folder.compareTo(newest) < 0 && abandon(folder, newest)) {
+                old.add(folder);
+            }
+        }
         for (String folder : old) {
             delete(folder);
+        }
+        List<String> left = new ArrayList<>(others);
+        left.removeAll(old);
+        for (String draft : place.drafts().stream().filter(DRAFT.asMatchPredicate()).toList()) {
+            if (deleteUnfinished && draft.compareTo(newest) < 0) {
+                announce(draft);
+                if (!dryRun) {
+                    place.deleteDraft(draft);
+                }
+                old.add(draft);
+            } else {
+                left.add(draft);
+            }
         }
         List<String> unfinished = new ArrayList<>();
         for (String folder : shared.isEmpty() ? List.<String>of() : folders()) {
@@ -91,19 +154,38 @@ public final class PruneJob {
             }
         }
         if (!unfinished.isEmpty()) {
-            return new Result(
-                    old, 0, 0, unfinished, unfinished.get(0).compareTo(complete.get(complete.size() - 1)) < 0);
+            return new Result(old, 0, 0, unfinished, true, unfinished.get(0).compareTo(newest) < 0);
         }
         if (!dryRun && !shared.isEmpty()) {
             progress.accept("deleting " + Human.count(shared.size(), "shared file"));
             shared.keySet().forEach(place::delete);
+            shared.keySet().stream()
+                    .map(file -> file.substring(0, file.indexOf('/', BackupPlace.SHARED.length()) + 1))
+                    .filter(folder -> !folder.isEmpty())
+                    .distinct()
+                    .forEach(place::deleteEmptyFolders);
         }
         return new Result(
                 old,
                 shared.size(),
                 shared.values().stream().mapToLong(Long::longValue).sum(),
-                List.of(),
+                left,
+                false,
                 false);
+    }
+
+    /** Makes sure that an unfinished backup stays so, and returns whether that has succeeded. */
+    private boolean abandon(String folder, String newest) {
+        if (!dryRun && !place.exists(folder + HASH)) {
+            place.write(folder + ABANDONED, Content.of(new byte[0]));
+        }
+        boolean mayFinish = place.exists(folder + HASH)
+                && Duration.between(began(folder), began(newest)).compareTo(MANIFEST_DELAY) < 0;
+        return !mayFinish && !place.exists(folder + MANIFEST);
+    }
+
+    private static Instant began(String folder) {
+        return BackupJob.NAME.parse(folder, Instant::from);
     }
 
     private List<String> folders() throws IOException {
@@ -123,8 +205,12 @@ public final class PruneJob {
         }
     }
 
-    private void delete(String folder) throws IOException {
+    private void announce(String folder) {
         progress.accept((dryRun ? "would delete " : "deleting ") + place.locate(folder));
+    }
+
+    private void delete(String folder) throws IOException {
+        announce(folder);
         if (!dryRun) {
             place.write(folder + PRUNED, Content.of(new byte[0]));
             place.delete(folder + MANIFEST);

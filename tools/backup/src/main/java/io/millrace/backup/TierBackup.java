@@ -81,7 +81,7 @@ public final class TierBackup {
 
     /** Lists the stored objects in a backup, and copies them from {@code source} if that is present. */
     BackupManifest.Tier add(
-            BackupDraft draft, TierInfo tier, Instant began, List<ObjectRow> rows, Optional<Place> source)
+            BackupDraft draft, TierInfo tier, Instant began, List<ObjectRow> rows, Optional<Place> source, BackupLease lease)
             throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         for (ObjectRow row : rows) {
@@ -99,6 +99,7 @@ public final class TierBackup {
                 long all = bytes(rows);
                 long done = 0;
                 for (ObjectRow row : rows) {
+                    lease.check();
                     Optional<ObjectRow> found =
                             connection.store().exists(ObjectNames.key(row)) ? Optional.of(row) : substitutes.of(row);
                     if (TierComparison.mustExist(row) || found.isPresent()) {
@@ -140,28 +141,26 @@ public final class TierBackup {
                                 source.getIndexSha256().asReadOnlyByteBuffer().getLong()))
                         .build();
         String key = ObjectNames.key(row);
+        // An object never changes, because an erasure writes another revision.
+        Optional<StoredFile> reused = draft.reuse(COPIES + "/" + key, row.getBytes());
+        if (reused.isPresent()) {
+            return reused.get();
+        }
         Path directory = draft.gather(COPIES);
         Path file = directory.resolve(key);
         Path parent = Files.createDirectories(Objects.requireNonNull(file.getParent()));
-        Optional<KnownFile> known = draft.earlier(COPIES).candidate(key, row.getBytes());
-        String sha256;
-        if (known.isPresent()) {
-            DurableFiles.linkOrCopy(known.get().path(), file);
-            sha256 = known.get().sha256();
-        } else {
-            draft.checkRoom(row.getBytes());
-            MessageDigest digest = MessageDigests.sha256();
-            DurableFiles.write(file, out -> store.readTo(ObjectNames.key(source), new DigestOutputStream(out, digest)));
-            sha256 = HexFormat.of().formatHex(digest.digest());
-            if (TierComparison.mustExist(row)) {
-                ObjectReader.verify(new DirectoryObjectStore(directory, "", () -> 0, problem -> ""), row);
-            }
+        draft.checkRoom(row.getBytes());
+        MessageDigest digest = MessageDigests.sha256();
+        DurableFiles.write(file, out -> store.readTo(ObjectNames.key(source), new DigestOutputStream(out, digest)));
+        if (TierComparison.mustExist(row)) {
+            ObjectReader.verify(new DirectoryObjectStore(directory, "", () -> 0, problem -> ""), row);
         }
         for (Path at = parent; at != null && at.startsWith(directory); at = at.getParent()) {
             DurableFiles.sync(at);
         }
-        StoredFile stored = new StoredFile(COPIES + "/" + key, Files.size(file), sha256);
-        draft.keep(COPIES, List.of(stored), bytes -> {});
+        StoredFile stored =
+                new StoredFile(COPIES + "/" + key, Files.size(file), HexFormat.of().formatHex(digest.digest()));
+        draft.keepReusable(COPIES, List.of(stored), bytes -> {});
         return stored;
     }
 

@@ -1,5 +1,7 @@
 package io.millrace.backup;
 
+import java.util.Optional;
+import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -37,8 +39,11 @@ class PruneSimTest {
 
     private enum PlantedBug {
         NONE,
-        UNFINISHED_BACKUPS_ARE_OVERLOOKED
+        UNFINISHED_BACKUPS_ARE_OVERLOOKED,
+        THE_HASH_IS_OVERLOOKED
     }
+
+    private static final int SECONDS_PER_DAY = 86_400;
 
     @TempDir
     Path scratch;
@@ -47,12 +52,49 @@ class PruneSimTest {
     private final Semaphore paused = new Semaphore(0);
     private PlantedBug bug = PlantedBug.NONE;
     private int backups;
+    private boolean deletesUnfinished;
+    private int abandonedWhileRunning;
 
     @Test
     void everyBackupStaysRestorableAndNothingElseIsLeft() throws Exception {
         for (int seed = 0; seed < Seeds.count("prune.seeds", 30, 200); seed++) {
             simulate(Seeds.shifted(seed));
         }
+    }
+
+    @Test
+    void deletingUnfinishedBackupsMakesThemFailAndNeedsNoHelp() throws Exception {
+        deletesUnfinished = true;
+        for (int seed = 0; seed < Seeds.count("prune.seeds", 30, 200); seed++) {
+            simulate(Seeds.shifted(seed));
+        }
+        assertThat(abandonedWhileRunning).isPositive();
+    }
+
+    @Test
+    @Tag("planted-bugs")
+    void aPrunerThatDeletesABackupAfterItsLastCheckIsCaught() {
+        deletesUnfinished = true;
+        bug = PlantedBug.THE_HASH_IS_OVERLOOKED;
+        assertThatThrownBy(() -> {
+                    for (int seed = 0; seed < 1000; seed++) {
+                        simulate(seed);
+                    }
+                })
+                .hasMessageContaining("20260101T");
+    }
+
+    @Test
+    void theVerifiedBackupIsNotDeletedForOneFromTheFuture() throws IOException {
+        BackupPlace place = new MemoryPlace(objects, () -> {}, scratch);
+        backUp(place, true, List.of(1));
+        backUp(place, true, List.of(2));
+        Set<String> before = new HashSet<>(objects.keySet());
+
+        assertThatThrownBy(() -> new PruneJob(place, false, line -> {})
+                        .run(1, true, Optional.of(place.folders().get(0))))
+                .hasMessageContaining("check the clocks");
+        assertThat(objects.keySet()).isEqualTo(before);
     }
 
     @Test
@@ -74,7 +116,7 @@ class PruneSimTest {
         backUp(place, true, List.of(1, 2));
         backUp(place, true, List.of(2, 3));
         Set<String> before = new HashSet<>(objects.keySet());
-        assertThat(new PruneJob(place, true, line -> {}).run(1).sharedFiles()).isEqualTo(1);
+        assertThat(new PruneJob(place, true, line -> {}).run(1, true, Optional.empty()).sharedFiles()).isEqualTo(1);
         String lost = objects.pollLastEntry().getKey();
         before.remove(lost);
         assertThatThrownBy(() -> prune(place, 1)).hasMessageContaining(lost);
@@ -97,6 +139,7 @@ class PruneSimTest {
     private void simulate(int seed) throws Exception {
         Random random = new Random(seed);
         objects.clear();
+        backups = 0;
         BackupPlace place = new MemoryPlace(objects, () -> {}, scratch);
         backUp(place, true, List.of(0, 1));
         List<Actor> running = new ArrayList<>();
@@ -120,6 +163,11 @@ class PruneSimTest {
                 actor.resume(1);
             }
         }
+        if (deletesUnfinished) {
+            backups += SECONDS_PER_DAY;
+            backUp(place, true, List.of(1));
+            assertThat(prune(place, 1).unfinished()).isEmpty();
+        }
         for (String folder : prune(place, 1).unfinished()) {
             place.deleteFolder(folder);
         }
@@ -140,15 +188,15 @@ class PruneSimTest {
         }
     }
 
-    private static PruneJob.Result prune(BackupPlace place, int keep) throws IOException {
-        return new PruneJob(place, false, line -> {}).run(keep);
+    private PruneJob.Result prune(BackupPlace place, int keep) throws IOException {
+        return new PruneJob(place, false, line -> {}).run(keep, deletesUnfinished, Optional.empty());
     }
 
     private void backUp(BackupPlace place, boolean series, List<Integer> packs) throws IOException {
-        String folder = "20260101T%06dZ".formatted(backups++);
+        String folder = BackupJob.NAME.format(Instant.parse("2026-01-01T00:00:00Z").plusSeconds(backups++));
         KeptFiles before =
                 Backup.newestAtHand(place, line -> {}).map(Backup::kept).orElse(KeptFiles.NONE);
-        try (BackupDraft draft = series ? place.beginInSeries(folder, before) : place.begin(folder, before)) {
+        try (BackupDraft draft = series ? place.beginInSeries(folder, before, line -> {}) : place.begin(folder, before)) {
             List<StoredFile> files = new ArrayList<>();
             if (packs.contains(4)) {
                 add(draft, 0);
@@ -224,8 +272,14 @@ class PruneSimTest {
                 @Override
                 public List<String> folders() throws IOException {
                     return super.folders().stream()
-                            .filter(folder -> bug == PlantedBug.NONE || objects.containsKey(folder + "/" + MANIFEST))
+                            .filter(folder -> bug != PlantedBug.UNFINISHED_BACKUPS_ARE_OVERLOOKED || objects.containsKey(folder + "/" + MANIFEST))
                             .toList();
+                }
+
+                @Override
+                public boolean exists(String file) {
+                    return super.exists(file)
+                            && !(bug == PlantedBug.THE_HASH_IS_OVERLOOKED && file.endsWith(BackupManifest.HASH_FILE));
                 }
             };
             boolean prunes = random.nextBoolean();
@@ -239,8 +293,10 @@ class PruneSimTest {
                             random.ints(2, 0, 5).distinct().boxed().toList());
                 }
             } catch (IOException | RuntimeException e) {
-                // A pruner gives up if another one deletes a backup that it meant to keep. A backup must never fail.
-                failure = killed || (prunes && e instanceof CommandFailure) ? null : e;
+                // A pruner gives up if another one deletes a backup that it meant to keep. A backup fails only if it is deleted.
+                boolean isAbandoned = deletesUnfinished && String.valueOf(e.getMessage()).contains("cannot be finished");
+                abandonedWhileRunning += isAbandoned ? 1 : 0;
+                failure = killed || isAbandoned || (prunes && e instanceof CommandFailure) ? null : e;
             } finally {
                 ended = true;
                 paused.release();

@@ -1,5 +1,11 @@
 package io.millrace.backup.place;
 
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.List;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.ByteArrayOutputStream;
@@ -17,17 +23,25 @@ import java.util.TreeMap;
 
 /**
  * Stands before a store of this machine and refuses what Amazon's refuses: what is sent to a bucket with object lock without a hash (User
- * Guide, "Object Lock considerations"), and what is asked of archived objects (API reference, GetObject and CopyObject).
+ * Guide, "Object Lock considerations"), and what is asked of archived objects (API reference, GetObject and CopyObject). Like Google's, it
+ * rejects the newer checksum headers. It can also keep retention periods, deny requests and hold uploads back.
  */
-final class StoreRules implements AutoCloseable {
+public final class StoreRules implements AutoCloseable {
 
     private static final String CONTINUE = "HTTP/1.1 100 Continue\r\n\r\n";
 
     private final URI store;
     private final ServerSocket endpoint;
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final Map<String, Instant> locks = new ConcurrentHashMap<>();
+    private final CompletableFuture<Boolean> released = new CompletableFuture<>();
     private volatile String archived = "";
+    private volatile String denied = "";
+    private volatile String held = "";
+    private volatile boolean isHolding;
+    private volatile Optional<Instant> defaultLock = Optional.empty();
 
-    StoreRules(String store) {
+    public StoreRules(String store) {
         this.store = URI.create(store);
         try {
             endpoint = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -37,13 +51,52 @@ final class StoreRules implements AutoCloseable {
         start(this::accept);
     }
 
-    String url() {
+    public String url() {
         return "http://127.0.0.1:" + endpoint.getLocalPort();
     }
 
     /** Objects with this in their names lie in an archive now; empty for none. */
     void archive(String part) {
         archived = part;
+    }
+
+    /** Denies the writes whose request lines contain this; empty for none. */
+    public void deny(String part) {
+        denied = part;
+    }
+
+    /** The writes whose request lines contain this wait until {@link #release}. */
+    public void hold(String part) {
+        held = part;
+    }
+
+    public boolean isHolding() {
+        return isHolding;
+    }
+
+    public void release() {
+        released.complete(true);
+    }
+
+    /** The bucket has versioning from now on, and locks new objects until then. */
+    public void lockUntil(Instant until) {
+        defaultLock = Optional.of(until);
+    }
+
+    /** Returns the end of the retention period of the object with this path. */
+    public Instant lockOf(String path) {
+        return locks.getOrDefault(path, Instant.EPOCH);
+    }
+
+    /** Returns the request lines that have a method and contain a text. */
+    public List<String> requests(String method, String part) {
+        return requests.stream()
+                .filter(request -> request.startsWith(method + " ") && request.contains(part))
+                .toList();
+    }
+
+    public void forgetRequests() {
+        requests.clear();
     }
 
     private void accept() {
@@ -80,7 +133,17 @@ final class StoreRules implements AutoCloseable {
             }
             byte[] body = in.readNBytes(Integer.parseInt(headers.getOrDefault("Content-Length", "0")));
             String refusal = refusal(head[0], headers);
-            if (refusal.isEmpty()) {
+            requests.add(head[0]);
+            String path = head[0].split("[ ?]", 3)[1];
+            boolean writes = head[0].startsWith("PUT ");
+            if (writes && !held.isEmpty() && head[0].contains(held)) {
+                isHolding = true;
+                var unused = released.join();
+            }
+            if (refusal.isEmpty() && head[0].contains("?retention")) {
+                out.write(retention(path, new String(body, ISO_8859_1)).getBytes(ISO_8859_1));
+            } else if (refusal.isEmpty()) {
+                defaultLock.filter(until -> writes).ifPresent(until -> locks.put(path, until));
                 headers.put("Connection", "close");
                 pass(head[0], headers, body, out);
             } else {
@@ -106,10 +169,15 @@ final class StoreRules implements AutoCloseable {
     private String refusal(String request, Map<String, String> headers) {
         String copied = headers.getOrDefault("x-amz-copy-source", "");
         boolean brings = request.startsWith("PUT ") && copied.isEmpty();
-        boolean hashed = headers.keySet().stream()
-                .map(name -> name.toLowerCase(Locale.ROOT))
-                .anyMatch(name -> name.equals("content-md5") || name.startsWith("x-amz-checksum-"));
-        if (brings && !hashed) {
+        if (request.startsWith("PUT ") && !denied.isEmpty() && request.contains(denied)) {
+            return answer("403 Forbidden", "AccessDenied", "Access Denied");
+        }
+        if (!request.contains("?retention")
+                && headers.keySet().stream()
+                        .anyMatch(name -> name.toLowerCase(Locale.ROOT).startsWith("x-amz-checksum-"))) {
+            return answer("400 Bad Request", "InvalidArgument", "Unsupported header");
+        }
+        if (brings && !headers.containsKey("Content-MD5")) {
             return answer(
                     "400 Bad Request",
                     "InvalidRequest",
@@ -124,8 +192,22 @@ final class StoreRules implements AutoCloseable {
                 : "";
     }
 
+    /** Responds to GetObjectRetention, and to PutObjectRetention, which has a body. */
+    private String retention(String path, String body) {
+        if (!body.isEmpty()) {
+            locks.put(path, Instant.parse(body.replaceFirst("(?s).*<RetainUntilDate>(.*)</RetainUntilDate>.*", "$1")));
+            return response("200 OK", "");
+        }
+        return response(
+                "200 OK",
+                "<Retention><Mode>COMPLIANCE</Mode><RetainUntilDate>" + lockOf(path) + "</RetainUntilDate></Retention>");
+    }
+
     private static String answer(String status, String code, String message) {
-        String body = "<Error><Code>" + code + "</Code><Message>" + message + "</Message></Error>";
+        return response(status, "<Error><Code>" + code + "</Code><Message>" + message + "</Message></Error>");
+    }
+
+    private static String response(String status, String body) {
         return "HTTP/1.1 " + status + "\r\nContent-Type: application/xml\r\nContent-Length: " + body.length()
                 + "\r\nConnection: close\r\n\r\n" + body;
     }
@@ -140,12 +222,18 @@ final class StoreRules implements AutoCloseable {
             out.write(head.append("\r\n").toString().getBytes(ISO_8859_1));
             out.write(body);
             out.flush();
+            if (defaultLock.isPresent() && request.startsWith("HEAD ")) {
+                answer.write(head(server.getInputStream())
+                        .replaceFirst("\r\n", "\r\nx-amz-version-id: 1\r\n")
+                        .getBytes(ISO_8859_1));
+            }
             server.getInputStream().transferTo(answer);
         }
     }
 
     @Override
     public void close() throws IOException {
+        release();
         endpoint.close();
     }
 }

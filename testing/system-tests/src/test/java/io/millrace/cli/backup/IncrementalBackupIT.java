@@ -1,5 +1,6 @@
 package io.millrace.cli.backup;
 
+import io.millrace.testkit.Azurite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -94,28 +95,45 @@ class IncrementalBackupIT {
         System.setProperty("aws.secretAccessKey", S3Server.CREDENTIALS.get("AWS_SECRET_ACCESS_KEY"));
         try (S3Server s3 = S3Server.start(Files.createDirectories(directory.resolve("s3")))) {
             storeOptions = List.of("--s3-endpoint", s3.url(), "--s3-region", "us-east-1");
-            String place = "s3://" + S3Server.BUCKET + "/prod";
-            Path shared = s3.fileOf("prod/x").resolveSibling(BackupPlace.SHARED);
-            start(1);
-            long all = backUp(place);
-            put(10);
-            assertThat(backUp(place)).isLessThan(all / 4);
-            assertThat(shared).doesNotExist();
-            run("prune-backups", "--from", place, "--keep", "1");
-            run("verify-backup", "--from", place);
-
-            assertThat(backUp(place, "--incremental")).isLessThan(all / 4);
-            assertThat(backUp(place, "--incremental", "--full")).isGreaterThan(all * 3 / 4);
-            long before = bytes(shared, "");
-            put(10);
-            assertThat(backUp(place, "--incremental")).isLessThan(all / 4);
-            assertThat(bytes(shared, "") - before).isLessThan(all / 4);
-            run("prune-backups", "--from", place, "--keep", "1");
-            assertThat(bytes(shared, "")).isLessThan(before * 3 / 4);
-            restore(run("verify-backup", "--from", place).replaceFirst("(?s).* of (s3:\\S+) verified.*", "$1"), 1);
+            checkBucket("s3://" + S3Server.BUCKET + "/prod");
         } finally {
             System.clearProperty("aws.accessKeyId");
             System.clearProperty("aws.secretAccessKey");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    @Needs(Tool.NODE)
+    void aContainerInAzureHasThemToo() throws IOException {
+        try (Azurite azurite = Azurite.start(directory, "backups")) {
+            checkBucket(azurite.address("backups/prod"));
+        }
+    }
+
+    private void checkBucket(String place) throws IOException {
+        start(1);
+        long all = backUp(place);
+        put(10);
+        assertThat(backUp(place)).isLessThan(all / 4);
+        assertThat(sharedBytes(place)).isZero();
+        run("prune-backups", "--from", place, "--keep", "1");
+        run("verify-backup", "--from", place);
+
+        assertThat(backUp(place, "--incremental")).isLessThan(all / 4);
+        assertThat(backUp(place, "--incremental", "--full")).isGreaterThan(all * 3 / 4);
+        long before = sharedBytes(place);
+        put(10);
+        assertThat(backUp(place, "--incremental")).isLessThan(all / 4);
+        assertThat(sharedBytes(place) - before).isLessThan(all / 4);
+        run("prune-backups", "--from", place, "--keep", "1");
+        assertThat(sharedBytes(place)).isLessThan(before * 3 / 4);
+        restore(run("verify-backup", "--from", place).replaceFirst("(?s).* of (\\w+://\\S+) verified.*", "$1"), 1);
+    }
+
+    private long sharedBytes(String location) {
+        try (BackupPlace place = TestPlaces.open(location, storeOptions)) {
+            return place.files(BackupPlace.SHARED).values().stream().mapToLong(size -> size).sum();
         }
     }
 

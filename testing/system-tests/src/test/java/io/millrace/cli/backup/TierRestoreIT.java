@@ -1,5 +1,13 @@
 package io.millrace.cli.backup;
 
+import io.millrace.server.tier.TierConnection;
+import io.millrace.objectstore.Place;
+import io.millrace.testkit.SimulatedEnvironment;
+import io.millrace.testkit.Azurite;
+import io.millrace.testkit.Tool;
+import io.millrace.testkit.Needs;
+import org.junit.jupiter.api.Tag;
+import java.io.ByteArrayOutputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -49,6 +57,7 @@ class TierRestoreIT {
     Path directory;
 
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
+    private ObjectStore store;
 
     private record Running(TestCluster cluster, MillraceClient client, String settings) {}
 
@@ -61,7 +70,24 @@ class TierRestoreIT {
 
     @Test
     void aRehearsedRestoreReadsTheObjectsAndLeavesThemAlone() throws Exception {
-        Path tier = Files.createDirectory(directory.resolve("tier"));
+        rehearse(
+                Files.createDirectory(directory.resolve("tier")).toString(),
+                Files.createDirectory(directory.resolve("empty")).toString());
+    }
+
+    @Test
+    @Tag("long")
+    @Needs(Tool.NODE)
+    void theSameHoldsInAzure() throws Exception {
+        Azurite azurite = Azurite.start(directory, "tier", "empty");
+        open.push(azurite);
+        rehearse(azurite.place("tier"), azurite.place("empty"));
+    }
+
+    private void rehearse(String tier, String empty) throws Exception {
+        TierConnection connection = new TierConnection(Place.parse(tier), new SimulatedEnvironment(1).random("tier"));
+        open.push(connection);
+        store = connection.store();
         String named = directory.resolve("named").toString();
         String copied = directory.resolve("copied").toString();
         Running production = start("production", tier, "");
@@ -76,7 +102,7 @@ class TierRestoreIT {
                 () -> client.operations().tier().streams().stream()
                         .anyMatch(it -> it.tieredBytes() > 0 && it.localBytes() == 0),
                 () -> client.operations().tier().toString());
-        Path own = tier.resolve(client.admin().clusterStatus().clusterId());
+        String own = client.admin().clusterStatus().clusterId();
         assertThat(objects(own))
                 .isNotEmpty()
                 .allSatisfy((file, text) -> assertThat(text).doesNotContain("confidential"));
@@ -85,11 +111,11 @@ class TierRestoreIT {
         assertThat(run("cluster", "backup", "--config", production.settings(), "--to", copied, "--with-tier"))
                 .isZero();
         client.erasure().erase(STREAM, List.of("erased".getBytes(StandardCharsets.UTF_8)), Set.of(), progress -> {});
-        Map<Path, String> before = objects(own);
+        Map<String, String> before = objects(own);
         assertThat(run("cluster", "verify-backup", "--from", named, "--read-tier"))
                 .isZero();
 
-        assertThat(faultsWithoutKeys(tier, named, own.getFileName().toString()))
+        assertThat(faultsWithoutKeys(named, own))
                 .singleElement()
                 .asString()
                 .contains("a data key that is newer");
@@ -108,7 +134,7 @@ class TierRestoreIT {
         Await.until(
                 "the rehearsal has deleted the stream",
                 () -> rehearsal.client().admin().clusterStatus().streams() == 0);
-        assertThat(read(start("elsewhere", Files.createDirectory(directory.resolve("empty")), copied)))
+        assertThat(read(start("elsewhere", empty, copied)))
                 .hasSize(RECORDS.size() + 1)
                 .containsSequence(RECORDS);
         assertThat(objects(own)).isEqualTo(before);
@@ -120,7 +146,7 @@ class TierRestoreIT {
         Await.until(
                 "the adopted objects are deleted",
                 Duration.ofMinutes(4),
-                () -> before.keySet().stream().noneMatch(Files::exists),
+                () -> before.keySet().stream().noneMatch(store::exists),
                 () -> rehearsal.client().operations().tier().toString());
         Await.until(
                 "the original cluster has lost the tier",
@@ -132,8 +158,7 @@ class TierRestoreIT {
     }
 
     /** Compares the tier with a backup as if that lacked the key of the object that an erasure has written. */
-    private static List<String> faultsWithoutKeys(Path tier, String place, String clusterId) throws IOException {
-        ObjectStore store = new DirectoryObjectStore(tier, "", () -> 0, problem -> "");
+    private List<String> faultsWithoutKeys(String place, String clusterId) throws IOException {
         try (InputStream rows = Files.newInputStream(
                 Path.of(Backup.open(new PlaceOptions().open(place)).location(), "tier-objects"))) {
             List<ObjectRow> first = List.of(ObjectRow.parseDelimitedFrom(rows));
@@ -149,9 +174,9 @@ class TierRestoreIT {
         }
     }
 
-    private Running start(String name, Path tier, String backup) throws IOException {
+    private Running start(String name, String tier, String backup) throws IOException {
         TestCluster cluster = TestCluster.builder(directory.resolve(name))
-                .setting("tier.place", tier.toString())
+                .setting("tier.place", tier)
                 .setting("tier.local-retention", "1s")
                 .setting("tier.delete-after", "0s")
                 .setting("retention.interval", "1s")
@@ -160,7 +185,7 @@ class TierRestoreIT {
                 .prepare();
         String settings = Files.writeString(
                         directory.resolve(name + ".yaml"),
-                        "{node: {id: dev-1}, data: {dir: %s}, tier: {place: %s}, cluster: {name: dev, replication-factor: 1, controllers: [%s]}}"
+                        "{node: {id: dev-1}, data: {dir: %s}, tier: {place: '%s'}, cluster: {name: dev, replication-factor: 1, controllers: [%s]}}"
                                 .formatted(
                                         cluster.config(0).data().dir(),
                                         tier,
@@ -201,13 +226,13 @@ class TierRestoreIT {
         return values;
     }
 
-    private static Map<Path, String> objects(Path cluster) throws IOException {
-        Map<Path, String> objects = new TreeMap<>();
-        try (Stream<Path> files = Files.walk(cluster)) {
-            for (Path file : files.filter(it ->
-                            cluster.relativize(it).getNameCount() == 3 && !it.startsWith(cluster.resolve("catalog")))
-                    .toList()) {
-                objects.put(file, Files.readString(file, StandardCharsets.ISO_8859_1));
+    private Map<String, String> objects(String clusterId) {
+        Map<String, String> objects = new TreeMap<>();
+        for (String key : store.list(clusterId + "/", "", ObjectStore.UNLIMITED)) {
+            if (Path.of(key).getNameCount() == 4 && !key.startsWith(clusterId + "/catalog/")) {
+                ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+                store.readTo(key, bytes);
+                objects.put(key, bytes.toString(StandardCharsets.ISO_8859_1));
             }
         }
         return objects;

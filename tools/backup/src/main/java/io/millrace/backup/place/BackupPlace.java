@@ -1,5 +1,6 @@
 package io.millrace.backup.place;
 
+import java.util.function.Consumer;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.objectstore.Content;
 import io.millrace.objectstore.ObjectStore;
@@ -47,9 +48,13 @@ public abstract class BackupPlace implements AutoCloseable {
      */
     public abstract BackupDraft begin(String folder, KeptFiles before) throws IOException;
 
-    /** Like {@link #begin}, for a backup that shares its reusable files with the others of a series. */
-    public BackupDraft beginInSeries(String folder, KeptFiles before) throws IOException {
-        throw CommandFailure.usage("--incremental is only for s3://; leave it out, because the backups in " + locate("")
+    /**
+     * Like {@link #begin}, for a backup that shares its reusable files with the others of a series.
+     *
+     * @param warnings hears why files are copied instead
+     */
+    public BackupDraft beginInSeries(String folder, KeptFiles before, Consumer<String> warnings) throws IOException {
+        throw CommandFailure.usage("--incremental is only for s3:// and azure://; leave it out, because the backups in " + locate("")
                 + " already share files through hard links");
     }
 
@@ -62,6 +67,22 @@ public abstract class BackupPlace implements AutoCloseable {
     /** Deletes a folder with all its files. */
     public void deleteFolder(String folder) throws IOException {
         files(folder + "/").keySet().forEach(this::delete);
+        deleteEmptyFolders(folder + "/");
+    }
+
+    /** See {@link ObjectStore#deleteEmptyFolders}. */
+    public void deleteEmptyFolders(String beginning) {
+        run(() -> store.deleteEmptyFolders(prefix + beginning));
+    }
+
+    /** Returns the sorted names of the unfinished backups that {@link #folders} leaves out. */
+    public List<String> drafts() throws IOException {
+        return List.of();
+    }
+
+    /** Deletes one of the {@link #drafts}. If its command is still running, that fails. */
+    public void deleteDraft(String name) throws IOException {
+        deleteFolder(name);
     }
 
     public boolean exists(String file) {
@@ -111,6 +132,16 @@ public abstract class BackupPlace implements AutoCloseable {
         return translate(() -> store.copy(prefix + source, prefix + file));
     }
 
+    /** Unlike the other methods, this throws an {@link ObjectStoreException}. See {@link ObjectStore#lock}. */
+    Optional<ObjectStore.Lock> lock(String file) {
+        return store.lock(prefix + file);
+    }
+
+    /** Unlike the other methods, this throws an {@link ObjectStoreException}. See {@link ObjectStore#extendLock}. */
+    void extendLock(String file, ObjectStore.Lock lock) {
+        store.extendLock(prefix + file, lock);
+    }
+
     public void delete(String file) {
         run(() -> store.delete(prefix + file));
     }
@@ -135,7 +166,7 @@ public abstract class BackupPlace implements AutoCloseable {
         });
     }
 
-    private static CommandFailure failure(ObjectStoreException e) {
+    static CommandFailure failure(ObjectStoreException e) {
         return CommandFailure.refused(String.valueOf(e.getMessage()), e);
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.backup.place;
 
+import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.file.DurableFiles;
 import io.millrace.common.file.FileTree;
 import io.millrace.objectstore.Content;
@@ -21,6 +22,9 @@ import java.util.function.LongConsumer;
 /** A {@link BackupDraft} in a directory. Files are gathered in place, and those of the previous backup are hard-linked. */
 final class DirectoryDraft implements BackupDraft {
 
+    /** Exists until the backup is finished. Without it, the directory has been deleted and made again by a later write. */
+    private static final String STARTED = "started";
+
     private final BackupPlace place;
     private final Path partial;
     private final Path finished;
@@ -41,6 +45,7 @@ final class DirectoryDraft implements BackupDraft {
         } catch (UnsupportedOperationException otherFileSystem) {
             Files.createDirectory(partial);
         }
+        Files.createFile(partial.resolve(STARTED));
         DirectoryDraft draft = new DirectoryDraft(place, partial, finished);
         before.files()
                 .forEach(file -> draft.known.put(
@@ -107,6 +112,10 @@ final class DirectoryDraft implements BackupDraft {
     public void finish(String file, byte[] bytes) throws IOException {
         DurableFiles.syncNames(partial);
         write(file, bytes);
+        if (!Files.deleteIfExists(partial.resolve(STARTED))) {
+            throw CommandFailure.refused("the backup cannot be finished, because " + partial
+                    + " was deleted meanwhile, for example by a later backup with --keep");
+        }
         Files.move(partial, finished, StandardCopyOption.ATOMIC_MOVE);
         DurableFiles.sync(finished.resolveSibling("."));
         complete = true;

@@ -1,5 +1,7 @@
 package io.millrace.backup.place;
 
+import java.nio.file.NoSuchFileException;
+import java.nio.file.StandardCopyOption;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.file.DurableFiles;
 import io.millrace.common.file.FileTree;
@@ -15,6 +17,7 @@ import java.util.Optional;
 final class DirectoryPlace extends BackupPlace {
 
     private static final String PARTIAL = ".partial";
+    private static final String DELETED = ".deleted" + PARTIAL;
 
     private final Path root;
 
@@ -35,6 +38,29 @@ final class DirectoryPlace extends BackupPlace {
             return List.of();
         }
         return super.folders().stream().filter(name -> !name.endsWith(PARTIAL)).toList();
+    }
+
+    @Override
+    public List<String> drafts() throws IOException {
+        if (!Files.isDirectory(root)) {
+            return List.of();
+        }
+        return super.folders().stream().filter(name -> name.endsWith(PARTIAL)).toList();
+    }
+
+    /** The draft is moved away in one step, so that its command cannot finish a part of it. */
+    @Override
+    public void deleteDraft(String name) throws IOException {
+        String doomed = name.endsWith(DELETED) ? name : name.replace(PARTIAL, DELETED);
+        if (!doomed.equals(name)) {
+            deleteFolder(doomed);
+            try {
+                Files.move(root.resolve(name), root.resolve(doomed), StandardCopyOption.ATOMIC_MOVE);
+            } catch (NoSuchFileException finishedOrDeleted) {
+                return;
+            }
+        }
+        deleteFolder(doomed);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.backup.place;
 
+import java.util.function.Consumer;
 import io.millrace.objectstore.Content;
 import io.millrace.objectstore.ObjectStore;
 import java.io.ByteArrayInputStream;
@@ -11,7 +12,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 
-/** A bucket in memory, with the real drafts of S3. */
+/** A bucket in memory, with the real drafts of a bucket. */
 public class MemoryPlace extends BackupPlace {
 
     private final Scratch scratch;
@@ -29,12 +30,12 @@ public class MemoryPlace extends BackupPlace {
 
     @Override
     public BackupDraft begin(String folder, KeptFiles before) throws IOException {
-        return S3Draft.create(this, folder, before, scratch);
+        return BucketDraft.create(this, folder, before, scratch);
     }
 
     @Override
-    public BackupDraft beginInSeries(String folder, KeptFiles before) throws IOException {
-        return S3Draft.createInSeries(this, folder, before, scratch);
+    public BackupDraft beginInSeries(String folder, KeptFiles before, Consumer<String> warnings) throws IOException {
+        return BucketDraft.createInSeries(this, folder, before, scratch, warnings);
     }
 
     @Override

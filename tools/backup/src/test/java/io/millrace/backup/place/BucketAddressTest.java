@@ -8,12 +8,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class S3AddressTest {
+class BucketAddressTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"s3://backups", "s3://backups/"})
     void aBucketAlone(String text) {
-        S3Address address = S3Address.parse(text);
+        BucketAddress address = BucketAddress.parse(text);
         assertThat(address.key("one/manifest.json")).isEqualTo("one/manifest.json");
         assertThat(address).hasToString("s3://backups");
     }
@@ -21,7 +21,7 @@ class S3AddressTest {
     @ParameterizedTest
     @ValueSource(strings = {"s3://backups/prod/eu", "s3://backups//prod/eu//"})
     void aBucketWithAPrefix(String text) {
-        S3Address address = S3Address.parse(text);
+        BucketAddress address = BucketAddress.parse(text);
         assertThat(address.key("one/manifest.json")).isEqualTo("prod/eu/one/manifest.json");
         assertThat(address.locate("one")).isEqualTo("s3://backups/prod/eu/one");
         assertThat(address).hasToString("s3://backups/prod/eu");
@@ -30,9 +30,34 @@ class S3AddressTest {
     @ParameterizedTest
     @ValueSource(strings = {"s3://", "s3:///prod", "s3://Backups", "s3://a/prod", "s3://under_score/prod"})
     void whatIsNoBucketIsRefused(String text) {
-        assertThatThrownBy(() -> S3Address.parse(text))
+        assertThatThrownBy(() -> BucketAddress.parse(text))
                 .isInstanceOf(CommandFailure.class)
                 .hasMessageContaining("'" + text + "' is not s3://BUCKET/PREFIX");
+    }
+
+    @Test
+    void aContainerKeepsItsOptionsAtTheEnd() {
+        BucketAddress address = BucketAddress.parse("azure://shop/backups/prod/?endpoint=https://host/shop");
+        assertThat(address.key("one")).isEqualTo("prod/one");
+        assertThat(address.locate("one")).isEqualTo("azure://shop/backups/prod/one?endpoint=https://host/shop");
+        assertThat(address.account().orElseThrow().endpoint()).hasToString("https://host/shop");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "gs://backups/prod",
+                "https://shop.blob.core.windows.net/backups?sig=secret",
+                "azure://shop?sig=secret",
+                "azure://shop/backups?sig=secret",
+                "azure://backups@shop/prod"
+            })
+    void otherAddressesDoNotBecomeDirectories(String text) {
+        assertThatThrownBy(() -> new PlaceOptions().open(text))
+                .isInstanceOf(CommandFailure.class)
+                .hasMessageContaining("azure://")
+                .hasMessageNotContaining("secret");
     }
 
     @Test

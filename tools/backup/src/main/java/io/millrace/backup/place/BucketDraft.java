@@ -1,5 +1,9 @@
 package io.millrace.backup.place;
 
+import io.millrace.objectstore.ObjectStoreException;
+import io.millrace.objectstore.Problem;
+import java.util.function.Predicate;
+import java.util.function.Consumer;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.file.FileTree;
 import io.millrace.objectstore.Content;
@@ -16,11 +20,11 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
- * A {@link BackupDraft} in an S3 bucket. Files are gathered in a local directory, one part at a time. Files that the previous backup contains
+ * A {@link BackupDraft} in a bucket. Files are gathered in a local directory, one part at a time. Files that the previous backup contains
  * are copied within the store, and the others are uploaded. In a series, reusable files lie below
  * {@link BackupPlace#SHARED} and are only named again.
  */
-final class S3Draft implements BackupDraft {
+final class BucketDraft implements BackupDraft {
 
     private static final String STARTED = "started";
 
@@ -41,9 +45,10 @@ final class S3Draft implements BackupDraft {
     private final boolean series;
     private final Map<String, String> shared = new HashMap<>();
     private final Map<String, Long> kept = new HashMap<>();
+    private Predicate<String> mayShare = file -> false;
     private boolean complete;
 
-    private S3Draft(BackupPlace place, String folder, KeptFiles before, Scratch scratch, boolean series)
+    private BucketDraft(BackupPlace place, String folder, KeptFiles before, Scratch scratch, boolean series)
             throws IOException {
         if (!place.files(folder + "/").isEmpty()) {
             throw CommandFailure.refused(place.locate(folder) + " is not empty; try again in a second");
@@ -61,22 +66,35 @@ final class S3Draft implements BackupDraft {
         directory = ScratchDirectory.in(scratch.directory());
     }
 
-    static S3Draft create(BackupPlace place, String folder, KeptFiles before, Scratch scratch) throws IOException {
-        return new S3Draft(place, folder, before, scratch, false);
+    static BucketDraft create(BackupPlace place, String folder, KeptFiles before, Scratch scratch) throws IOException {
+        return new BucketDraft(place, folder, before, scratch, false).start();
     }
 
-    /** A pruner that misses this backup's folder still keeps the files of every backup that exists once the folder does (ADR 0131). */
-    static S3Draft createInSeries(BackupPlace place, String folder, KeptFiles before, Scratch scratch)
+    static BucketDraft createInSeries(
+            BackupPlace place, String folder, KeptFiles before, Scratch scratch, Consumer<String> warnings)
             throws IOException {
-        S3Draft draft = new S3Draft(place, folder, before, scratch, true);
+        BucketDraft draft = new BucketDraft(place, folder, before, scratch, true);
+        draft.mayShare = new SharedLocks(place, folder + "/" + STARTED, warnings)::protect;
+        return draft.start();
+    }
+
+    /**
+     * Writes a file that stays, so that {@link #finish} notices if the folder has been deleted. A pruner that misses the folder still keeps
+     * the files of every backup that exists once the folder does (ADR 0131).
+     */
+    private BucketDraft start() throws IOException {
         try {
-            draft.write(STARTED, new byte[0]);
-            if (!before.files().isEmpty() && !place.exists(before.folder() + "/" + BackupPlace.MANIFEST)) {
-                draft.available.clear();
+            write(STARTED, new byte[0]);
+            if (series && !before.files().isEmpty() && !place.exists(before.folder() + "/" + BackupPlace.MANIFEST)) {
+                available.clear();
             }
-            return draft;
+            return this;
         } catch (RuntimeException e) {
-            draft.close();
+            try {
+                close();
+            } catch (RuntimeException again) {
+                e.addSuppressed(again);
+            }
             throw e;
         }
     }
@@ -98,7 +116,7 @@ final class S3Draft implements BackupDraft {
             return Optional.empty();
         }
         String source = before.locate(file);
-        boolean inPlace = series && source.startsWith(BackupPlace.SHARED);
+        boolean inPlace = source.startsWith(BackupPlace.SHARED) && mayShare.test(source);
         String key = inPlace ? source : reusablePrefix() + name;
         if (inPlace ? place.isArchived(source) : !place.copy(source, key)) {
             return Optional.empty();
@@ -204,11 +222,19 @@ final class S3Draft implements BackupDraft {
                     .findFirst()
                     .orElse(folder);
             throw CommandFailure.refused("the backup cannot be finished: " + place.locate(name)
-                    + " changed after it was written; check whether something deletes objects there");
+                    + " changed after it was written; check whether something deletes objects there, such as a later backup with --keep");
         }
         // A write that fails may still take effect, and then a pruner may rely on this backup.
         complete = true;
-        write(file, bytes);
+        try {
+            write(file, bytes);
+        } catch (CommandFailure e) {
+            // A store that has denied the write will not carry it out later, but an earlier attempt may have succeeded.
+            if (e.getCause() instanceof ObjectStoreException cause && cause.problem() == Problem.DENIED) {
+                complete = place.exists(folder + "/" + file);
+            }
+            throw e;
+        }
     }
 
     @Override

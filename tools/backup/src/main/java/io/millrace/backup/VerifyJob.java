@@ -1,0 +1,60 @@
+package io.millrace.backup;
+
+import io.millrace.backup.place.StoredFile;
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.terminal.Human;
+import io.millrace.cli.terminal.ProgressDisplay;
+import io.millrace.objectstore.Place;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reads every file of a backup and compares its hash. It also looks for the tiered objects that the backup only names.
+ *
+ * @param tierPlace where those objects are, or empty for the place that the backup names
+ * @param readTier whether to download them too
+ */
+public record VerifyJob(Optional<Place> tierPlace, boolean readTier, Narrator narrator) {
+
+    /** Throws a {@link CommandFailure} that names the first file or object that is missing or corrupt. */
+    public void run(Backup backup) throws IOException {
+        List<StoredFile> files = backup.files();
+        long total = files.stream().mapToLong(StoredFile::bytes).sum();
+        long done = 0;
+        try (ProgressDisplay progress = narrator.bytes("verifying")) {
+            for (StoredFile file : files) {
+                backup.copy(file, OutputStream.nullOutputStream());
+                done += file.bytes();
+                progress.update(done, total, "");
+            }
+        }
+        BackupManifest.Tier tier = backup.manifest().tier();
+        if (tier != null && !tier.copied() && tier.rows().bytes() > 0) {
+            verifyTier(backup, tier);
+        }
+        narrator.result(Human.count(files.size(), "file") + " of " + backup.location() + " verified, "
+                + Human.bytes(total) + ", created " + backup.manifest().created());
+    }
+
+    private void verifyTier(Backup backup, BackupManifest.Tier tier) throws IOException {
+        Place place = tierPlace.orElseGet(() -> named(tier));
+        TierComparison found = new TierBackup(narrator).compare(backup, tier, place, readTier);
+        if (!found.faults().isEmpty()) {
+            throw CommandFailure.refused(found.faults().size() + " of " + Human.count(found.objects(), "tiered object")
+                    + " are missing or corrupt in " + place + ", where they were to be kept until " + tier.keptUntil()
+                    + ". " + found.faults().get(0));
+        }
+        narrator.result(Human.count(found.objects(), "tiered object") + " found in " + place
+                + ", where they are kept at least until " + tier.keptUntil());
+    }
+
+    private static Place named(BackupManifest.Tier tier) {
+        try {
+            return Place.parse(tier.place());
+        } catch (IllegalArgumentException e) {
+            throw CommandFailure.usage("--tier-place: " + e.getMessage());
+        }
+    }
+}
