@@ -61,6 +61,21 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>dist/millrace-backup.service</source>
+      <outputDirectory>systemd</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>dist/millrace-backup.timer</source>
+      <outputDirectory>systemd</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>dist/millrace-backup.default</source>
+      <outputDirectory>etc</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>dist/millrace.yaml</source>
       <outputDirectory>etc</outputDirectory>
       <fileMode>0644</fileMode>

@@ -1,9 +1,9 @@
 #!/bin/sh
 # Installs or upgrades Millrace as a Debian package would lay it out; run it as root in the unpacked distribution.
 #   /usr/bin/millrace, /usr/share/millrace, /usr/share/doc/millrace   the program; replaced
-#   /etc/millrace, /etc/default/millrace                              settings; kept when they are there
+#   /etc/millrace, /etc/default/millrace*                             settings; kept when they are there
 #   /var/lib/millrace                                                 records; kept
-#   millrace.service                                                  not started, not restarted
+#   millrace.service, millrace-backup.timer                           not started, not restarted
 #   DESTDIR   install under this directory instead, without making the user
 set -eu
 
@@ -26,9 +26,10 @@ install -m 0755 "$here/bin/millrace" "$root/usr/bin/millrace"
 rm -f "$root/usr/share/doc/millrace/"*.md
 cp -R "$here/docs/." "$root/usr/share/doc/millrace/"
 install -m 0644 "$here/LICENSE" "$here/NOTICE" "$here/THIRD-PARTY.txt" "$root/usr/share/doc/millrace/"
-install -m 0644 "$here/systemd/millrace.service" "$root/lib/systemd/system/millrace.service"
+install -m 0644 "$here/systemd/"* "$root/lib/systemd/system/"
 [ -e "$root/etc/millrace/millrace.yaml" ] || install -m 0640 "$here/etc/millrace.yaml" "$root/etc/millrace/millrace.yaml"
 [ -e "$root/etc/default/millrace" ] || install -m 0644 "$here/etc/millrace.default" "$root/etc/default/millrace"
+[ -e "$root/etc/default/millrace-backup" ] || install -m 0600 "$here/etc/millrace-backup.default" "$root/etc/default/millrace-backup"
 if [ -z "$root" ]; then
     chown root:millrace /etc/millrace /etc/millrace/millrace.yaml
     chown millrace:millrace /var/lib/millrace

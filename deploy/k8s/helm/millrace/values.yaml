@@ -34,6 +34,8 @@ nodeSelector: {}
 tolerations: []
 # These apply to the pods of the servers, extra nodes and jobs.
 podAnnotations: {}
+# These apply to the pods of the servers, extra nodes and backups, for example {azure.workload.identity/use: "true"}.
+podLabels: {}
 priorityClassName: ""
 
 # The DNS domain of the Kubernetes cluster.
@@ -161,11 +163,21 @@ monitoring:
 backup:
   # A cron schedule in UTC, such as "0 2 * * *". If it is empty, no backups are made.
   schedule: ""
-  # Either s3://BUCKET/PREFIX, or a directory within the volume of existingClaim.
+  # Either s3://BUCKET/PREFIX, azure://ACCOUNT/CONTAINER/PREFIX, or a directory within the volume of existingClaim.
   to: ""
   existingClaim: ""
-  # A secret with variables such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL_S3.
+  # A secret with variables such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL_S3, or AZURE_STORAGE_KEY.
   envSecret: ""
+  # Verifies each backup, and then deletes all but this many. With 0, nothing is verified or deleted.
+  keep: 0
+  # In a bucket, backups share unchanged files instead of copying them.
+  incremental: false
+  # Also copies the objects of the tier.
+  withTier: false
+  # The status and an alert report when the last backup is older than this, for example 26h.
+  maxAge: ""
+  # A job that runs for longer is stopped, because no other one starts until then.
+  deadlineSeconds: 82800
 
 # Fills the new volumes from a backup during helm install.
 restore:

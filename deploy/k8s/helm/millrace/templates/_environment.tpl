@@ -56,6 +56,9 @@
 {{- $_ := set $own "tier.local-retention" . }}
 {{- end }}
 {{- end }}
+{{- with .Values.backup.maxAge }}
+{{- $_ := set $own "backup.max-age" . }}
+{{- end }}
 {{- if eq .Values.logFormat "json" }}
 {{- $_ := set $own "log.format" "json" }}
 {{- end }}

@@ -52,7 +52,7 @@ millrace.{{ .Release.Namespace }}.svc.{{ include "millrace.clusterDomain" . }}
 
 {{/* The location of backups as a container sees it. */}}
 {{- define "millrace.place" -}}
-{{- if hasPrefix "s3://" . }}{{ . }}{{ else }}{{ printf "/mnt/backups/%s" . | clean }}{{ end }}
+{{- if contains "://" . }}{{ . }}{{ else }}{{ printf "/mnt/backups/%s" . | clean }}{{ end }}
 {{- end }}
 
 {{/* The fields that the servers and all jobs have in common. */}}

@@ -31,6 +31,9 @@ spec:
       labels:
         app.kubernetes.io/name: millrace
         app.kubernetes.io/component: {{ $set.component }}
+        {{- with .Values.podLabels }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       {{- with .Values.podAnnotations }}
       annotations: {{ toJson . }}
       {{- end }}

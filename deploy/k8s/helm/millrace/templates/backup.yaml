@@ -12,6 +12,7 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 2
+      activeDeadlineSeconds: {{ .Values.backup.deadlineSeconds | default 82800 | int64 }}
       # A finished pod keeps its scratch volume.
       ttlSecondsAfterFinished: 86400
       template:
@@ -20,6 +21,9 @@ spec:
             # Not the servers' name, which the services and the disruption budget select.
             app.kubernetes.io/name: millrace-backup
             millrace.io/client: "true"
+            {{- with .Values.podLabels }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           {{- with .Values.podAnnotations }}
           annotations: {{ toJson . }}
           {{- end }}
@@ -29,7 +33,17 @@ spec:
           containers:
             - name: backup
               {{- include "millrace.container" . | nindent 14 }}
-              args: [cluster, backup, --to, {{ include "millrace.place" .Values.backup.to | quote }}, --scratch, /var/lib/millrace]
+              {{- $args := list "cluster" "backup" "--to" (include "millrace.place" .Values.backup.to) "--scratch" "/var/lib/millrace" }}
+              {{- with .Values.backup.keep }}
+              {{- $args = append $args (printf "--keep=%d" (int64 .)) }}
+              {{- end }}
+              {{- if .Values.backup.incremental }}
+              {{- $args = append $args "--incremental" }}
+              {{- end }}
+              {{- if .Values.backup.withTier }}
+              {{- $args = append $args "--with-tier" }}
+              {{- end }}
+              args: {{ toJson $args }}
               env:
                 # The command needs the settings of any server.
                 - name: MILLRACE_NODE_ID
@@ -54,7 +68,7 @@ spec:
               persistentVolumeClaim:
                 claimName: {{ quote .Values.backup.existingClaim }}
             {{- else }}
-            # Each replica group is stored here on its way to S3.
+            # Each replica group is stored here on its way to the bucket.
             - name: data
               ephemeral:
                 volumeClaimTemplate:

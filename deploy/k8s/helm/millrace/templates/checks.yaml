@@ -50,15 +50,26 @@
 {{- if ne (empty $v.backup.schedule) (empty $v.backup.to) }}
 {{- fail "backup.schedule and backup.to belong together; set both or neither" }}
 {{- end }}
+{{- if and $v.backup.incremental $v.backup.existingClaim }}
+{{-   fail "backup.incremental is only for a bucket; remove it, because the backups on a volume already share files" }}
+{{- end }}
+{{- if and $v.backup.withTier (not (or ($v.tier).place ($v.tier).existingClaim (hasKey $v.settings "tier.place"))) }}
+{{-   fail "backup.withTier has no effect without tier.place or tier.existingClaim" }}
+{{- end }}
+{{- range $key, $_ := $v.podLabels }}
+{{- if has $key (list "app.kubernetes.io/name" "app.kubernetes.io/component" "millrace.io/client") }}
+{{-   fail (printf "podLabels: the chart controls '%s'; remove it" $key) }}
+{{- end }}
+{{- end }}
 {{- range $key, $place := dict "backup.to" $v.backup.to "restore.from" $v.restore.from }}
 {{- $section := splitList "." $key | first }}
 {{- $options := get $v $section }}
 {{- if not $place }}
-{{- if or $options.existingClaim $options.envSecret $options.nodeMap $options.acceptMissingRecords }}
+{{- if or $options.existingClaim $options.envSecret $options.nodeMap $options.acceptMissingRecords $options.keep $options.incremental $options.withTier }}
 {{- fail (printf "the values in '%s' have no effect without %s" $section $key) }}
 {{- end }}
-{{- else if eq (hasPrefix "s3://" $place) (not (empty $options.existingClaim)) }}
-{{- fail (printf "%s is '%s'; give either s3://BUCKET/PREFIX, or a directory together with %s.existingClaim" $key $place $section) }}
+{{- else if eq (contains "://" $place) (not (empty $options.existingClaim)) }}
+{{- fail (printf "%s is '%s'; give either s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX, or a directory together with %s.existingClaim" $key $place $section) }}
 {{- else if has ".." (splitList "/" $place) }}
 {{- fail (printf "%s is '%s'; give a path without '..'" $key $place) }}
 {{- end }}

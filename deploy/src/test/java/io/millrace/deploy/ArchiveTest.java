@@ -1,5 +1,6 @@
 package io.millrace.deploy;
 
+import java.nio.file.attribute.PosixFilePermissions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -142,6 +143,13 @@ class ArchiveTest {
                 List.of("sh", unpacked.resolve("install.sh").toString()));
         assertThat(installed).isEmpty();
         assertThat(root.resolve("usr/share/doc")).isDirectoryRecursivelyContaining("glob:**/" + THIRD_PARTY);
+
+        if (archive == Archive.SERVER) {
+            assertThat(root.resolve("lib/systemd/system/millrace-backup.timer")).exists();
+            assertThat(Files.getPosixFilePermissions(root.resolve("etc/default/millrace-backup")))
+                    .as("the file with the credentials for backups")
+                    .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        }
 
         Path java = Files.createDirectories(directory.resolve("jdk/bin")).resolve("java");
         Files.writeString(java, """

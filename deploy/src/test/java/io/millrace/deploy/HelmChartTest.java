@@ -1,5 +1,6 @@
 package io.millrace.deploy;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.server.config.ConfigLoader;
@@ -142,7 +143,10 @@ class HelmChartTest {
                 nodes: {replicas: 2}
                 kafka: {external: nodePort, domain: k.test, bootstrapService: true}
                 loadBalancer: {enabled: true, sourceRanges: [203.0.113.0/24]}
-                backup: {schedule: "@daily", to: "s3://backups/a"}
+                podLabels: {azure.workload.identity/use: "true"}
+                tier: {place: "records=azure:shop?credential=workload-identity"}
+                backup: {schedule: "@daily", to: "azure://shop/backups/a?credential=workload-identity", keep: 14, incremental: true,
+                         withTier: true, maxAge: 26h}
                 """);
         List<Manifest> chart = Helm.render(directory, "shop", "--values=" + values);
 
@@ -153,6 +157,7 @@ class HelmChartTest {
             assertThat(Manifest.each(spec, "ports").map(port -> name + ".k.test:" + port.get("nodePort")))
                     .containsExactly(config.kafka().externalAddress());
             assertThat(config.listen().advertised()).endsWith(".svc.corp.test");
+            assertThat(config.backup().maxAge()).contains(Duration.ofHours(26));
             assertThat(config.gateway().certificate()).contains(Path.of("/etc/millrace/external-tls/tls.crt"));
             assertThat(config.kafka().externalCertificate())
                     .isEqualTo(config.gateway().certificate());
@@ -161,11 +166,16 @@ class HelmChartTest {
                 Manifest.find(chart, "StatefulSet", "millrace").at("spec", "template"),
                 Manifest.find(chart, "CronJob", "millrace-backup").at("spec", "jobTemplate", "spec", "template"))) {
             assertThat(Manifest.at(pod, "metadata", "annotations", "team")).isEqualTo("data");
+            assertThat(Manifest.at(pod, "metadata", "labels", "azure.workload.identity/use")).isEqualTo("true");
             assertThat(Manifest.at(pod, "spec", "priorityClassName")).isEqualTo("critical");
             assertThat(pod.toString())
                     .contains("secretName=vault-token", "mountPath=/etc/vault", "secretName=public", "-Xmx3g")
                     .doesNotContain("MaxRAMPercentage", "millrace:latest");
         }
+        Object job = Manifest.find(chart, "CronJob", "millrace-backup").at("spec", "jobTemplate", "spec");
+        assertThat(Manifest.at(job, "activeDeadlineSeconds")).isEqualTo(82_800);
+        assertThat(job.toString())
+                .contains("azure://shop/backups/a?credential=workload-identity", "--keep=14, --incremental, --with-tier");
         assertThat(Manifest.find(chart, "Service", "millrace-bootstrap-kafka").at("spec", "selector"))
                 .isEqualTo(Map.of("app.kubernetes.io/name", "millrace"));
         assertThat(Manifest.find(chart, "Service", "millrace-kinesis-public").at("spec", "loadBalancerSourceRanges"))
@@ -295,6 +305,9 @@ class HelmChartTest {
                 "tls.source=certManager                            | tls.issuerRef.name",
                 "backup.schedule=@daily                            | backup.to",
                 "backup.schedule=@daily,backup.to=orders           | backup.existingClaim",
+                "backup.keep=3                                     | without backup.to",
+                "backup.schedule=@daily,backup.to=a,backup.existingClaim=c,backup.incremental=true | only for a bucket",
+                "backup.schedule=@daily,backup.to=s3://b,backup.withTier=true | without tier.place",
                 "restore.envSecret=s3                              | without restore.from",
                 "restore.from=../tmp,restore.existingClaim=c       | without '..'",
                 "restore.from=s3://b/,backup.to=s3://b,backup.schedule=@daily | new location",
