@@ -1,27 +1,25 @@
 package io.millrace.chaos;
 
-import io.millrace.testkit.Tool;
-import io.millrace.testkit.Needs;
-import io.millrace.objectstore.DirectoryObjectStore;
-import io.millrace.objectstore.Content;
-import io.millrace.objectstore.ObjectStore;
-import java.io.ByteArrayOutputStream;
-import java.util.Arrays;
 import static io.millrace.chaos.Recoveries.configOf;
 import static io.millrace.chaos.Recoveries.millrace;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.common.file.FileTree;
 import io.millrace.local.LocalCluster;
 import io.millrace.local.LocalClusterBuilder;
+import io.millrace.objectstore.Content;
+import io.millrace.objectstore.DirectoryObjectStore;
+import io.millrace.objectstore.ObjectStore;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.Needs;
 import io.millrace.testkit.S3Proxy;
-import java.io.File;
+import io.millrace.testkit.Tool;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -121,12 +119,7 @@ class BucketRecoveryIT {
             assertThat(cluster.client().admin().listStreams())
                     .extracting(stream -> stream.name())
                     .containsExactly("later", ORDERS);
-            millrace(
-                    "tier",
-                    "adopt",
-                    "--force",
-                    "--endpoint",
-                    cluster.server(0).endpoint());
+            millrace("tier", "adopt", "--force", "--endpoint", cluster.server(0).endpoint());
             second = cluster.probe(0).status().getClusterId();
             Await.until(
                     "the inherited objects of all shards are in the new catalog",
@@ -190,12 +183,12 @@ class BucketRecoveryIT {
             millrace("cluster", "backup", "--config", configOf(cluster.server(0)), "--from-tier", "--to", backup);
         }
         Path object = bucket.list("", "", ObjectStore.UNLIMITED).stream()
-.map(Path::of)
+                .map(Path::of)
                 .filter(file -> file.getFileName().toString().startsWith("0".repeat(19) + "-"))
                 .findFirst()
                 .orElseThrow();
         byte[] aside = read(object.toString());
-bucket.delete(object.toString());
+        bucket.delete(object.toString());
         try (ClusterUnderTest cluster = ClusterUnderTest.of(servers(1).prepare())) {
             millrace(
                     "cluster",

@@ -1,22 +1,22 @@
 package io.millrace.chaos;
 
-import io.millrace.testkit.Tool;
-import io.millrace.testkit.Needs;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proto.api.v1.ObjectCompression;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.Needs;
+import io.millrace.testkit.Tool;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The lines of a web log go through a stream into a store that speaks S3, into a directory and to an HTTP endpoint that remembers requests, while shards
@@ -58,7 +58,10 @@ class DeliveryIT {
         run.endpoint().hold();
         run.write(lines.subList(3000, 6000));
         Await.until(
-                "the metric shows that the store is away", Duration.ofMinutes(4), () -> run.metric("millrace_delivery_retries_total") > 0, run.cluster()::logs);
+                "the metric shows that the store is away",
+                Duration.ofMinutes(4),
+                () -> run.metric("millrace_delivery_retries_total") > 0,
+                run.cluster()::logs);
         steps.done("a shard was split, the store is away");
         Await.until(
                 "the endpoint has records and has not said so",

@@ -1,7 +1,5 @@
 package io.millrace.chaos;
 
-import io.millrace.objectstore.ObjectStore;
-import java.util.Optional;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -11,6 +9,7 @@ import io.millrace.client.ShardFilter;
 import io.millrace.common.hash.HashKey;
 import io.millrace.local.LocalCluster;
 import io.millrace.local.LocalServer;
+import io.millrace.objectstore.ObjectStore;
 import io.millrace.proto.api.v1.CreateDeliveryRequest;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc.DeliveryServiceBlockingStub;
@@ -39,6 +38,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -94,7 +94,10 @@ final class DeliveryRun implements AutoCloseable {
                 .jvmOptions(credentials)
                 .setting("roles", ROLES)
                 .setting("delivery.allowed-hosts", "['http://127.0.0.1:*']")
-                .setting("delivery.places", "['files=" + directory + "', '" + container.map(AzureContainer::place).orElse(store.url()) + "']")
+                .setting(
+                        "delivery.places",
+                        "['files=" + directory + "', '"
+                                + container.map(AzureContainer::place).orElse(store.url()) + "']")
                 .start());
         return new DeliveryRun(directory, store, container, cluster, shards);
     }

@@ -103,7 +103,8 @@ class RenewedCertificatesIT {
                 }
                 Await.until(
                         "nothing is wrong, except that the certificates are about to expire",
-                        () -> client.admin().clusterStatus().problems().stream().allMatch(problem -> problem.contains("The certificate")),
+                        () -> client.admin().clusterStatus().problems().stream()
+                                .allMatch(problem -> problem.contains("The certificate")),
                         () -> client.admin().clusterStatus().problems().toString());
             }
         } finally {

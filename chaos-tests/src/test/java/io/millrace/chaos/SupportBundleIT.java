@@ -53,7 +53,8 @@ class SupportBundleIT {
                             (name, text) -> assertThat(text).as(name).doesNotContain(MARKER, ClusterUnderTest.SECRET));
             assertThat(files.get("server-1/settings.txt"))
                     .contains("cluster.secret: [omitted]", "data.slow-at-percent: 85");
-            assertThat(files.get("server-1/log.txt")).contains("Controller server-1 became the leader", "cluster.bootstrap is set");
+            assertThat(files.get("server-1/log.txt"))
+                    .contains("Controller server-1 became the leader", "cluster.bootstrap is set");
             assertThat(files.get("server-1/threads.txt")).contains("millrace-timer");
             assertThat(files.get("server-1/metrics-2.txt")).contains("millrace_raft_leader");
             assertThat(files.get("status.txt")).contains("stream_count: 1");

@@ -1,14 +1,12 @@
 package io.millrace.cli;
 
-import io.millrace.client.ClusterDescription;
-import java.time.Instant;
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.connection.SdkCluster;
 import io.millrace.cli.terminal.ExitCode;
 import io.millrace.cli.terminal.Terminal;
+import io.millrace.client.ClusterDescription;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.net.Endpoint;
@@ -19,9 +17,11 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -217,11 +217,16 @@ class CommandLineTest {
         assertThat(cli.run("cluster", "status")).isZero();
         assertThat(cli.out).containsPattern("last backup +never");
 
-        cli.cluster.lastBackup = Optional.of(new ClusterDescription.Backup(Instant.parse("2026-03-01T02:00:00.500Z"), 3 << 20, "s3://b/p"));
+        cli.cluster.lastBackup = Optional.of(
+                new ClusterDescription.Backup(Instant.parse("2026-03-01T02:00:00.500Z"), 3 << 20, "s3://b/p"));
         assertThat(cli.run("cluster", "status")).isZero();
         assertThat(cli.out).contains("2026-03-01T02:00:00Z, 3.00 MiB, s3://b/p");
         assertThat(cli.run("cluster", "status", "--output", "JSON")).isZero();
-        assertThat(cli.out).contains("\"recordsBackups\" : true", "\"started\" : \"2026-03-01T02:00:00.500Z\"", "\"sizeBytes\" : 3145728");
+        assertThat(cli.out)
+                .contains(
+                        "\"recordsBackups\" : true",
+                        "\"started\" : \"2026-03-01T02:00:00.500Z\"",
+                        "\"sizeBytes\" : 3145728");
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.millrace.client;
 
-import java.time.Instant;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -84,8 +84,32 @@ public record ClusterDescription(
      * @param imbalances the imbalances that the cluster cannot fix by itself, each with its cause and a remedy
      */
     public ClusterDescription(
-            String clusterId, Optional<String> controllerLeader, List<String> controllers, List<Node> nodes, List<Group> groups, int streams, long openShards, List<String> problems, long metadataVersion, int featureLevel, int knownFeatureLevel, List<String> imbalances) {
-        this(clusterId, controllerLeader, controllers, nodes, groups, streams, openShards, problems, metadataVersion, featureLevel, knownFeatureLevel, imbalances, Optional.empty());
+            String clusterId,
+            Optional<String> controllerLeader,
+            List<String> controllers,
+            List<Node> nodes,
+            List<Group> groups,
+            int streams,
+            long openShards,
+            List<String> problems,
+            long metadataVersion,
+            int featureLevel,
+            int knownFeatureLevel,
+            List<String> imbalances) {
+        this(
+                clusterId,
+                controllerLeader,
+                controllers,
+                nodes,
+                groups,
+                streams,
+                openShards,
+                problems,
+                metadataVersion,
+                featureLevel,
+                knownFeatureLevel,
+                imbalances,
+                Optional.empty());
     }
 
     /**

@@ -1,7 +1,5 @@
 package io.millrace.controller;
 
-import io.millrace.controller.status.OverdueBackup;
-import io.millrace.controller.status.Finding;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -60,6 +58,8 @@ import io.millrace.controller.process.ShardEnds;
 import io.millrace.controller.publish.ImagePublisher;
 import io.millrace.controller.registry.RegistryApi;
 import io.millrace.controller.registry.SubjectAccess;
+import io.millrace.controller.status.Finding;
+import io.millrace.controller.status.OverdueBackup;
 import io.millrace.controller.undelete.StreamPurger;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import io.prometheus.client.CollectorRegistry;
@@ -140,7 +140,11 @@ public final class Controller implements AutoCloseable {
                 config.self(), config.members().keySet(), config.settings().placement());
         mirrors = new MirrorReports(env.time());
         purger = new StreamPurger(
-                config.settings().purges(), config.members().keySet(), command -> running().proposer().propose(command), groups -> running().balancer().measure(groups), env.time());
+                config.settings().purges(),
+                config.members().keySet(),
+                command -> running().proposer().propose(command),
+                groups -> running().balancer().measure(groups),
+                env.time());
         mirrorMetrics = new MirrorMetrics(() -> leads() ? mirrors.list(image()) : List.of());
     }
 
@@ -399,7 +403,10 @@ public final class Controller implements AutoCloseable {
     }
 
     Optional<Finding> overdueBackup() {
-        return config.settings().maxBackupAge().get().flatMap(age -> OverdueBackup.of(image().cluster().backupHistory(), age, nowMillis()));
+        return config.settings()
+                .maxBackupAge()
+                .get()
+                .flatMap(age -> OverdueBackup.of(image().cluster().backupHistory(), age, nowMillis()));
     }
 
     int stalledMoves() {

@@ -1,7 +1,5 @@
 package io.millrace.controller;
 
-import io.millrace.controller.status.Finding.Kind;
-import io.millrace.controller.status.Finding;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.error.MillraceException;
@@ -18,6 +16,8 @@ import io.millrace.controller.liveness.NodeReport;
 import io.millrace.controller.placement.LeaderBalancer;
 import io.millrace.controller.publish.ImageFollower;
 import io.millrace.controller.publish.ImagePublisher;
+import io.millrace.controller.status.Finding;
+import io.millrace.controller.status.Finding.Kind;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.millrace.controller;
 
-import io.millrace.proto.storage.v1.SuccessfulBackup;
 import io.millrace.common.feature.FeatureLevels;
-import io.millrace.controller.status.Finding;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.controller.status.Finding;
+import io.millrace.proto.storage.v1.SuccessfulBackup;
 import io.prometheus.client.Collector;
 import io.prometheus.client.CounterMetricFamily;
 import io.prometheus.client.GaugeMetricFamily;
@@ -48,13 +48,14 @@ final class ControllerMetrics extends Collector {
                 image.processes().size()));
         // Below that level, a 0 would say "never" of a cluster that may well have backups.
         if (image.cluster().allows(FeatureLevels.LAST_BACKUP)) {
-            SuccessfulBackup last = image.cluster().backupHistory().last().orElse(SuccessfulBackup.getDefaultInstance());
+            SuccessfulBackup last =
+                    image.cluster().backupHistory().last().orElse(SuccessfulBackup.getDefaultInstance());
             samples.add(gauge(
                     "millrace_last_backup_timestamp_seconds",
                     "When the last successful backup began, or 0 if there is none. It is absent below feature level 9.",
                     last.getStartedMillis() / 1e3));
-            samples.add(gauge(
-                    "millrace_last_backup_bytes", "The size of the last successful backup.", (double) last.getSizeBytes()));
+            samples.add(gauge("millrace_last_backup_bytes", "The size of the last successful backup.", (double)
+                    last.getSizeBytes()));
         }
         if (leads) {
             samples.add(findings());
@@ -93,7 +94,8 @@ final class ControllerMetrics extends Collector {
                 List.of("level", "kind"));
         List<Finding> findings = controller.findings();
         for (Finding.Kind kind : Finding.Kind.values()) {
-            long count = findings.stream().filter(finding -> finding.kind() == kind).count();
+            long count =
+                    findings.stream().filter(finding -> finding.kind() == kind).count();
             family.addMetric(List.of(kind.level().label(), kind.label()), (double) count);
         }
         return family;

@@ -1,13 +1,13 @@
 package io.millrace.controller;
 
-import java.util.function.Supplier;
-import java.util.Optional;
 import io.millrace.controller.autoscale.AutoscaleSettings;
 import io.millrace.controller.coordination.kafkastate.SessionTimeouts;
 import io.millrace.controller.coordination.transactionstate.TransactionLimits;
 import io.millrace.controller.placement.PlacementSettings;
 import io.millrace.controller.undelete.PurgePolicy;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * How a controller works.
@@ -58,12 +58,28 @@ public record ControllerSettings(
 
     public ControllerSettings withPlacement(PlacementSettings other) {
         return new ControllerSettings(
-                other, nodeTimeout, tick, autoscale, historyRecords, maxTransactionTimeout, kafkaSessions, purges, maxBackupAge);
+                other,
+                nodeTimeout,
+                tick,
+                autoscale,
+                historyRecords,
+                maxTransactionTimeout,
+                kafkaSessions,
+                purges,
+                maxBackupAge);
     }
 
     public ControllerSettings withAutoscale(AutoscaleSettings other) {
         return new ControllerSettings(
-                placement, nodeTimeout, tick, other, historyRecords, maxTransactionTimeout, kafkaSessions, purges, maxBackupAge);
+                placement,
+                nodeTimeout,
+                tick,
+                other,
+                historyRecords,
+                maxTransactionTimeout,
+                kafkaSessions,
+                purges,
+                maxBackupAge);
     }
 
     public ControllerSettings withMaxTransactionTimeout(Duration other) {
@@ -73,15 +89,40 @@ public record ControllerSettings(
 
     public ControllerSettings withKafkaSessions(SessionTimeouts other) {
         return new ControllerSettings(
-                placement, nodeTimeout, tick, autoscale, historyRecords, maxTransactionTimeout, other, purges, maxBackupAge);
+                placement,
+                nodeTimeout,
+                tick,
+                autoscale,
+                historyRecords,
+                maxTransactionTimeout,
+                other,
+                purges,
+                maxBackupAge);
     }
 
     public ControllerSettings withPurges(PurgePolicy other) {
         return new ControllerSettings(
-                placement, nodeTimeout, tick, autoscale, historyRecords, maxTransactionTimeout, kafkaSessions, other, maxBackupAge);
+                placement,
+                nodeTimeout,
+                tick,
+                autoscale,
+                historyRecords,
+                maxTransactionTimeout,
+                kafkaSessions,
+                other,
+                maxBackupAge);
     }
 
     public ControllerSettings withMaxBackupAge(Supplier<Optional<Duration>> other) {
-        return new ControllerSettings(placement, nodeTimeout, tick, autoscale, historyRecords, maxTransactionTimeout, kafkaSessions, purges, other);
+        return new ControllerSettings(
+                placement,
+                nodeTimeout,
+                tick,
+                autoscale,
+                historyRecords,
+                maxTransactionTimeout,
+                kafkaSessions,
+                purges,
+                other);
     }
 }

@@ -1,9 +1,9 @@
 package io.millrace.controller;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.metadata.MetadataImage;

@@ -1,11 +1,10 @@
 package io.millrace.controller;
 
-import io.millrace.controller.command.BackupCommands;
-import java.time.Duration;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.controller.command.BackupCommands;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Response;
 import io.millrace.controller.command.TierCommands;
@@ -14,6 +13,7 @@ import io.millrace.controller.liveness.Liveness;
 import io.millrace.controller.liveness.NodeLiveness;
 import io.millrace.controller.placement.LeaderBalancer;
 import io.millrace.proto.storage.v1.MetadataEntry;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -106,7 +106,9 @@ final class LeaderDuties {
         return balancing
                 .newGroups(now, heard, nanos)
                 .or(() -> keeper.due().map(MetadataCommands::keepTime))
-                .or(() -> maxBackupAge.filter(age -> now.cluster().time().isKnown()).flatMap(age -> BackupCommands.expect(now.cluster())))
+                .or(() -> maxBackupAge
+                        .filter(age -> now.cluster().time().isKnown())
+                        .flatMap(age -> BackupCommands.expect(now.cluster())))
                 .or(() -> sealer.due(now))
                 .or(() -> new HeardTier(now, heard, nanos).due().map(TierCommands::set))
                 .or(() -> balancing.nextMove(now, heard, nanos));

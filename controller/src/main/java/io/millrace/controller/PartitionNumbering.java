@@ -1,7 +1,7 @@
 package io.millrace.controller;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.Partitions;
@@ -68,7 +68,8 @@ final class PartitionNumbering {
                     } else if (reported.add(stream.uid())) {
                         LOG.warn(
                                 "Kafka clients cannot read stream {} until its partitions are numbered, which is retried"
-                                        + " every second: {}", SafeText.of(stream.name()),
+                                        + " every second: {}",
+                                SafeText.of(stream.name()),
                                 failure.toString());
                     }
                     return null;

@@ -1,11 +1,11 @@
 package io.millrace.controller;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.common.clock.ClockReading;
 import io.millrace.common.clock.ClockRule;
 import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.clock.ClusterTime.Doubt;
 import io.millrace.common.env.ClusterClock;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.MetadataImage;
@@ -124,7 +124,8 @@ final class TimeKeeper {
         if (time.probationMillis() > 0) {
             LOG.warn(
                     "The servers' clocks are {} the time that was last recorded: either the cluster was down or the clocks are wrong."
-                            + " Data that expired only because of this difference is kept for another day", SafeText.of(HeardClocks.describe(time.probationMillis())));
+                            + " Data that expired only because of this difference is kept for another day",
+                    SafeText.of(HeardClocks.describe(time.probationMillis())));
         }
     }
 
@@ -134,7 +135,8 @@ final class TimeKeeper {
             if (!wrong.containsKey(node)) {
                 LOG.warn(
                         "The clock of node {} is {} the cluster's time; correct the clock",
-                        node, SafeText.of(HeardClocks.describe(ahead)));
+                        node,
+                        SafeText.of(HeardClocks.describe(ahead)));
             }
         });
         wrong.forEach((node, ahead) -> {
@@ -146,7 +148,8 @@ final class TimeKeeper {
         if (!now.followed().equals(before.followed())) {
             LOG.warn(
                     "The cluster's time has followed a majority of the servers' clocks, which were {} it for {} minutes."
-                            + " Data that expires only because of this change is kept for another day", SafeText.of(HeardClocks.describe(now.millis() - before.millis())),
+                            + " Data that expires only because of this change is kept for another day",
+                    SafeText.of(HeardClocks.describe(now.millis() - before.millis())),
                     ClockRule.TIMEOUT.toMinutes());
         } else if (now.isDoubted() && !before.isDoubted()) {
             LOG.warn(

@@ -1,9 +1,5 @@
 package io.millrace.controller;
 
-import io.millrace.proto.api.v1.ClusterStatusResponse;
-import io.millrace.proto.api.v1.ClusterStatusRequest;
-import java.util.stream.Collectors;
-import java.util.Collections;
 import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
@@ -25,6 +21,8 @@ import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.AdminServiceGrpc.AdminServiceBlockingStub;
+import io.millrace.proto.api.v1.ClusterStatusRequest;
+import io.millrace.proto.api.v1.ClusterStatusResponse;
 import io.millrace.proto.api.v1.OperationsServiceGrpc;
 import io.millrace.proto.api.v1.OperationsServiceGrpc.OperationsServiceBlockingStub;
 import io.millrace.proto.internal.v1.CheckpointServiceGrpc;
@@ -46,10 +44,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Three controllers and three nodes in one thread: virtual time, in-process gRPC, real handlers. */

@@ -61,7 +61,10 @@ class LastBackupTest {
         assertThat(cluster.findings(1)).as("the first backup gets its time").isEmpty();
         pass(Duration.ofSeconds(4));
         assertThat(cluster.findings(1)).isEqualTo(OVERDUE);
-        assertThat(cluster.status(1).getImbalancesList()).singleElement().asString().startsWith("No backup has ever succeeded");
+        assertThat(cluster.status(1).getImbalancesList())
+                .singleElement()
+                .asString()
+                .startsWith("No backup has ever succeeded");
     }
 
     @Test
@@ -77,11 +80,18 @@ class LastBackupTest {
         assertThat(announce(success(started, "/backups"))).isTrue();
         assertThat(cluster.findings(1)).isEmpty();
         assertThat(cluster.status(1).getLastBackup())
-                .isEqualTo(LastBackup.newBuilder().setStartedMillis(started).setSizeBytes(42).setPlace("/backups").build());
+                .isEqualTo(LastBackup.newBuilder()
+                        .setStartedMillis(started)
+                        .setSizeBytes(42)
+                        .setPlace("/backups")
+                        .build());
         assertThat(cluster.registries.get(2).getSampleValue(TIMESTAMP)).isEqualTo(started / 1e3);
 
         pass(MAX_AGE);
-        assertThat(cluster.status(1).getImbalancesList()).singleElement().asString().startsWith("The last successful backup began at");
+        assertThat(cluster.status(1).getImbalancesList())
+                .singleElement()
+                .asString()
+                .startsWith("The last successful backup began at");
     }
 
     @Test
@@ -89,7 +99,11 @@ class LastBackupTest {
         overdue();
 
         assertThat(cluster.status(1).getProblemsList()).isEmpty();
-        assertThat(cluster.operations(1).canStopNode(CanStopNodeRequest.newBuilder().setNodeId("n1").build()).getReasonsList()).isEmpty();
+        assertThat(cluster.operations(1)
+                        .canStopNode(
+                                CanStopNodeRequest.newBuilder().setNodeId("n1").build())
+                        .getReasonsList())
+                .isEmpty();
     }
 
     @Test
@@ -114,7 +128,8 @@ class LastBackupTest {
     @Test
     void aClockThatIsAheadDoesNotPostponeTheWarning() {
         overdue();
-        assertThat(announce(success(now() + Duration.ofDays(400).toMillis(), "/backups"))).isTrue();
+        assertThat(announce(success(now() + Duration.ofDays(400).toMillis(), "/backups")))
+                .isTrue();
         pass(MAX_AGE.plusSeconds(1));
 
         assertThat(cluster.findings(1)).isEqualTo(OVERDUE);
@@ -123,7 +138,8 @@ class LastBackupTest {
     @Test
     void thePlaceIsBoundedAndHasNoCredentials() {
         cluster.ready();
-        assertThat(announce(success(now(), "s3://key:se/cret@bucket/prefix?token=secret"))).isTrue();
+        assertThat(announce(success(now(), "s3://key:se/cret@bucket/prefix?token=secret")))
+                .isTrue();
         assertThat(cluster.status(1).getLastBackup().getPlace()).isEqualTo("s3://bucket/prefix");
 
         assertThat(announce(success(now(), "/a\n".repeat(10_000)))).isTrue();
@@ -137,11 +153,16 @@ class LastBackupTest {
         var unused = cluster.controllers.get(0).stateMachine().flush();
         byte[] stored = Files.readAllBytes(directory.resolve("c1").resolve(MetadataStateMachine.FILE));
 
-        BackupHistory history = MetadataSnapshot.decode(stored).image().cluster().backupHistory();
+        BackupHistory history =
+                MetadataSnapshot.decode(stored).image().cluster().backupHistory();
         assertThat(history).isEqualTo(image().cluster().backupHistory());
         assertThat(history.last()).isPresent();
         assertThat(history.expectedMillis()).isPositive();
-        assertThat(RestoredMetadata.read(stored, stored).as("id", Map.of(), 1, Map.of()).image().cluster().backupHistory())
+        assertThat(RestoredMetadata.read(stored, stored)
+                        .as("id", Map.of(), 1, Map.of())
+                        .image()
+                        .cluster()
+                        .backupHistory())
                 .isEqualTo(BackupHistory.NONE);
     }
 
@@ -168,7 +189,8 @@ class LastBackupTest {
     void aSuccessThatALeaderOfAnEarlierVersionLogsIsNotRecorded() {
         cluster.madeAtLevel(FeatureLevels.LAST_BACKUP - 1).ready();
 
-        assertThat(cluster.controllers.get(0).backend().propose(BackupCommands.announce(success(now(), "/backups")))).isCompleted();
+        assertThat(cluster.controllers.get(0).backend().propose(BackupCommands.announce(success(now(), "/backups"))))
+                .isCompleted();
         assertThat(image().cluster().backupHistory()).isEqualTo(BackupHistory.NONE);
     }
 
@@ -203,6 +225,10 @@ class LastBackupTest {
     }
 
     private static BackupAnnouncement success(long startedMillis, String place) {
-        return phase(3, BackupPhase.BACKUP_PHASE_SUCCEEDED).toBuilder().setStartedMillis(startedMillis).setSizeBytes(42).setPlace(place).build();
+        return phase(3, BackupPhase.BACKUP_PHASE_SUCCEEDED).toBuilder()
+                .setStartedMillis(startedMillis)
+                .setSizeBytes(42)
+                .setPlace(place)
+                .build();
     }
 }

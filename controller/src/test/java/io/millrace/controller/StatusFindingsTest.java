@@ -1,11 +1,11 @@
 package io.millrace.controller;
 
-import io.millrace.proto.internal.v1.CertificateReport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.limits.Limits;
 import io.millrace.controller.status.Finding;
 import io.millrace.proto.api.v1.ClusterStatusResponse;
+import io.millrace.proto.internal.v1.CertificateReport;
 import io.millrace.proto.internal.v1.HeartbeatRequest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,7 +39,10 @@ class StatusFindingsTest {
         assertThat(cluster.findings(1)).isEmpty();
 
         send(ControllerCluster.request(1, 1).addJobStalls("Its disk is slow.").addJobStalls("A copy is stalled."));
-        send(ControllerCluster.request(2, 2).setDiskFill(0.9).setDiskUsedBytes(90).setDiskFreeBytes(10));
+        send(ControllerCluster.request(2, 2)
+                .setDiskFill(0.9)
+                .setDiskUsedBytes(90)
+                .setDiskFreeBytes(10));
         ClusterStatusResponse status = cluster.status(1);
 
         assertThat(status.getProblemsList()).hasSize(2);
@@ -53,7 +56,10 @@ class StatusFindingsTest {
 
     @Test
     void onlyAnUrgentCertificateMakesTheClusterUnhealthy() {
-        send(ControllerCluster.request(1, 1).setCertificates(CertificateReport.newBuilder().addProblems("It ends now.").addWarnings("It ends soon.")));
+        send(ControllerCluster.request(1, 1)
+                .setCertificates(CertificateReport.newBuilder()
+                        .addProblems("It ends now.")
+                        .addWarnings("It ends soon.")));
 
         assertThat(cluster.status(1).getProblemsList()).containsExactly("Node n1 reports: It ends now.");
         assertThat(cluster.status(1).getImbalancesList()).containsExactly("Node n1 reports: It ends soon.");
@@ -65,7 +71,8 @@ class StatusFindingsTest {
         String runbook = Files.readString(Path.of("..", "docs", "operate", "alerts.md"));
 
         for (Finding.Kind kind : Finding.Kind.values()) {
-            assertThat(runbook).contains("| `" + kind.label() + "` | " + kind.level().label() + " |");
+            assertThat(runbook)
+                    .contains("| `" + kind.label() + "` | " + kind.level().label() + " |");
         }
     }
 

@@ -1,6 +1,5 @@
 package io.millrace.deploy;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.server.config.ConfigLoader;
@@ -10,6 +9,7 @@ import io.millrace.testkit.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -166,7 +166,8 @@ class HelmChartTest {
                 Manifest.find(chart, "StatefulSet", "millrace").at("spec", "template"),
                 Manifest.find(chart, "CronJob", "millrace-backup").at("spec", "jobTemplate", "spec", "template"))) {
             assertThat(Manifest.at(pod, "metadata", "annotations", "team")).isEqualTo("data");
-            assertThat(Manifest.at(pod, "metadata", "labels", "azure.workload.identity/use")).isEqualTo("true");
+            assertThat(Manifest.at(pod, "metadata", "labels", "azure.workload.identity/use"))
+                    .isEqualTo("true");
             assertThat(Manifest.at(pod, "spec", "priorityClassName")).isEqualTo("critical");
             assertThat(pod.toString())
                     .contains("secretName=vault-token", "mountPath=/etc/vault", "secretName=public", "-Xmx3g")
@@ -175,7 +176,8 @@ class HelmChartTest {
         Object job = Manifest.find(chart, "CronJob", "millrace-backup").at("spec", "jobTemplate", "spec");
         assertThat(Manifest.at(job, "activeDeadlineSeconds")).isEqualTo(82_800);
         assertThat(job.toString())
-                .contains("azure://shop/backups/a?credential=workload-identity", "--keep=14, --incremental, --with-tier");
+                .contains(
+                        "azure://shop/backups/a?credential=workload-identity", "--keep=14, --incremental, --with-tier");
         assertThat(Manifest.find(chart, "Service", "millrace-bootstrap-kafka").at("spec", "selector"))
                 .isEqualTo(Map.of("app.kubernetes.io/name", "millrace"));
         assertThat(Manifest.find(chart, "Service", "millrace-kinesis-public").at("spec", "loadBalancerSourceRanges"))

@@ -1,8 +1,8 @@
 package io.millrace.node;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.SafeText;
 import io.prometheus.client.Counter;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -38,9 +38,12 @@ public final class CertificateCheck {
         }
     }
 
-    private static void readAuthoritiesOfOtherServices(ServerConfig config, TimeSource time) throws UnusableFileException {
+    private static void readAuthoritiesOfOtherServices(ServerConfig config, TimeSource time)
+            throws UnusableFileException {
         List<Path> files = Stream.concat(
-                        Stream.of(config.encryption().vault().trustedCertificates(), config.security().oidc().trustedCertificates()),
+                        Stream.of(
+                                config.encryption().vault().trustedCertificates(),
+                                config.security().oidc().trustedCertificates()),
                         config.security().issuers().values().stream().map(TokenSettings::trustedCertificates))
                 .flatMap(Optional::stream)
                 .toList();

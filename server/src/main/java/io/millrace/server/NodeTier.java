@@ -1,8 +1,8 @@
 package io.millrace.server;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.Timers;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.TierPolicy;

@@ -1,12 +1,12 @@
 package io.millrace.server;
 
-import io.millrace.common.error.SafeText;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.millrace.access.service.PublicService.Handler;
 import io.millrace.access.service.PublicServices;
 import io.millrace.common.env.Timers;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.grpc.SlowServer;
 import io.millrace.common.metadata.NodeInfo;

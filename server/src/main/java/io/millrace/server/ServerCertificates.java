@@ -1,16 +1,15 @@
 package io.millrace.server;
 
-import io.millrace.proto.internal.v1.CertificateReport;
-import io.millrace.common.tls.Expiry;
-import java.util.Comparator;
-import io.millrace.common.error.SafeText;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.SafeText;
+import io.millrace.common.tls.Expiry;
 import io.millrace.common.tls.TlsFiles;
 import io.millrace.common.tls.UnusableFileException;
+import io.millrace.proto.internal.v1.CertificateReport;
 import io.millrace.server.config.GatewayConfig;
 import io.millrace.server.config.Role;
 import io.millrace.server.config.ServerConfig;
@@ -19,6 +18,7 @@ import io.prometheus.client.GaugeMetricFamily;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -132,25 +132,31 @@ final class ServerCertificates extends Collector implements AutoCloseable {
         List<Expiry> expiring = files().flatMap(files -> files.expiries().stream())
                 .filter(expiry -> expiry.warning(now).isPresent())
                 .distinct()
-                .sorted(Comparator.comparing((Expiry expiry) -> !expiry.isUrgent(now)).thenComparing(Expiry::ends))
+                .sorted(Comparator.comparing((Expiry expiry) -> !expiry.isUrgent(now))
+                        .thenComparing(Expiry::ends))
                 .limit(MAX_REPORTED)
                 .toList();
         for (Expiry expiry : expiring) {
             expiry.warning(now).ifPresent(expiry.isUrgent(now) ? described::addProblems : described::addWarnings);
         }
-        unusable().forEach(problem -> described.addWarnings(problem + "; the version that was loaded last stays in use."));
+        unusable()
+                .forEach(
+                        problem -> described.addWarnings(problem + "; the version that was loaded last stays in use."));
         return described.build();
     }
 
     /** Returns why files cannot be used as they are now. */
     List<String> unusable() {
-        return states().map(TlsFiles.State::problem).filter(problem -> !problem.isEmpty()).toList();
+        return states().map(TlsFiles.State::problem)
+                .filter(problem -> !problem.isEmpty())
+                .toList();
     }
 
     /** Servers trust the same authorities, and show each other their certificates as clients too. */
     private void warnOfRefusals() {
         servers.flatMap(TlsFiles::refusalByOthers)
-                .ifPresent(why -> LOG.warn("Other servers will reject connections with this server: {}", SafeText.of(why)));
+                .ifPresent(why ->
+                        LOG.warn("Other servers will reject connections with this server: {}", SafeText.of(why)));
     }
 
     @Override

@@ -39,7 +39,14 @@ class CertificateExpiryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"P365D, P15D, 0, 0", "P365D, P13D, 0, 1", "P365D, PT19M, 1, 0", "PT1M, PT19M, 1, 0", "PT16H, PT8H, 0, 0", "PT20H, PT4H, 0, 1"})
+    @CsvSource({
+        "P365D, P15D, 0, 0",
+        "P365D, P13D, 0, 1",
+        "P365D, PT19M, 1, 0",
+        "PT1M, PT19M, 1, 0",
+        "PT16H, PT8H, 0, 0",
+        "PT20H, PT4H, 0, 1"
+    })
     void theNoticeDependsOnTheLifetime(Duration age, Duration left, int problems, int warnings) throws IOException {
         install(new TestAuthority("authority"), age, left);
 
@@ -52,7 +59,10 @@ class CertificateExpiryTest {
     void theAuthorityOfTheServerCountsLikeItsCertificate() throws IOException {
         install(new TestAuthority("ending", now.plus(Duration.ofHours(1))), YEAR, YEAR);
 
-        assertThat(report().getProblemsList()).singleElement().asString().contains("CN=ending", "tls.trusted-certificates");
+        assertThat(report().getProblemsList())
+                .singleElement()
+                .asString()
+                .contains("CN=ending", "tls.trusted-certificates");
         try (SystemEnvironment environment = new SystemEnvironment();
                 ServerCertificates certificates = new ServerCertificates(config(), environment, Runnable::run)) {
             assertThat(certificates.collect().get(0).samples)
@@ -64,11 +74,15 @@ class CertificateExpiryTest {
 
     @Test
     void anotherAuthorityOnlyCausesAWarningWhichEndsWithItsRemoval() throws IOException {
-        Path clients = Files.writeString(file("tls.client-authorities"), new TestAuthority("former", now.minusSeconds(1)).certificate());
+        Path clients = Files.writeString(
+                file("tls.client-authorities"), new TestAuthority("former", now.minusSeconds(1)).certificate());
         try (SystemEnvironment environment = new SystemEnvironment();
                 ServerCertificates certificates = new ServerCertificates(config(), environment, Runnable::run)) {
             assertThat(certificates.report().getProblemsList()).isEmpty();
-            assertThat(certificates.report().getWarningsList()).singleElement().asString().contains("CN=former", "expired at");
+            assertThat(certificates.report().getWarningsList())
+                    .singleElement()
+                    .asString()
+                    .contains("CN=former", "expired at");
 
             Files.writeString(clients, new TestAuthority("next").certificate());
             assertThat(certificates.reload()).hasSize(1);
@@ -77,19 +91,40 @@ class CertificateExpiryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"tls.certificate", "tls.private-key", "tls.trusted-certificates", "tls.client-authorities", "encryption.vault.trusted-certificates", "security.oidc.trusted-certificates"})
+    @ValueSource(
+            strings = {
+                "tls.certificate",
+                "tls.private-key",
+                "tls.trusted-certificates",
+                "tls.client-authorities",
+                "encryption.vault.trusted-certificates",
+                "security.oidc.trusted-certificates"
+            })
     void theCheckRejectsAnEmptyFile(String setting) throws IOException {
-        settings.putAll(Map.of("encryption.vault.url", "https://127.0.0.1:1", "encryption.vault.token", "dummy", "security.oidc.issuer", "https://127.0.0.1:1", "security.oidc.audience", "millrace"));
+        settings.putAll(Map.of(
+                "encryption.vault.url",
+                "https://127.0.0.1:1",
+                "encryption.vault.token",
+                "dummy",
+                "security.oidc.issuer",
+                "https://127.0.0.1:1",
+                "security.oidc.audience",
+                "millrace"));
         Path empty = Files.writeString(file(setting), "");
         ServerConfig config = config();
 
-        assertThatThrownBy(() -> CertificateCheck.warnings(config)).isInstanceOf(StartException.class).hasMessageContaining(empty.toString());
+        assertThatThrownBy(() -> CertificateCheck.warnings(config))
+                .isInstanceOf(StartException.class)
+                .hasMessageContaining(empty.toString());
     }
 
     @Test
     void theCheckRejectsAnExpiredCertificateAndWarnsOfAForeignOne() throws IOException {
         Files.writeString(file("tls.trusted-certificates"), new TestAuthority("another").certificate());
-        assertThat(CertificateCheck.warnings(config())).singleElement().asString().contains("is rejected by peers");
+        assertThat(CertificateCheck.warnings(config()))
+                .singleElement()
+                .asString()
+                .contains("is rejected by peers");
 
         install(new TestAuthority("authority"), YEAR, Duration.ofSeconds(-5));
         assertThatThrownBy(() -> CertificateCheck.warnings(config())).hasMessageContaining("expired at");
@@ -97,7 +132,9 @@ class CertificateExpiryTest {
 
     private void install(TestAuthority authority, Duration age, Duration left) throws IOException {
         Files.writeString(file("tls.trusted-certificates"), authority.certificate());
-        authority.certify("server", now.minus(age), now.plus(left)).write(file("tls.certificate"), file("tls.private-key"));
+        authority
+                .certify("server", now.minus(age), now.plus(left))
+                .write(file("tls.certificate"), file("tls.private-key"));
     }
 
     private Path file(String setting) {

@@ -1,21 +1,16 @@
 package io.millrace.cli.backup;
 
-import io.millrace.proto.storage.v1.BackupPhase;
-import io.millrace.proto.storage.v1.BackupAnnouncement;
-import io.millrace.common.error.MillraceException;
-import io.millrace.backup.place.StoredFile;
-import java.time.Instant;
-import io.millrace.backup.PruneJob;
-import io.millrace.backup.VerifyJob;
-import java.util.Optional;
 import io.millrace.backup.Backup;
 import io.millrace.backup.BackupJob;
 import io.millrace.backup.BackupSource;
 import io.millrace.backup.GrpcBackupSource;
 import io.millrace.backup.Narrator;
+import io.millrace.backup.PruneJob;
+import io.millrace.backup.VerifyJob;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.PlaceOptions;
 import io.millrace.backup.place.Scratch;
+import io.millrace.backup.place.StoredFile;
 import io.millrace.backup.salvage.Salvage;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.server.SettingsOptions;
@@ -23,12 +18,17 @@ import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
 import io.millrace.cli.terminal.Human;
 import io.millrace.common.env.DaemonThreads;
+import io.millrace.common.error.MillraceException;
 import io.millrace.objectstore.ObjectStoreException;
+import io.millrace.proto.storage.v1.BackupAnnouncement;
+import io.millrace.proto.storage.v1.BackupPhase;
 import io.millrace.server.config.DataConfig;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.grpc.ServerChannels;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -175,8 +175,9 @@ public final class BackupCommand implements Callable<Integer> {
 
     /** Nothing is staged in data.dir, which may be the last copy. */
     private void backUpLost(ServerConfig config, Narrator narrator) throws IOException {
-        Path work =
-                scratch != null ? scratch : Path.of(PlaceOptions.isBucket(to) ? System.getProperty("java.io.tmpdir") : to);
+        Path work = scratch != null
+                ? scratch
+                : Path.of(PlaceOptions.isBucket(to) ? System.getProperty("java.io.tmpdir") : to);
         try (BackupPlace place = places.open(to, Scratch.chosen(work));
                 Salvage salvage = new Salvage(config, work, narrator)) {
             backUp(config, remains.source(salvage, places, config.tier().place()), place, narrator);
@@ -199,10 +200,12 @@ public final class BackupCommand implements Callable<Integer> {
             if (!cluster.announce(BackupAnnouncement.newBuilder()
                     .setPhase(BackupPhase.BACKUP_PHASE_SUCCEEDED)
                     .setStartedMillis(Instant.parse(made.manifest().created()).toEpochMilli())
-                    .setSizeBytes(made.files().stream().mapToLong(StoredFile::bytes).sum())
+                    .setSizeBytes(
+                            made.files().stream().mapToLong(StoredFile::bytes).sum())
                     .setPlace(made.location())
                     .build())) {
-                narrator.say("warning: the cluster has not recorded this backup as its last one, which needs a finalized upgrade");
+                narrator.say(
+                        "warning: the cluster has not recorded this backup as its last one, which needs a finalized upgrade");
             }
         } catch (CommandFailure | MillraceException e) {
             narrator.say("warning: the cluster has not recorded this backup as its last one: " + e.getMessage());

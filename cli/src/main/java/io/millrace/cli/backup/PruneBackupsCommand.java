@@ -1,6 +1,5 @@
 package io.millrace.cli.backup;
 
-import java.util.Optional;
 import io.millrace.backup.Narrator;
 import io.millrace.backup.PruneJob;
 import io.millrace.backup.place.BackupPlace;
@@ -8,9 +7,9 @@ import io.millrace.backup.place.PlaceOptions;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
-import io.millrace.cli.terminal.Human;
 import io.millrace.cli.terminal.Verbosity;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -68,7 +67,8 @@ public final class PruneBackupsCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Narrator narrator = new TerminalNarrator(context, verbose ? Verbosity.VERBOSE : Verbosity.NORMAL);
         try (BackupPlace place = places.open(from)) {
-            PruneJob.Result result = new PruneJob(place, dryRun, narrator::say).run(keep, deleteUnfinished, Optional.empty());
+            PruneJob.Result result =
+                    new PruneJob(place, dryRun, narrator::say).run(keep, deleteUnfinished, Optional.empty());
             narrator.result(result.summary(dryRun));
             if (!result.unfinished().isEmpty()) {
                 String left = result.leftovers()

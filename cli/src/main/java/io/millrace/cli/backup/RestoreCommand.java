@@ -46,7 +46,8 @@ public final class RestoreCommand implements Callable<Integer> {
             names = "--from",
             paramLabel = "PLACE",
             required = true,
-            description = "A backup, or a place of backups, of which the latest is used: a directory, s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX.")
+            description =
+                    "A backup, or a place of backups, of which the latest is used: a directory, s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX.")
     private String from = "";
 
     @Mixin

@@ -39,7 +39,8 @@ final class StopOnSignal {
         DaemonThreads.numbered("millrace-release-backup-").newThread(job::stop).start();
         try {
             if (!ended.await(GRACE.toSeconds(), TimeUnit.SECONDS)) {
-                terminal.err().println("millrace: the unfinished backup is left; the next backup with --keep deletes it");
+                terminal.err()
+                        .println("millrace: the unfinished backup is left; the next backup with --keep deletes it");
                 terminal.err().flush();
             }
         } catch (InterruptedException e) {

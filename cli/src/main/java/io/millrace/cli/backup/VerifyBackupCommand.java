@@ -1,26 +1,18 @@
 package io.millrace.cli.backup;
 
-import io.millrace.backup.VerifyJob;
-import java.util.Optional;
 import io.millrace.backup.Backup;
-import io.millrace.backup.BackupManifest;
 import io.millrace.backup.Narrator;
-import io.millrace.backup.TierBackup;
-import io.millrace.backup.TierComparison;
+import io.millrace.backup.VerifyJob;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.PlaceOptions;
-import io.millrace.backup.place.StoredFile;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
-import io.millrace.cli.terminal.Human;
-import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.cli.terminal.Verbosity;
 import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.objectstore.Place;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,7 +39,8 @@ public final class VerifyBackupCommand implements Callable<Integer> {
             names = "--from",
             paramLabel = "PLACE",
             required = true,
-            description = "A backup, or a place of backups, of which the latest is used: a directory, s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX.")
+            description =
+                    "A backup, or a place of backups, of which the latest is used: a directory, s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX.")
     private String from = "";
 
     @Mixin

@@ -1,12 +1,12 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.common.feature.FeatureLevels;
-import java.time.temporal.ChronoUnit;
 import io.millrace.cli.terminal.Human;
 import io.millrace.cli.terminal.Json;
 import io.millrace.cli.terminal.Table;
 import io.millrace.cli.terminal.Terminal;
 import io.millrace.client.ClusterDescription;
+import io.millrace.common.feature.FeatureLevels;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,8 +49,13 @@ final class ClusterViews {
 
     private static String lastBackup(ClusterDescription status) {
         return status.lastBackup()
-                .map(last -> last.started().truncatedTo(ChronoUnit.SECONDS) + ", " + Human.bytes(last.sizeBytes()) + ", " + last.place())
-                .orElse(recordsBackups(status) ? "never" : "not recorded until the upgrade to feature level " + FeatureLevels.LAST_BACKUP + " is finalized");
+                .map(last -> last.started().truncatedTo(ChronoUnit.SECONDS) + ", " + Human.bytes(last.sizeBytes())
+                        + ", " + last.place())
+                .orElse(
+                        recordsBackups(status)
+                                ? "never"
+                                : "not recorded until the upgrade to feature level " + FeatureLevels.LAST_BACKUP
+                                        + " is finalized");
     }
 
     private static boolean recordsBackups(ClusterDescription status) {

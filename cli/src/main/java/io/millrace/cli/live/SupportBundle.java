@@ -107,8 +107,7 @@ final class SupportBundle {
             safe.getLastBackupBuilder().setPlace(SafeSettings.OMITTED);
         }
         return TextFormat.printer()
-                .printToString(safe
-                        .clearProblems()
+                .printToString(safe.clearProblems()
                         .addAllProblems(redact(config, status.getProblemsList()))
                         .clearImbalances()
                         .addAllImbalances(redact(config, status.getImbalancesList())));

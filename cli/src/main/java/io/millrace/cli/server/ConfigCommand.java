@@ -1,12 +1,12 @@
 package io.millrace.cli.server;
 
 import io.millrace.server.CertificateCheck;
-import java.util.ArrayList;
-import java.util.List;
 import io.millrace.server.config.ConfigDocs;
 import io.millrace.server.config.ConfigLoader;
 import io.millrace.server.config.ServerConfig;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

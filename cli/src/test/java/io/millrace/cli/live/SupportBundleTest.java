@@ -1,9 +1,9 @@
 package io.millrace.cli.live;
 
-import io.millrace.proto.api.v1.LastBackup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proto.api.v1.ClusterStatusResponse;
+import io.millrace.proto.api.v1.LastBackup;
 import io.millrace.server.config.ConfigLoader;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

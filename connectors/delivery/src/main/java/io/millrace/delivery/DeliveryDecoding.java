@@ -1,7 +1,7 @@
 package io.millrace.delivery;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.schema.Column;
 import io.millrace.delivery.destination.postgres.PostgresDestination;

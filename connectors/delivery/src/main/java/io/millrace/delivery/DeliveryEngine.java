@@ -1,6 +1,5 @@
 package io.millrace.delivery;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.client.MillraceClient;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.delivery.SealedUrls;
@@ -9,6 +8,7 @@ import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.delivery.destination.CatalogSettings;
@@ -259,7 +259,9 @@ public final class DeliveryEngine implements AutoCloseable {
                             .build());
         } catch (MillraceException e) {
             LOG.warn(
-                    "The message of delivery {} could not be stored; retrying: {}", SafeText.of(delivery.getName()), e.getMessage());
+                    "The message of delivery {} could not be stored; retrying: {}",
+                    SafeText.of(delivery.getName()),
+                    e.getMessage());
         }
     }
 
@@ -346,7 +348,9 @@ public final class DeliveryEngine implements AutoCloseable {
             defaultMessage.ifPresent(message -> pin(delivery, message));
         } catch (MillraceException e) {
             LOG.warn(
-                    "The check of delivery {} could not be reported; retrying: {}", SafeText.of(delivery.getName()), e.getMessage());
+                    "The check of delivery {} could not be reported; retrying: {}",
+                    SafeText.of(delivery.getName()),
+                    e.getMessage());
         }
     }
 

@@ -1,8 +1,8 @@
 package io.millrace.delivery;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.SafeText;
 import io.millrace.delivery.format.Losses;
 import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.proto.api.v1.Delivery;

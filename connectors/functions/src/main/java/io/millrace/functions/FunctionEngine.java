@@ -1,9 +1,9 @@
 package io.millrace.functions;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.client.MillraceClient;
 import io.millrace.common.env.Environment;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.function.FunctionSecrets;
 import io.millrace.common.function.Functions;
 import io.millrace.common.metadata.Definitions;
@@ -259,7 +259,8 @@ public final class FunctionEngine implements AutoCloseable {
                 } catch (MillraceException e) {
                     if (unreported.add(function.getId())) {
                         LOG.warn(
-                                "The check of function {} could not be reported; retrying: {}", SafeText.of(function.getName()),
+                                "The check of function {} could not be reported; retrying: {}",
+                                SafeText.of(function.getName()),
                                 e.getMessage());
                     }
                 } finally {

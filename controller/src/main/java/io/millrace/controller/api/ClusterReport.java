@@ -1,11 +1,7 @@
 package io.millrace.controller.api;
 
-import java.util.stream.Stream;
-import io.millrace.controller.calls.AdminBackend;
-import io.millrace.common.env.TimeSource;
-import io.millrace.controller.status.Finding.Kind;
-import io.millrace.controller.status.Finding;
 import io.millrace.common.encryption.MissingKeys;
+import io.millrace.common.env.TimeSource;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
@@ -14,6 +10,7 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.NodeInfo;
 import io.millrace.common.metadata.ProcessInfo;
 import io.millrace.common.metadata.StreamInfo;
+import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.liveness.CleanerStalls;
 import io.millrace.controller.liveness.HeardClocks;
 import io.millrace.controller.liveness.HeardHealth;
@@ -24,6 +21,8 @@ import io.millrace.controller.liveness.NodeReport;
 import io.millrace.controller.placement.GroupPlanner;
 import io.millrace.controller.placement.PlacementSettings;
 import io.millrace.controller.placement.ReplicaGrowth;
+import io.millrace.controller.status.Finding;
+import io.millrace.controller.status.Finding.Kind;
 import io.millrace.proto.api.v1.ClusterStatusResponse;
 import io.millrace.proto.api.v1.GroupStatus;
 import io.millrace.proto.api.v1.NodeStatus;
@@ -34,6 +33,7 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** ClusterStatus: what there is and what is wrong, in sentences. It changes nothing, and is meaningful on the leader. */
 public final class ClusterReport {
@@ -73,10 +73,13 @@ public final class ClusterReport {
         controllers.forEach(controller -> report.addControllers(controller.value()));
         image.nodes().values().forEach(node -> report.addNodes(node(image, liveness, node, nowNanos)));
         image.groups().values().forEach(group -> report.addGroups(group(liveness, group)));
-        image.cluster().backupHistory().last().ifPresent(last -> report.getLastBackupBuilder()
-                .setStartedMillis(last.getStartedMillis())
-                .setSizeBytes(last.getSizeBytes())
-                .setPlace(last.getPlace()));
+        image.cluster()
+                .backupHistory()
+                .last()
+                .ifPresent(last -> report.getLastBackupBuilder()
+                        .setStartedMillis(last.getStartedMillis())
+                        .setSizeBytes(last.getSizeBytes())
+                        .setPlace(last.getPlace()));
         for (Finding finding : findings(image, liveness, backend, time)) {
             if (finding.kind().level() == Finding.Level.PROBLEM) {
                 report.addProblems(finding.text());
@@ -159,14 +162,16 @@ public final class ClusterReport {
                 .wrong(nowMillis)
                 .forEach((node, ahead) -> findings.add(Kind.CLOCK.of("The clock of node " + node + " is "
                         + HeardClocks.describe(ahead) + " the cluster's time; correct the clock.")));
-        image.groups().values().forEach(group -> findings.addAll(Kind.REPLICA_GROUP.ofAll(problems(group, liveness, nowNanos))));
+        image.groups()
+                .values()
+                .forEach(group -> findings.addAll(Kind.REPLICA_GROUP.ofAll(problems(group, liveness, nowNanos))));
         findings.addAll(Kind.LOST_RECORDS.ofAll(lostRecords(image, liveness)));
         findings.addAll(Kind.TIER.ofAll(new HeardTier(image, liveness, nowNanos).problems()));
         findings.addAll(Kind.DATA_KEY.ofAll(missingKeys(image, liveness, nowNanos, nowMillis)));
         CleanerStalls.of(image, liveness, nowNanos)
                 .forEach((uid, reason) -> image.stream(uid)
-                        .ifPresent(stream ->
-                                findings.add(Kind.COMPACTION.of("The compaction of stream " + stream.name() + " is stalled. " + reason))));
+                        .ifPresent(stream -> findings.add(Kind.COMPACTION.of(
+                                "The compaction of stream " + stream.name() + " is stalled. " + reason))));
         findings.addAll(Kind.SLOW_CHANGE.ofAll(slowChanges(image, nowMillis)));
         return findings;
     }
@@ -180,7 +185,8 @@ public final class ClusterReport {
                             : "Node " + node + " has not sent a heartbeat for " + seconds + " s."));
         }
         return liveness.report(node).stream()
-                .flatMap(report -> Stream.concat(report.jobStalls().stream().map(Kind.NODE::of), report.certificates().stream()))
+                .flatMap(report ->
+                        Stream.concat(report.jobStalls().stream().map(Kind.NODE::of), report.certificates().stream()))
                 .map(finding -> finding.kind().of("Node " + node + " reports: " + finding.text()))
                 .toList();
     }

@@ -1,6 +1,5 @@
 package io.millrace.controller.api;
 
-import io.millrace.controller.status.Finding;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.clock.codec.ClockMessages;
@@ -36,6 +35,7 @@ import io.millrace.controller.placement.LeaderBalancer.Transfer;
 import io.millrace.controller.publish.ImageChange;
 import io.millrace.controller.publish.ImageFollower;
 import io.millrace.controller.publish.ImagePublisher;
+import io.millrace.controller.status.Finding;
 import io.millrace.proto.internal.v1.AnnounceBackupResponse;
 import io.millrace.proto.internal.v1.ControllerServiceGrpc;
 import io.millrace.proto.internal.v1.DiskFill;
@@ -260,8 +260,11 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                 request.getJobStallsList(),
                 request.hasTier() ? Optional.of(TierViews.read(request.getTier())) : Optional.empty(),
                 Stream.concat(
-                        request.getCertificates().getProblemsList().stream().map(Finding.Kind.CERTIFICATE_EXPIRY::of),
-                        request.getCertificates().getWarningsList().stream().map(Finding.Kind.CERTIFICATE::of)).toList());
+                                request.getCertificates().getProblemsList().stream()
+                                        .map(Finding.Kind.CERTIFICATE_EXPIRY::of),
+                                request.getCertificates().getWarningsList().stream()
+                                        .map(Finding.Kind.CERTIFICATE::of))
+                        .toList());
     }
 
     private HeartbeatResponse news(NodeId node) {

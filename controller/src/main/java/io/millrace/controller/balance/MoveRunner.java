@@ -1,9 +1,9 @@
 package io.millrace.controller.balance;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.GroupId;
@@ -116,7 +116,9 @@ public final class MoveRunner {
         void start() {
             if (move.getPhase() == PartitionMove.Phase.CANCELING) {
                 LOG.warn(
-                        "{} is canceled. {}", SafeText.of(name), SafeText.of(ports.image()
+                        "{} is canceled. {}",
+                        SafeText.of(name),
+                        SafeText.of(ports.image()
                                 .get()
                                 .balance()
                                 .history(move.getStreamUid(), move.getPartition())

@@ -1,10 +1,10 @@
 package io.millrace.controller.calls;
 
-import io.millrace.controller.status.Finding;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.command.Response;
 import io.millrace.controller.liveness.Liveness;
+import io.millrace.controller.status.Finding;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import java.util.List;
 import java.util.Map;

@@ -1,16 +1,16 @@
 package io.millrace.controller.command;
 
-import io.millrace.proto.storage.v1.SuccessfulBackup;
-import io.millrace.proto.storage.v1.BackupPhase;
-import io.millrace.common.metadata.BackupHistory;
 import io.millrace.common.error.QuotedText;
-import java.util.Optional;
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.metadata.BackupHistory;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.proto.storage.v1.BackupAnnouncement;
+import io.millrace.proto.storage.v1.BackupPhase;
 import io.millrace.proto.storage.v1.MetadataEntry;
+import io.millrace.proto.storage.v1.SuccessfulBackup;
+import java.util.Optional;
 
 /** Makes and decides the commands with which a backup announces itself (ADR 0028), and with which the wait for one begins. */
 public final class BackupCommands {
@@ -53,7 +53,8 @@ public final class BackupCommands {
 
     /** Returns the command that begins the wait for a first backup, unless it has begun or cannot be recorded. */
     public static Optional<MetadataEntry> expect(ClusterInfo cluster) {
-        return cluster.allows(FeatureLevels.LAST_BACKUP) && cluster.backupHistory().waitingSinceMillis().isEmpty()
+        return cluster.allows(FeatureLevels.LAST_BACKUP)
+                        && cluster.backupHistory().waitingSinceMillis().isEmpty()
                 ? Optional.of(MetadataEntry.newBuilder()
                         .setFeatureLevel(FeatureLevels.LAST_BACKUP)
                         .setExpectBackups(true)
@@ -72,11 +73,13 @@ public final class BackupCommands {
 
     static Outcome handle(MetadataImage image, Stamp stamp, MetadataEntry entry) {
         BackupAnnouncement announcement = entry.getAnnounceBackup();
-        ClusterInfo cluster = image.cluster().withBackups(image.cluster().backups().after(announcement, stamp.nowMillis()));
+        ClusterInfo cluster =
+                image.cluster().withBackups(image.cluster().backups().after(announcement, stamp.nowMillis()));
         // A leader of an earlier version logs a success at level 7 and records nothing, so no replica may record it.
         boolean isRecorded = announcement.getPhase() == BackupPhase.BACKUP_PHASE_SUCCEEDED
                 && entry.getFeatureLevel() >= FeatureLevels.LAST_BACKUP;
-        return Outcome.done(MetadataRecords.cluster(isRecorded ? withSuccess(cluster, announcement, stamp.nowMillis()) : cluster));
+        return Outcome.done(
+                MetadataRecords.cluster(isRecorded ? withSuccess(cluster, announcement, stamp.nowMillis()) : cluster));
     }
 
     /** The start comes from the caller's clock. If that is ahead, it must not postpone the alert. */

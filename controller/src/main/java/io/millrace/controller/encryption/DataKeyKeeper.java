@@ -1,8 +1,8 @@
 package io.millrace.controller.encryption;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.common.encryption.MasterKeys;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataImage;
@@ -117,7 +117,8 @@ public final class DataKeyKeeper {
         return update(stream, key -> !needsKey && isOutdated(key), needsKey).whenComplete((done, failure) -> {
             if (failure != null) {
                 LOG.warn(
-                        "The data keys of stream {} cannot be updated yet: {}", SafeText.of(stream.name()),
+                        "The data keys of stream {} cannot be updated yet: {}",
+                        SafeText.of(stream.name()),
                         GrpcErrors.unwrap(failure).getMessage());
             }
         });

@@ -1,10 +1,10 @@
 package io.millrace.controller.liveness;
 
-import io.millrace.controller.status.Finding;
 import io.millrace.common.clock.ClockReading;
 import io.millrace.common.encryption.MissingKeys;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
+import io.millrace.controller.status.Finding;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,7 +85,8 @@ public record NodeReport(
                 0,
                 Map.of(),
                 List.of(),
-                Optional.empty(), List.of());
+                Optional.empty(),
+                List.of());
     }
 
     /** What is known of a node that has just announced itself. */
@@ -106,7 +107,8 @@ public record NodeReport(
                 cores,
                 Map.of(),
                 List.of(),
-                Optional.empty(), List.of());
+                Optional.empty(),
+                List.of());
     }
 
     /** False for {@link #ofNew}, which does not know of the node's replicas. */

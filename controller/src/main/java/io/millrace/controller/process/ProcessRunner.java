@@ -1,8 +1,8 @@
 package io.millrace.controller.process;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.ExponentialBackoff;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ProcessInfo;
 import io.millrace.controller.command.TopicCommands;
@@ -203,7 +203,8 @@ public final class ProcessRunner {
                 LOG.warn(
                         "Process {} ({}) is stalled: {} failed {} times, most recently with {}; it is retried"
                                 + " until it succeeds",
-                        process.id(), SafeText.of(process.getClass().getSimpleName()),
+                        process.id(),
+                        SafeText.of(process.getClass().getSimpleName()),
                         where,
                         attempt,
                         failure.toString());

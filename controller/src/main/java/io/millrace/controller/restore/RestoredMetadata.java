@@ -1,10 +1,10 @@
 package io.millrace.controller.restore;
 
-import io.millrace.common.metadata.BackupHistory;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.LogPosition;
+import io.millrace.common.metadata.BackupHistory;
 import io.millrace.common.metadata.BalanceInfo;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.GroupInfo;

@@ -1,8 +1,8 @@
 package io.millrace.controller.stall;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.function.Functions;
 import io.millrace.common.metadata.Definitions;
 import io.millrace.common.metadata.MetadataImage;
@@ -89,7 +89,8 @@ public final class Stalls {
         if (loggedGroups.add(group.name())) {
             LOG.warn(
                     "The {} {} has been stalled on {} since {}: {}",
-                    definition.getKind(), SafeText.of(definition.getName()),
+                    definition.getKind(),
+                    SafeText.of(definition.getName()),
                     longest.shardId(),
                     Instant.ofEpochMilli(longest.sinceMillis()),
                     longest.reason());

@@ -22,7 +22,7 @@ public final class OverdueBackup {
         String fact = history.last().isPresent()
                 ? "The last successful backup began at " + time
                 : "No backup has ever succeeded, and one has been expected since " + time;
-        return Optional.of(Finding.Kind.BACKUP.of(
-                fact + ", which is longer ago than backup.max-age. Check the job that runs 'millrace cluster backup'."));
+        return Optional.of(Finding.Kind.BACKUP.of(fact
+                + ", which is longer ago than backup.max-age. Check the job that runs 'millrace cluster backup'."));
     }
 }

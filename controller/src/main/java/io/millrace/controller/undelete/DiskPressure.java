@@ -84,6 +84,8 @@ final class DiskPressure {
 
     /** The used bytes leave out the files of other programs, so they serve only for a disk without any free space. */
     private static long sizeBytes(NodeReport report) {
-        return report.diskFill() < 1 ? Math.round(report.diskFreeBytes() / (1 - report.diskFill())) : report.diskUsedBytes();
+        return report.diskFill() < 1
+                ? Math.round(report.diskFreeBytes() / (1 - report.diskFill()))
+                : report.diskUsedBytes();
     }
 }

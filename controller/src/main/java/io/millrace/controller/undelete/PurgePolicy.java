@@ -1,20 +1,20 @@
 package io.millrace.controller.undelete;
 
-import io.millrace.controller.placement.MoveSpace;
-import io.millrace.common.metadata.ShardInfo;
-import java.util.stream.Stream;
-import java.util.ArrayList;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
+import io.millrace.controller.placement.MoveSpace;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.DoubleSupplier;
+import java.util.stream.Stream;
 
 /**
  * Decides how long deleted streams are kept. It changes nothing.
@@ -78,20 +78,27 @@ public record PurgePolicy(Optional<Duration> configured, DoubleSupplier slowAt) 
     /** Returns as few streams as make room on a disk. A shard that was not measured counts as empty. */
     static List<Purge> relieving(MetadataImage image, DiskPressure.Shortage disk, MoveSpace.Sizes sizes) {
         List<Map.Entry<StreamInfo, Long>> largestFirst = DeletedStreams.kept(image).stream()
-                .map(stream -> Map.entry(stream, shardsOn(image, stream, disk.node())
-                        .mapToLong(shard -> sizes.of(shard.group(), shard.uid()).orElse(0))
-                        .sum()))
+                .map(stream -> Map.entry(
+                        stream,
+                        shardsOn(image, stream, disk.node())
+                                .mapToLong(shard ->
+                                        sizes.of(shard.group(), shard.uid()).orElse(0))
+                                .sum()))
                 .sorted(Map.Entry.<StreamInfo, Long>comparingByValue().reversed())
                 .toList();
         long total = largestFirst.stream().mapToLong(Map.Entry::getValue).sum();
         long freed = 0;
         List<Purge> purges = new ArrayList<>();
         for (Map.Entry<StreamInfo, Long> stream : largestFirst) {
-            if (freed > disk.neededBytes() || total - freed <= MIN_GAIN * disk.sizeBytes() || purges.size() == MAX_PURGES_AT_ONCE) {
+            if (freed > disk.neededBytes()
+                    || total - freed <= MIN_GAIN * disk.sizeBytes()
+                    || purges.size() == MAX_PURGES_AT_ONCE) {
                 break;
             }
             freed += stream.getValue();
-            purges.add(new Purge(stream.getKey(), Optional.of("the disk of node " + disk.node() + " stayed near or above data.slow-at-percent")));
+            purges.add(new Purge(
+                    stream.getKey(),
+                    Optional.of("the disk of node " + disk.node() + " stayed near or above data.slow-at-percent")));
         }
         return purges;
     }
@@ -99,6 +106,8 @@ public record PurgePolicy(Optional<Duration> configured, DoubleSupplier slowAt) 
     /** Returns the shards of a stream that have a replica on a node. */
     static Stream<ShardInfo> shardsOn(MetadataImage image, StreamInfo stream, NodeId node) {
         return stream.allShards().stream()
-                .filter(shard -> image.group(shard.group()).filter(group -> group.replicas().contains(node)).isPresent());
+                .filter(shard -> image.group(shard.group())
+                        .filter(group -> group.replicas().contains(node))
+                        .isPresent());
     }
 }

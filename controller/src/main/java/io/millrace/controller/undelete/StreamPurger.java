@@ -1,32 +1,30 @@
 package io.millrace.controller.undelete;
 
-import io.millrace.common.error.SafeText;
-import io.millrace.controller.placement.MoveSpace;
-import io.millrace.common.metadata.ShardInfo;
-import io.millrace.common.id.GroupId;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Collectors;
-import java.util.Collection;
-import java.util.TreeSet;
-import java.util.Set;
-import io.millrace.controller.status.Finding.Kind;
-import io.millrace.controller.status.Finding;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.error.SafeText;
+import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.ShardInfo;
 import io.millrace.controller.command.UndeleteCommands;
 import io.millrace.controller.liveness.Liveness;
+import io.millrace.controller.placement.MoveSpace;
+import io.millrace.controller.status.Finding;
+import io.millrace.controller.status.Finding.Kind;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,7 +51,12 @@ public final class StreamPurger {
     private record EarlyPurge(String sentence, long nanos) {}
 
     /** @param meter measures the shards of replica groups; its futures do not fail */
-    public StreamPurger(PurgePolicy policy, Collection<NodeId> controllers, Function<MetadataEntry, CompletableFuture<?>> log, Function<Set<GroupId>, CompletableFuture<MoveSpace.Sizes>> meter, TimeSource time) {
+    public StreamPurger(
+            PurgePolicy policy,
+            Collection<NodeId> controllers,
+            Function<MetadataEntry, CompletableFuture<?>> log,
+            Function<Set<GroupId>, CompletableFuture<MoveSpace.Sizes>> meter,
+            TimeSource time) {
         this.meter = meter;
         pressure = new DiskPressure(controllers);
         nextMeasuringNanos = time.monotonicNanos();
@@ -74,7 +77,8 @@ public final class StreamPurger {
         if (!proposal.isDone() || image.cluster().restore().isPending()) {
             return;
         }
-        List<DiskPressure.Shortage> shortages = pressure.observe(image, heard, policy.slowAt().getAsDouble(), time.monotonicNanos());
+        List<DiskPressure.Shortage> shortages =
+                pressure.observe(image, heard, policy.slowAt().getAsDouble(), time.monotonicNanos());
         List<PurgePolicy.Purge> purges = policy.next(image, time.clusterTime().expiryMillis(), maxShards)
                 .map(List::of)
                 .orElseGet(() -> relieving(image, shortages));
@@ -83,14 +87,16 @@ public final class StreamPurger {
             if (!shortages.isEmpty()) {
                 pressure.restart();
             }
-            proposal = CompletableFuture.allOf(purges.stream().map(this::propose).toArray(CompletableFuture<?>[]::new));
+            proposal =
+                    CompletableFuture.allOf(purges.stream().map(this::propose).toArray(CompletableFuture<?>[]::new));
         }
     }
 
     /** Measures the deleted streams on the disks that need room. A later call gets the result, and relieves one disk. */
     private List<PurgePolicy.Purge> relieving(MetadataImage image, List<DiskPressure.Shortage> shortages) {
         Set<GroupId> groups = shortages.stream()
-                .flatMap(disk -> DeletedStreams.kept(image).stream().flatMap(stream -> PurgePolicy.shardsOn(image, stream, disk.node())))
+                .flatMap(disk -> DeletedStreams.kept(image).stream()
+                        .flatMap(stream -> PurgePolicy.shardsOn(image, stream, disk.node())))
                 .map(ShardInfo::group)
                 .collect(Collectors.toCollection(TreeSet::new));
         if (groups.isEmpty()) {

@@ -1,6 +1,5 @@
 package io.millrace.controller.api;
 
-import io.millrace.controller.status.Finding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.clock.ClockReading;
@@ -21,6 +20,7 @@ import io.millrace.controller.liveness.Reports;
 import io.millrace.controller.placement.GroupPlanner;
 import io.millrace.controller.placement.PlacementSettings;
 import io.millrace.controller.placement.StopCheck;
+import io.millrace.controller.status.Finding;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,7 +86,9 @@ class ClusterReportTest {
     }
 
     private List<String> problems(long now) {
-        return report.findings(image, liveness, now, 0).stream().map(Finding::text).toList();
+        return report.findings(image, liveness, now, 0).stream()
+                .map(Finding::text)
+                .toList();
     }
 
     @Test

@@ -32,7 +32,8 @@ public final class Reports {
                 0,
                 Map.of(),
                 List.of(),
-                Optional.empty(), List.of());
+                Optional.empty(),
+                List.of());
     }
 
     /** Returns a heartbeat with a report about the tier. */
@@ -53,7 +54,8 @@ public final class Reports {
                 0,
                 Map.of(),
                 List.of(),
-                Optional.of(tier), List.of());
+                Optional.of(tier),
+                List.of());
     }
 
     public static NodeReport of(NodeId node, long incarnation, List<NodeReport.Replica> replicas) {

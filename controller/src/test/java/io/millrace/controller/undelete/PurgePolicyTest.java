@@ -11,7 +11,6 @@ import io.millrace.controller.command.UndeleteCommands;
 import io.millrace.controller.command.World;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,10 +67,7 @@ class PurgePolicyTest {
     }
 
     private String next(int maxShards) {
-        return policy.next(
-                        world.image(),
-                        world.nowMillis(),
-                        maxShards)
+        return policy.next(world.image(), world.nowMillis(), maxShards)
                 .map(purge -> DeletedStreams.publicName(purge.stream())
                         + purge.shortage().map(": "::concat).orElse(""))
                 .orElse("");

@@ -30,14 +30,16 @@ class StreamPurgerTest {
     private final SimulatedEnvironment env = new SimulatedEnvironment(1);
     private final World world = World.withGroups();
     private final Map<Long, Long> bytesOfShards = new HashMap<>();
-    private final MoveSpace.Sizes sizes = (group, uid) -> bytesOfShards.containsKey(uid) ? OptionalLong.of(bytesOfShards.get(uid)) : OptionalLong.empty();
+    private final MoveSpace.Sizes sizes = (group, uid) ->
+            bytesOfShards.containsKey(uid) ? OptionalLong.of(bytesOfShards.get(uid)) : OptionalLong.empty();
     private final StreamPurger purger = new StreamPurger(
             new PurgePolicy(Optional.of(Duration.ofDays(36_500)), () -> 0.85),
             world.image().nodes().keySet(),
             command -> CompletableFuture.completedFuture(world.accept(command)),
             groups -> CompletableFuture.completedFuture(sizes),
             env.time());
-    private Liveness heard = Liveness.startingAt(env.time().monotonicNanos(), Duration.ofSeconds(5).toNanos());
+    private Liveness heard = Liveness.startingAt(
+            env.time().monotonicNanos(), Duration.ofSeconds(5).toNanos());
 
     @Test
     void aDiskThatTheClusterCanDoWithoutPurgesNothing() {
@@ -105,7 +107,9 @@ class StreamPurgerTest {
     }
 
     private void delete(String name, double percentOfADisk) {
-        world.stream(name, 1).stream(name).allShards().forEach(shard -> bytesOfShards.put(shard.uid(), Math.round(percentOfADisk / 100 * DISK_BYTES)));
+        world.stream(name, 1).stream(name)
+                .allShards()
+                .forEach(shard -> bytesOfShards.put(shard.uid(), Math.round(percentOfADisk / 100 * DISK_BYTES)));
         world.wait(Duration.ofSeconds(1)).accept(UndeleteCommands.keeping(MetadataCommands.deleteStream(name, false)));
     }
 
@@ -115,7 +119,17 @@ class StreamPurgerTest {
             for (int i = 0; i < fills.length; i++) {
                 long free = Math.round((1 - fills[i]) * DISK_BYTES);
                 heard = heard.heard(
-                        new NodeReport(new NodeId("n" + (i + 1)), 1, List.of(), DISK_BYTES - free, free, 1, fills[i], FeatureLevels.KNOWN, NodeReport.Intent.GOES_ON, Optional.empty()),
+                        new NodeReport(
+                                new NodeId("n" + (i + 1)),
+                                1,
+                                List.of(),
+                                DISK_BYTES - free,
+                                free,
+                                1,
+                                fills[i],
+                                FeatureLevels.KNOWN,
+                                NodeReport.Intent.GOES_ON,
+                                Optional.empty()),
                         env.time().monotonicNanos());
             }
             purger.tick(world.image(), heard, 100);
@@ -123,6 +137,8 @@ class StreamPurgerTest {
     }
 
     private List<String> kept() {
-        return DeletedStreams.kept(world.image()).stream().map(DeletedStreams::publicName).toList();
+        return DeletedStreams.kept(world.image()).stream()
+                .map(DeletedStreams::publicName)
+                .toList();
     }
 }

@@ -1,7 +1,7 @@
 package io.millrace.console;
 
-import io.millrace.common.feature.FeatureLevels;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.console.Attention.Finding;
 import io.millrace.proto.api.v1.ClusterStatusResponse;
 import io.millrace.proto.api.v1.DescribeStreamLoadResponse;

@@ -55,7 +55,10 @@ final class AzureConnection implements StoreConnection {
      * @param transport changes the client that sends all requests, including those for tokens
      */
     AzureConnection(
-            AzureAccount account, Map<String, String> variables, Duration timeout, UnaryOperator<HttpClient> transport) {
+            AzureAccount account,
+            Map<String, String> variables,
+            Duration timeout,
+            UnaryOperator<HttpClient> transport) {
         this.account = account;
         this.variables = variables;
         this.timeout = timeout;
@@ -118,8 +121,8 @@ final class AzureConnection implements StoreConnection {
         } catch (IllegalArgumentException notBase64) {
             // Its message has a character of the key.
         }
-        throw missing(account.keyFile().map(Path::toString).orElse("AZURE_STORAGE_KEY")
-                + " is not an account key in Base64");
+        throw missing(
+                account.keyFile().map(Path::toString).orElse("AZURE_STORAGE_KEY") + " is not an account key in Base64");
     }
 
     private String read(Path file) {

@@ -189,12 +189,13 @@ final class AzureObjectStore implements ObjectStore {
     @Override
     public void deleteEmptyFolders(String prefix) {
         String folder = prefix.substring(0, prefix.length() - 1);
-        List<String> directories = failures.translate(() -> container.get().listBlobs(withMetadata(folder), null).stream()
-                .filter(item -> isDirectory(item.getMetadata()))
-                .map(BlobItem::getName)
-                .filter(name -> name.equals(folder) || name.startsWith(prefix))
-                .sorted(Comparator.reverseOrder())
-                .toList());
+        List<String> directories =
+                failures.translate(() -> container.get().listBlobs(withMetadata(folder), null).stream()
+                        .filter(item -> isDirectory(item.getMetadata()))
+                        .map(BlobItem::getName)
+                        .filter(name -> name.equals(folder) || name.startsWith(prefix))
+                        .sorted(Comparator.reverseOrder())
+                        .toList());
         for (String directory : directories) {
             if (entries(directory + "/", "", 1).isEmpty()) {
                 delete(directory);
@@ -270,9 +271,10 @@ final class AzureObjectStore implements ObjectStore {
 
     @Override
     public Optional<Lock> lock(String key) {
-        boolean isImmutable = failures.translate(() -> container.get().getProperties().hasImmutabilityPolicy()
-                || Stream.ofNullable(blob(key).getProperties().getImmutabilityPolicy())
-                        .anyMatch(policy -> policy.getExpiryTime() != null));
+        boolean isImmutable =
+                failures.translate(() -> container.get().getProperties().hasImmutabilityPolicy()
+                        || Stream.ofNullable(blob(key).getProperties().getImmutabilityPolicy())
+                                .anyMatch(policy -> policy.getExpiryTime() != null));
         if (isImmutable) {
             throw new ObjectStoreException(
                     Problem.DENIED,

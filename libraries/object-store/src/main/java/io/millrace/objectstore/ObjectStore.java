@@ -1,9 +1,9 @@
 package io.millrace.objectstore;
 
-import java.time.Instant;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 

@@ -3,13 +3,9 @@ package io.millrace.objectstore;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.file.UserPath;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -26,7 +22,8 @@ public record Place(String written, String bucket, Target target) {
     private static final Pattern FORM =
             Pattern.compile("(?:([a-z0-9][a-z0-9.-]*\\*?|\\*)=)?((?:/|~|https?://|amazon:|azure:).*)");
     private static final Pattern CREDENTIALS = Pattern.compile("://.*@");
-    private static final Map<String, String> OPTIONS = Map.of("region", ".+", "path-style", "true|false", "profile", ".+");
+    private static final Map<String, String> OPTIONS =
+            Map.of("region", ".+", "path-style", "true|false", "profile", ".+");
     private static final String AMAZON = "amazon:";
     private static final String AZURE = "azure:";
 
@@ -101,8 +98,9 @@ public record Place(String written, String bucket, Target target) {
     }
 
     private static IllegalArgumentException wrong(String written, String problem) {
-        return new IllegalArgumentException("'" + PlaceSyntax.withoutOptions(written) + "' " + problem
-                + "; write BUCKET=/absolute/directory, BUCKET=https://store:port, BUCKET=amazon:REGION or CONTAINER=azure:ACCOUNT");
+        return new IllegalArgumentException(
+                "'" + PlaceSyntax.withoutOptions(written) + "' " + problem
+                        + "; write BUCKET=/absolute/directory, BUCKET=https://store:port, BUCKET=amazon:REGION or CONTAINER=azure:ACCOUNT");
     }
 
     private static Target store(String written, String target) {
@@ -122,7 +120,8 @@ public record Place(String written, String bucket, Target target) {
                     profile);
         }
         return new Store(
-                Optional.of(PlaceSyntax.url(address).orElseThrow(() -> wrong(written, "has no URL like https://minio.example:9000"))),
+                Optional.of(PlaceSyntax.url(address)
+                        .orElseThrow(() -> wrong(written, "has no URL like https://minio.example:9000"))),
                 options.getOrDefault("region", S3Settings.DEFAULT_REGION),
                 options.getOrDefault("path-style", "true").equals("true"),
                 profile);

@@ -36,7 +36,8 @@ final class PlaceSyntax {
             String values = known.get(pair[0]);
             if (pair.length != 2 || values == null || !pair[1].matches(values)) {
                 throw new IllegalArgumentException("'" + withoutOptions(written) + "' has the option '"
-                        + (values == null || option.length() > MAX_SHOWN_OPTION ? pair[0] : option) + "'; use " + advice);
+                        + (values == null || option.length() > MAX_SHOWN_OPTION ? pair[0] : option) + "'; use "
+                        + advice);
             }
             options.put(pair[0], pair[1]);
         }

@@ -1,8 +1,8 @@
 package io.millrace.objectstore;
 
-import java.util.function.Supplier;
 import io.millrace.objectstore.ObjectStore.Lock;
 import java.util.Optional;
+import java.util.function.Supplier;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ObjectLockRetention;
@@ -17,8 +17,11 @@ record S3Locks(S3Client client, String bucket, S3Failures failures) {
 
     /** Object Lock needs versioning, which HEAD shows without any further permission. */
     Optional<Lock> of(String key) {
-        HeadObjectResponse head = failures.translate(() -> client.headObject(request -> request.bucket(bucket).key(key)));
-        return head.versionId() == null || head.versionId().equals("null") ? Optional.empty() : call(() -> retention(key));
+        HeadObjectResponse head = failures.translate(
+                () -> client.headObject(request -> request.bucket(bucket).key(key)));
+        return head.versionId() == null || head.versionId().equals("null")
+                ? Optional.empty()
+                : call(() -> retention(key));
     }
 
     /** HEAD would silently leave the retention out if the caller may not read it. */
@@ -31,7 +34,8 @@ record S3Locks(S3Client client, String bucket, S3Failures failures) {
                     ? Optional.empty()
                     : Optional.of(new Lock(retention.modeAsString(), retention.retainUntilDate()));
         } catch (S3Exception e) {
-            if (e.statusCode() == FORBIDDEN || (e.statusCode() >= INTERNAL_ERROR && e.statusCode() != NOT_IMPLEMENTED)) {
+            if (e.statusCode() == FORBIDDEN
+                    || (e.statusCode() >= INTERNAL_ERROR && e.statusCode() != NOT_IMPLEMENTED)) {
                 throw e;
             }
             return Optional.empty();
@@ -39,7 +43,9 @@ record S3Locks(S3Client client, String bucket, S3Failures failures) {
     }
 
     void extend(String key, Lock lock) {
-        if (call(() -> retention(key)).filter(now -> !now.until().isBefore(lock.until())).isEmpty()) {
+        if (call(() -> retention(key))
+                .filter(now -> !now.until().isBefore(lock.until()))
+                .isEmpty()) {
             call(() -> client.putObjectRetention(put -> put.bucket(bucket)
                     .key(key)
                     .retention(retention -> retention.mode(lock.mode()).retainUntilDate(lock.until()))));

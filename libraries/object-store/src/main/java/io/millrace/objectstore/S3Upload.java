@@ -1,15 +1,10 @@
 package io.millrace.objectstore;
 
-import io.millrace.common.hash.MessageDigests;
 import io.millrace.objectstore.ObjectStore.Traits;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.security.DigestInputStream;
-import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

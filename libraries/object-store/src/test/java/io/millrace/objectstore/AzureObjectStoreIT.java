@@ -114,7 +114,8 @@ class AzureObjectStoreIT extends ObjectStoreContractTest {
     void aDamagedFileIsNotStored(@TempDir Path local) throws IOException {
         Content damaged = new FileContent(Files.write(local.resolve("file"), new byte[3]), 3, Optional.of("00"));
 
-        assertThatThrownBy(() -> objects().write("damaged", damaged, Traits.NONE)).hasMessageContaining("instead of 00");
+        assertThatThrownBy(() -> objects().write("damaged", damaged, Traits.NONE))
+                .hasMessageContaining("instead of 00");
         assertThat(objects().exists("damaged")).isFalse();
     }
 

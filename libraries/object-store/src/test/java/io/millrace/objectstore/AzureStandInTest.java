@@ -62,7 +62,8 @@ class AzureStandInTest {
 
     private ObjectStore store(String options, Map<String, String> variables, HttpHandler blobs) {
         server.createContext(BLOBS, blobs);
-        AzureAccount account = (AzureAccount) Place.parse("azure:account" + options).target();
+        AzureAccount account =
+                (AzureAccount) Place.parse("azure:account" + options).target();
         connection = new AzureConnection(account, variables, timeout, real -> new HttpClient() {
             @Override
             public Mono<HttpResponse> send(HttpRequest request) {
@@ -229,7 +230,8 @@ class AzureStandInTest {
             exchange.getResponseHeaders().add("x-ms-copy-id", "1");
             exchange.getResponseHeaders().add("ETag", "\"one\"");
             exchange.getResponseHeaders().add("Last-Modified", "Thu, 01 Jan 2026 00:00:00 GMT");
-            exchange.getResponseHeaders().add("x-ms-copy-status", isPoll && polls.incrementAndGet() > 1 ? end : "pending");
+            exchange.getResponseHeaders()
+                    .add("x-ms-copy-status", isPoll && polls.incrementAndGet() > 1 ? end : "pending");
             send(exchange, isPoll ? 200 : 202, "");
         });
 
@@ -255,7 +257,8 @@ class AzureStandInTest {
     @Test
     void theDirectoriesOfAHierarchicalAccountAreNoObjects() {
         String folder = "<Metadata><hdi_isfolder>true</hdi_isfolder></Metadata>";
-        List<String> blobs = new CopyOnWriteArrayList<>(List.of("a", "a/empty", "a/empty/deep", "a/full", "a/full/1", "ab"));
+        List<String> blobs =
+                new CopyOnWriteArrayList<>(List.of("a", "a/empty", "a/empty/deep", "a/full", "a/full/1", "ab"));
         ObjectStore store = store("", KEY, exchange -> {
             if (exchange.getRequestMethod().equals("DELETE")) {
                 blobs.remove(exchange.getRequestURI().getPath().substring(BLOBS.length() + 1));
@@ -264,10 +267,13 @@ class AzureStandInTest {
             }
             String query = exchange.getRequestURI().getQuery();
             String prefix = query.replaceFirst(".*prefix=([^&]*).*", "$1");
-            list(exchange, "", blobs.stream()
-                    .filter(name -> name.startsWith(prefix))
-                    .map(name -> blob(name, query.contains("metadata") && !name.endsWith("1") ? folder : ""))
-                    .toArray(String[]::new));
+            list(
+                    exchange,
+                    "",
+                    blobs.stream()
+                            .filter(name -> name.startsWith(prefix))
+                            .map(name -> blob(name, query.contains("metadata") && !name.endsWith("1") ? folder : ""))
+                            .toArray(String[]::new));
         });
 
         assertThat(store.list("a/", "", 10)).containsExactly("a/full/1");

@@ -1,15 +1,13 @@
 package io.millrace.objectstore;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Files;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.objectstore.ObjectStore.Traits;
 import io.millrace.testkit.S3Proxy;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +15,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 
@@ -68,9 +68,11 @@ class S3ObjectStoreTest extends ObjectStoreContractTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 9_000_000})
     void aDamagedFileIsNotStored(int bytes, @TempDir Path local) throws IOException {
-        Content damaged = new FileContent(Files.write(local.resolve("file"), new byte[bytes]), bytes, Optional.of("00"));
+        Content damaged =
+                new FileContent(Files.write(local.resolve("file"), new byte[bytes]), bytes, Optional.of("00"));
 
-        assertThatThrownBy(() -> objects().write("damaged", damaged, Traits.NONE)).hasMessageContaining("instead of 00");
+        assertThatThrownBy(() -> objects().write("damaged", damaged, Traits.NONE))
+                .hasMessageContaining("instead of 00");
         assertThat(objects().exists("damaged")).isFalse();
     }
 

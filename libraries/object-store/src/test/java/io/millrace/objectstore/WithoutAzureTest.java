@@ -1,8 +1,8 @@
 package io.millrace.objectstore;
 
-import io.millrace.testkit.SimulatedEnvironment;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testkit.SimulatedEnvironment;
 import java.io.File;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -20,7 +20,8 @@ class WithoutAzureTest {
     public static final class Opener implements Consumer<String> {
         @Override
         public void accept(String place) {
-            try (StoreConnection connection = Place.parse(place).target().connect(new SimulatedEnvironment(1).random("test"))) {
+            try (StoreConnection connection =
+                    Place.parse(place).target().connect(new SimulatedEnvironment(1).random("test"))) {
                 assertThat(connection.bucket("archive", problem -> "")).isNotNull();
             }
         }
@@ -35,15 +36,17 @@ class WithoutAzureTest {
         List<String> loaded = new CopyOnWriteArrayList<>();
         Thread thread = Thread.currentThread();
         ClassLoader usual = thread.getContextClassLoader();
-        try (URLClassLoader loader = new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()) {
-            @Override
-            protected Class<?> findClass(String name) throws ClassNotFoundException {
-                loaded.add(name);
-                return super.findClass(name);
-            }
-        }) {
+        try (URLClassLoader loader =
+                new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()) {
+                    @Override
+                    protected Class<?> findClass(String name) throws ClassNotFoundException {
+                        loaded.add(name);
+                        return super.findClass(name);
+                    }
+                }) {
             thread.setContextClassLoader(loader);
-            Object opener = loader.loadClass(Opener.class.getName()).getConstructor().newInstance();
+            Object opener =
+                    loader.loadClass(Opener.class.getName()).getConstructor().newInstance();
             var open = Consumer.class.getMethod("accept", Object.class);
 
             open.invoke(opener, "/directory");

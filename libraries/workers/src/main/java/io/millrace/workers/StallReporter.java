@@ -1,9 +1,9 @@
 package io.millrace.workers;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.metadata.StallLimits;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -121,7 +121,8 @@ public final class StallReporter<D> {
             logged = same.loggedMillis();
         } else {
             LOG.warn(
-                    "{} has been stalled since {}: {}", SafeText.of(kind.title(definition)),
+                    "{} has been stalled since {}: {}",
+                    SafeText.of(kind.title(definition)),
                     Instant.ofEpochMilli(longest.sinceMillis()),
                     (longest.shardId() + " " + longest.reason()).strip());
         }

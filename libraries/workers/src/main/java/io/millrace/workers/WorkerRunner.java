@@ -1,7 +1,7 @@
 package io.millrace.workers;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.error.SafeText;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.millrace.node.cluster;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.Timers;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.GroupInfo;
 import io.millrace.common.metadata.MetadataImage;

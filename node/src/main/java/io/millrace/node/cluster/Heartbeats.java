@@ -1,6 +1,5 @@
 package io.millrace.node.cluster;
 
-import io.millrace.proto.internal.v1.CertificateReport;
 import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.clock.codec.ClockMessages;
 import io.millrace.common.encryption.MissingKeys;
@@ -21,6 +20,7 @@ import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.repair.CorruptBlocks;
 import io.millrace.node.replica.repair.ReplicaIntegrity;
 import io.millrace.node.throttle.ReplicaDisk;
+import io.millrace.proto.internal.v1.CertificateReport;
 import io.millrace.proto.internal.v1.ControllerServiceGrpc;
 import io.millrace.proto.internal.v1.HeartbeatRequest;
 import io.millrace.proto.internal.v1.HeartbeatResponse;

@@ -1,6 +1,5 @@
 package io.millrace.node.encryption;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.common.encryption.Keyring;
 import io.millrace.common.encryption.MasterKeys;
 import io.millrace.common.encryption.MissingKeys;
@@ -8,6 +7,7 @@ import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.hash.HmacSha256;
 import io.millrace.common.metadata.MetadataImage;
@@ -253,7 +253,10 @@ public final class DataKeys {
             MillraceException cause = GrpcErrors.fromStatus(error);
             Failure before = failures.put(id, new Failure(cause, time.monotonicNanos()));
             if (before == null || before.cause().code() != cause.code()) {
-                LOG.warn("{} cannot be unwrapped; retrying: {}", SafeText.of(describe(id)), SafeText.of(String.valueOf(cause.getMessage())));
+                LOG.warn(
+                        "{} cannot be unwrapped; retrying: {}",
+                        SafeText.of(describe(id)),
+                        SafeText.of(String.valueOf(cause.getMessage())));
             }
         } else if (plain != null) {
             unwrapped.put(id, plain);

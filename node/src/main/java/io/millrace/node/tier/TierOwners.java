@@ -1,6 +1,5 @@
 package io.millrace.node.tier;
 
-import java.util.OptionalLong;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectStoreException;
@@ -13,6 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,8 +1,8 @@
 package io.millrace.server.auth;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.SafeText;
 import io.millrace.console.Guard;
 import io.millrace.server.config.Authentication;
 import io.prometheus.client.CollectorRegistry;
@@ -87,7 +87,8 @@ final class AnonymousCalls {
         if (logged.size() < MAX_ADDRESSES && logged.add(address)) {
             LOG.warn(
                     "{} calls {} without credentials; security.authentication: required would reject this call",
-                    address, SafeText.of(method));
+                    address,
+                    SafeText.of(method));
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.millrace.server.auth;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.access.ClusterPolicies;
 import io.millrace.access.QueueResources;
 import io.millrace.access.ResourceNames;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.metadata.AccessRules;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
@@ -81,7 +81,10 @@ final class PoliciesInForce extends Collector {
         } else {
             ClusterPolicies own = ClusterPolicies.of(account, now.access(), Map.of());
             ClusterPolicies all = resources.isEmpty() ? own : ClusterPolicies.of(account, now.access(), resources);
-            all.warnings().forEach(warning -> LOG.warn("{}", new SafeText(warning, "A policy does not work as written; see 'millrace policy list'.")));
+            all.warnings()
+                    .forEach(warning -> LOG.warn(
+                            "{}",
+                            new SafeText(warning, "A policy does not work as written; see 'millrace policy list'.")));
             next = new Compiled(now.access(), now.streams(), resources, own, all);
         }
         latest = next;

@@ -9,15 +9,16 @@ import java.util.List;
 /** Deliveries of streams to buckets. */
 public record DeliveryConfig(
         @Setting(
-                doc = "Maps bucket names to storage locations. The first matching entry is used, and no other"
-                        + " store is ever contacted. `BUCKET=/directory` writes files under `/directory/BUCKET`,"
-                        + " which all servers must share. `BUCKET=https://store:9000` selects an S3-compatible"
-                        + " store, and `BUCKET=amazon:REGION` selects Amazon S3. A trailing `*` in BUCKET is a"
-                        + " wildcard, and an entry without `BUCKET=` matches all buckets. Options follow a `?` and"
-                        + " are separated by `&`: `region=NAME`, `path-style=false`, and `profile=NAME` to use"
-                        + " credentials from an AWS profile. Otherwise, credentials come from the server's"
-                        + " environment. `CONTAINER=azure:ACCOUNT` selects Azure Blob Storage, with the options"
-                        + " `credential=key`, `workload-identity` or `managed-identity`, `key-file=/PATH` and `endpoint=URL`.")
+                doc =
+                        "Maps bucket names to storage locations. The first matching entry is used, and no other"
+                                + " store is ever contacted. `BUCKET=/directory` writes files under `/directory/BUCKET`,"
+                                + " which all servers must share. `BUCKET=https://store:9000` selects an S3-compatible"
+                                + " store, and `BUCKET=amazon:REGION` selects Amazon S3. A trailing `*` in BUCKET is a"
+                                + " wildcard, and an entry without `BUCKET=` matches all buckets. Options follow a `?` and"
+                                + " are separated by `&`: `region=NAME`, `path-style=false`, and `profile=NAME` to use"
+                                + " credentials from an AWS profile. Otherwise, credentials come from the server's"
+                                + " environment. `CONTAINER=azure:ACCOUNT` selects Azure Blob Storage, with the options"
+                                + " `credential=key`, `workload-identity` or `managed-identity`, `key-file=/PATH` and `endpoint=URL`.")
         List<Place> places,
 
         @Setting(

@@ -103,7 +103,9 @@ public record ServerConfig(
         @Section(doc = "An audit compares the replicas of each group with each other in the background.")
         AuditConfig audit,
 
-        @Section(doc = "The controllers watch whether [backups](../operate/backup.md) succeed. Give all of them the same value.")
+        @Section(
+                doc =
+                        "The controllers watch whether [backups](../operate/backup.md) succeed. Give all of them the same value.")
         BackupConfig backup,
 
         @Section(

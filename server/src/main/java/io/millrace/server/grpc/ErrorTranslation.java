@@ -1,6 +1,5 @@
 package io.millrace.server.grpc;
 
-import io.millrace.common.error.SafeText;
 import io.grpc.ForwardingServerCall;
 import io.grpc.ForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -11,6 +10,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.millrace.common.error.Blame;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.grpc.GrpcErrors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,7 +1,7 @@
 package io.millrace.server.identity;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.job.RepeatedWarnings;

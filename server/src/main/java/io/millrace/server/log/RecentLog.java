@@ -1,31 +1,31 @@
 package io.millrace.server.log;
 
-import ch.qos.logback.classic.spi.ThrowableProxy;
-import io.millrace.common.error.MillraceException;
-import io.grpc.StatusRuntimeException;
-import java.util.stream.Collectors;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.time.Instant;
-import io.millrace.common.error.SafeText;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
+import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.AppenderBase;
+import io.grpc.StatusRuntimeException;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.log.LogPosition;
 import io.millrace.server.config.SafeSettings;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,6 +49,7 @@ public final class RecentLog extends AppenderBase<ILoggingEvent> {
 
     /** Ratis begins most of its lines with such a name, for example {@code n1@group-000000000001->n2-GrpcLogAppender}. */
     private static final Pattern RAFT_REPLICA = Pattern.compile("[\\w.-]{1,64}@group-[0-9A-F]{12}[\\w.>-]{0,128}");
+
     private static final List<Class<?>> SAFE_TYPES = List.of(
             Number.class,
             Boolean.class,
@@ -105,11 +106,15 @@ public final class RecentLog extends AppenderBase<ILoggingEvent> {
         }
         String message = event.getMessage() == null || !isConstant(event.getMessage())
                 ? unknown(event.getMessage())
-                : MessageFormatter.basicArrayFormat(event.getMessage(), Stream.ofNullable(event.getArgumentArray())
-                        .flatMap(Arrays::stream)
-                        .map(RecentLog::shown)
-                        .toArray());
-        return message.contains(SafeSettings.OMITTED) && event.getLevel().isGreaterOrEqual(Level.WARN) ? message + origin(event) : message;
+                : MessageFormatter.basicArrayFormat(
+                        event.getMessage(),
+                        Stream.ofNullable(event.getArgumentArray())
+                                .flatMap(Arrays::stream)
+                                .map(RecentLog::shown)
+                                .toArray());
+        return message.contains(SafeSettings.OMITTED) && event.getLevel().isGreaterOrEqual(Level.WARN)
+                ? message + origin(event)
+                : message;
     }
 
     private static String shown(@Nullable Object argument) {
@@ -144,7 +149,9 @@ public final class RecentLog extends AppenderBase<ILoggingEvent> {
         if (failure instanceof MillraceException known) {
             return " " + known.code();
         }
-        return failure instanceof StatusRuntimeException call ? " " + call.getStatus().getCode() : "";
+        return failure instanceof StatusRuntimeException call
+                ? " " + call.getStatus().getCode()
+                : "";
     }
 
     private static boolean isSafe(@Nullable Object argument) {

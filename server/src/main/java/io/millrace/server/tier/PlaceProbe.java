@@ -82,9 +82,12 @@ public final class PlaceProbe {
     private void keepSign(String key, String marker, long nowMillis) {
         String found = written.isEmpty() ? "" : TierOwners.text(store, key);
         long signedMillis = TierOwners.signedMillis(found, marker).orElse(0);
-        boolean keptByAnother = !found.isEmpty() && !found.equals(written) && Math.abs(nowMillis - signedMillis) < OVERDUE.toMillis();
+        boolean keptByAnother =
+                !found.isEmpty() && !found.equals(written) && Math.abs(nowMillis - signedMillis) < OVERDUE.toMillis();
         if (keptByAnother) {
-            nextSignMillis = Math.min(signedMillis, nowMillis) + OVERDUE.toMillis() + Math.floorMod(random.nextLong(), MAX_STAGGER.toMillis());
+            nextSignMillis = Math.min(signedMillis, nowMillis)
+                    + OVERDUE.toMillis()
+                    + Math.floorMod(random.nextLong(), MAX_STAGGER.toMillis());
             return;
         }
         String sign = marker + " " + nowMillis;

@@ -1,13 +1,10 @@
 package io.millrace.server.tier;
 
-import io.millrace.objectstore.StoreConnection;
 import io.millrace.common.env.RandomSource;
-import io.millrace.objectstore.DirectoryObjectStore;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.Place;
 import io.millrace.objectstore.Problem;
-import io.millrace.objectstore.S3Connection;
-import java.util.Optional;
+import io.millrace.objectstore.StoreConnection;
 
 /** The bucket or directory that {@code tier.place} names. Nothing is contacted before the first call. Thread-safe. */
 public final class TierConnection implements AutoCloseable {

@@ -1,8 +1,8 @@
 package io.millrace.server.tier;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.file.DurableFiles;
 import io.millrace.common.id.NodeId;

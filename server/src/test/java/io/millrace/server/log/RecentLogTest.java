@@ -1,20 +1,20 @@
 package io.millrace.server.log;
 
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.util.stream.Stream;
-import java.util.regex.Pattern;
-import io.millrace.common.error.ErrorCode;
-import io.millrace.common.error.MillraceException;
-import io.millrace.common.error.SafeText;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.id.NodeId;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -57,7 +57,11 @@ class RecentLogTest {
         log.warn("built from " + marker);
 
         assertThat(recent.text())
-                .contains("cluster.bootstrap is set\n", "A policy is wrong.\n", "MillraceException STORAGE_FULL", "n1@group-00000000000A->n2-GrpcLogAppender [omitted]")
+                .contains(
+                        "cluster.bootstrap is set\n",
+                        "A policy is wrong.\n",
+                        "MillraceException STORAGE_FULL",
+                        "n1@group-00000000000A->n2-GrpcLogAppender [omitted]")
                 .containsPattern(": \\[omitted] \\(at RecentLogTest.java:\\d+")
                 .doesNotContain(marker);
     }
@@ -65,11 +69,25 @@ class RecentLogTest {
     /** Such a line has no constant words, so a bundle would show nothing of it. */
     @Test
     void noWarningOfAServerConsistsOfOneUndeclaredText() throws IOException {
-        Pattern bare = Pattern.compile("LOG(::(warn|error)|\\.(warn|error)\\(\\s*\"[{}: ]+\",(?![^;]*(SafeText|withoutTransactionalId)))");
-        for (String module : List.of("server", "controller", "node", "endpoints/kafka", "endpoints/gateway", "endpoints/console", "endpoints/registry", "connectors/delivery", "connectors/functions", "libraries/common", "libraries/workers")) {
+        Pattern bare = Pattern.compile(
+                "LOG(::(warn|error)|\\.(warn|error)\\(\\s*\"[{}: ]+\",(?![^;]*(SafeText|withoutTransactionalId)))");
+        for (String module : List.of(
+                "server",
+                "controller",
+                "node",
+                "endpoints/kafka",
+                "endpoints/gateway",
+                "endpoints/console",
+                "endpoints/registry",
+                "connectors/delivery",
+                "connectors/functions",
+                "libraries/common",
+                "libraries/workers")) {
             try (Stream<Path> files = Files.walk(Path.of("..", module, "src", "main", "java"))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
-                    assertThat(bare.matcher(Files.readString(file)).find()).as("%s needs a SafeText", file).isFalse();
+                    assertThat(bare.matcher(Files.readString(file)).find())
+                            .as("%s needs a SafeText", file)
+                            .isFalse();
                 }
             }
         }

@@ -1,8 +1,5 @@
 package io.millrace.server.tier;
 
-import io.millrace.node.tier.TierOwners;
-import java.util.stream.Stream;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +9,7 @@ import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.common.metadata.TierInfo;
+import io.millrace.node.tier.TierOwners;
 import io.millrace.node.tier.TierStanding;
 import io.millrace.objectstore.Content;
 import io.millrace.objectstore.DirectoryObjectStore;
@@ -21,7 +19,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,7 +62,8 @@ class GuardedStoreTest {
     void oneNodeKeepsTheSignAndAnotherTakesOverInTime() {
         ClusterInfo cluster = agreed();
         ObjectStore store = store(shared);
-        List<PlaceProbe> nodes = new ArrayList<>(Stream.generate(() -> new PlaceProbe(store, random)).limit(6).toList());
+        List<PlaceProbe> nodes = new ArrayList<>(
+                Stream.generate(() -> new PlaceProbe(store, random)).limit(6).toList());
         List<PlaceProbe> writers = new ArrayList<>();
         for (long second = 0; second < 3600; second++) {
             // Each node probes every ten seconds. The writer stops every ten minutes.

@@ -31,7 +31,8 @@ public final class Azurite implements AutoCloseable {
 
     private static final int CREATED = 201;
     private static final String VERSION = "2021-12-02";
-    private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US);
+    private static final DateTimeFormatter DATE =
+            DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US);
 
     private final NpmServer server;
     private final String authority;

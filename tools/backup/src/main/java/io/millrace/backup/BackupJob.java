@@ -1,6 +1,5 @@
 package io.millrace.backup;
 
-import org.jspecify.annotations.Nullable;
 import io.millrace.backup.place.BackupDraft;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.KeptFiles;
@@ -36,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Backs up a running cluster (ADR 0028): first the metadata, then each data group, then the metadata again. Each group therefore
@@ -102,7 +102,9 @@ public final class BackupJob {
                         backup -> !options.full() && cluster.stoppedAt().isEmpty())
                 .map(Backup::kept)
                 .orElse(KeptFiles.NONE);
-        try (BackupDraft draft = options.series() ? place.beginInSeries(folder, kept, narrator::say) : place.begin(folder, kept);
+        try (BackupDraft draft = options.series()
+                        ? place.beginInSeries(folder, kept, narrator::say)
+                        : place.begin(folder, kept);
                 BackupLease lease = new BackupLease(cluster, narrator)) {
             currentLease = lease;
             if (isStopped) {

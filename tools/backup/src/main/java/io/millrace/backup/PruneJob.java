@@ -1,8 +1,5 @@
 package io.millrace.backup;
 
-import java.util.Optional;
-import java.time.Instant;
-import java.time.Duration;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.KeptFiles;
 import io.millrace.backup.place.StoredFile;
@@ -10,10 +7,13 @@ import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Human;
 import io.millrace.objectstore.Content;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -59,7 +59,12 @@ public final class PruneJob {
      * @param overtaken whether they were kept for a folder that is older than a complete backup, so that its command has probably been killed
      */
     public record Result(
-            List<String> deleted, int sharedFiles, long sharedBytes, List<String> unfinished, boolean keptShared, boolean overtaken) {
+            List<String> deleted,
+            int sharedFiles,
+            long sharedBytes,
+            List<String> unfinished,
+            boolean keptShared,
+            boolean overtaken) {
 
         public String summary(boolean dryRun) {
             return (dryRun ? "would delete " : "deleted ") + Human.count(deleted.size(), "backup") + " and "
@@ -133,7 +138,8 @@ public final class PruneJob {
         }
         List<String> left = new ArrayList<>(others);
         left.removeAll(old);
-        for (String draft : place.drafts().stream().filter(DRAFT.asMatchPredicate()).toList()) {
+        for (String draft :
+                place.drafts().stream().filter(DRAFT.asMatchPredicate()).toList()) {
             if (deleteUnfinished && draft.compareTo(newest) < 0) {
                 announce(draft);
                 if (!dryRun) {

@@ -24,7 +24,6 @@ import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.Place;
 import io.millrace.proto.storage.v1.CatalogMetadata;
 import io.millrace.proto.storage.v1.ObjectRow;
-import io.millrace.raft.checkpoint.CheckpointCopy.KnownFile;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.tier.GuardedStore;
 import io.millrace.server.tier.PlaceProbe;
@@ -81,7 +80,12 @@ public final class TierBackup {
 
     /** Lists the stored objects in a backup, and copies them from {@code source} if that is present. */
     BackupManifest.Tier add(
-            BackupDraft draft, TierInfo tier, Instant began, List<ObjectRow> rows, Optional<Place> source, BackupLease lease)
+            BackupDraft draft,
+            TierInfo tier,
+            Instant began,
+            List<ObjectRow> rows,
+            Optional<Place> source,
+            BackupLease lease)
             throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         for (ObjectRow row : rows) {
@@ -158,8 +162,8 @@ public final class TierBackup {
         for (Path at = parent; at != null && at.startsWith(directory); at = at.getParent()) {
             DurableFiles.sync(at);
         }
-        StoredFile stored =
-                new StoredFile(COPIES + "/" + key, Files.size(file), HexFormat.of().formatHex(digest.digest()));
+        StoredFile stored = new StoredFile(
+                COPIES + "/" + key, Files.size(file), HexFormat.of().formatHex(digest.digest()));
         draft.keepReusable(COPIES, List.of(stored), bytes -> {});
         return stored;
     }

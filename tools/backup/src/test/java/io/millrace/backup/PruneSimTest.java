@@ -1,7 +1,5 @@
 package io.millrace.backup;
 
-import java.util.Optional;
-import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,12 +14,14 @@ import io.millrace.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -116,7 +116,10 @@ class PruneSimTest {
         backUp(place, true, List.of(1, 2));
         backUp(place, true, List.of(2, 3));
         Set<String> before = new HashSet<>(objects.keySet());
-        assertThat(new PruneJob(place, true, line -> {}).run(1, true, Optional.empty()).sharedFiles()).isEqualTo(1);
+        assertThat(new PruneJob(place, true, line -> {})
+                        .run(1, true, Optional.empty())
+                        .sharedFiles())
+                .isEqualTo(1);
         String lost = objects.pollLastEntry().getKey();
         before.remove(lost);
         assertThatThrownBy(() -> prune(place, 1)).hasMessageContaining(lost);
@@ -193,10 +196,12 @@ class PruneSimTest {
     }
 
     private void backUp(BackupPlace place, boolean series, List<Integer> packs) throws IOException {
-        String folder = BackupJob.NAME.format(Instant.parse("2026-01-01T00:00:00Z").plusSeconds(backups++));
+        String folder =
+                BackupJob.NAME.format(Instant.parse("2026-01-01T00:00:00Z").plusSeconds(backups++));
         KeptFiles before =
                 Backup.newestAtHand(place, line -> {}).map(Backup::kept).orElse(KeptFiles.NONE);
-        try (BackupDraft draft = series ? place.beginInSeries(folder, before, line -> {}) : place.begin(folder, before)) {
+        try (BackupDraft draft =
+                series ? place.beginInSeries(folder, before, line -> {}) : place.begin(folder, before)) {
             List<StoredFile> files = new ArrayList<>();
             if (packs.contains(4)) {
                 add(draft, 0);
@@ -272,7 +277,8 @@ class PruneSimTest {
                 @Override
                 public List<String> folders() throws IOException {
                     return super.folders().stream()
-                            .filter(folder -> bug != PlantedBug.UNFINISHED_BACKUPS_ARE_OVERLOOKED || objects.containsKey(folder + "/" + MANIFEST))
+                            .filter(folder -> bug != PlantedBug.UNFINISHED_BACKUPS_ARE_OVERLOOKED
+                                    || objects.containsKey(folder + "/" + MANIFEST))
                             .toList();
                 }
 
@@ -293,8 +299,10 @@ class PruneSimTest {
                             random.ints(2, 0, 5).distinct().boxed().toList());
                 }
             } catch (IOException | RuntimeException e) {
-                // A pruner gives up if another one deletes a backup that it meant to keep. A backup fails only if it is deleted.
-                boolean isAbandoned = deletesUnfinished && String.valueOf(e.getMessage()).contains("cannot be finished");
+                // A pruner gives up if another one deletes a backup that it meant to keep. A backup fails only if it is
+                // deleted.
+                boolean isAbandoned =
+                        deletesUnfinished && String.valueOf(e.getMessage()).contains("cannot be finished");
                 abandonedWhileRunning += isAbandoned ? 1 : 0;
                 failure = killed || isAbandoned || (prunes && e instanceof CommandFailure) ? null : e;
             } finally {

@@ -1,6 +1,5 @@
 package io.millrace.client.internal.admin;
 
-import io.millrace.proto.api.v1.LastBackup;
 import io.millrace.client.ClusterDescription;
 import io.millrace.client.ConsumerDescription;
 import io.millrace.client.ShardDescription;
@@ -14,6 +13,7 @@ import io.millrace.proto.api.v1.ClusterStatusResponse;
 import io.millrace.proto.api.v1.Consumer;
 import io.millrace.proto.api.v1.DescribeStreamLoadResponse;
 import io.millrace.proto.api.v1.GroupStatus;
+import io.millrace.proto.api.v1.LastBackup;
 import io.millrace.proto.api.v1.NodeStatus;
 import io.millrace.proto.api.v1.Shard;
 import io.millrace.proto.api.v1.ShardLoad;
@@ -131,7 +131,8 @@ final class Descriptions {
     }
 
     private static ClusterDescription.Backup backup(LastBackup backup) {
-        return new ClusterDescription.Backup(Instant.ofEpochMilli(backup.getStartedMillis()), backup.getSizeBytes(), backup.getPlace());
+        return new ClusterDescription.Backup(
+                Instant.ofEpochMilli(backup.getStartedMillis()), backup.getSizeBytes(), backup.getPlace());
     }
 
     static ClusterDescription.Node node(NodeStatus node) {

@@ -1,7 +1,7 @@
 package io.millrace.delivery.shard;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.common.env.RandomSource;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.hash.MessageDigests;
 import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.format.ObjectBytes;
@@ -156,7 +156,8 @@ final class RangeLoader {
             }
             String manifest = new FailedLoads(parts, output).add(range, plan(range), String.valueOf(e.getMessage()));
             LOG.warn(
-                    "Delivery {} has left the manifest {} for `millrace delivery retry-errors`: {}", SafeText.of(parts.target().name()),
+                    "Delivery {} has left the manifest {} for `millrace delivery retry-errors`: {}",
+                    SafeText.of(parts.target().name()),
                     manifest,
                     e.getMessage());
             range.loadFailed();

@@ -1,12 +1,12 @@
 package io.millrace.delivery.shard;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.Timers.Timer;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.SafeText;
 import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.format.RecordContents;
@@ -456,7 +456,8 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
             watch.failed(e);
             if (range.isDamaged()) {
                 LOG.error(
-                        "Delivery {} cannot finish an object of {}, and reads its records again", SafeText.of(parts.target().name()),
+                        "Delivery {} cannot finish an object of {}, and reads its records again",
+                        SafeText.of(parts.target().name()),
                         shard,
                         e);
                 broken = shard + ": an object cannot be finished: " + Reasons.of(e);
@@ -466,7 +467,8 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
             Duration pause = e instanceof TryAgainException again ? again.pause() : Backoff.after(failures, random);
             if (failures == 1) {
                 LOG.warn(
-                        "Delivery {} is stalled on {} and keeps retrying: {}", SafeText.of(parts.target().name()),
+                        "Delivery {} is stalled on {} and keeps retrying: {}",
+                        SafeText.of(parts.target().name()),
                         shard,
                         Reasons.of(e));
             }

@@ -1,11 +1,11 @@
 package io.millrace.delivery.shard;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.Timers.Timer;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.SafeText;
 import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.destination.TableSink;
 import io.millrace.delivery.destination.TableSink.Entry;
@@ -227,7 +227,8 @@ final class TableWriter implements DeliveryMemory.Holder {
             }
             if (++failures == 1) {
                 LOG.warn(
-                        "Delivery {} is stalled on {} and keeps retrying: {}", SafeText.of(parts.target().name()),
+                        "Delivery {} is stalled on {} and keeps retrying: {}",
+                        SafeText.of(parts.target().name()),
                         sink,
                         Reasons.of(e));
             }

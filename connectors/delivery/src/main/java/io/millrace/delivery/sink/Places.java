@@ -1,15 +1,13 @@
 package io.millrace.delivery.sink;
 
-import io.millrace.objectstore.AzureAccount;
-import io.millrace.objectstore.StoreConnection;
 import io.millrace.common.delivery.Buckets;
 import io.millrace.common.env.RandomSource;
-import io.millrace.objectstore.DirectoryObjectStore;
+import io.millrace.objectstore.AzureAccount;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.objectstore.Place;
 import io.millrace.objectstore.Problem;
-import io.millrace.objectstore.S3Connection;
+import io.millrace.objectstore.StoreConnection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -55,8 +53,9 @@ public final class Places implements Stores, AutoCloseable {
     public String location(String bucket) {
         Place.Target target = place(bucket).target();
         if (target instanceof AzureAccount) {
-            throw new ObjectStoreException("the bucket '" + bucket + "' is a container in Azure, where Iceberg tables and"
-                    + " the files for Redshift cannot be stored; choose a bucket that delivery.places has in S3");
+            throw new ObjectStoreException(
+                    "the bucket '" + bucket + "' is a container in Azure, where Iceberg tables and"
+                            + " the files for Redshift cannot be stored; choose a bucket that delivery.places has in S3");
         }
         return target instanceof Place.Directory directory
                 ? FILE + directory.path().toAbsolutePath().normalize().resolve(bucket)

@@ -49,8 +49,10 @@ class PlacesTest {
 
     @Test
     void tablesAndWarehousesCannotUseAzure() {
-        try (Places azure = new Places(List.of(Place.parse("lake=azure:shop")), new SimulatedEnvironment(1).random("places"))) {
-            assertThatThrownBy(() -> azure.location("lake")).hasMessageContaining("Iceberg tables and the files for Redshift");
+        try (Places azure =
+                new Places(List.of(Place.parse("lake=azure:shop")), new SimulatedEnvironment(1).random("places"))) {
+            assertThatThrownBy(() -> azure.location("lake"))
+                    .hasMessageContaining("Iceberg tables and the files for Redshift");
             assertThatThrownBy(() -> azure.locate("s3://lake/orders/")).hasMessageContaining("a container in Azure");
         }
     }

@@ -1,9 +1,9 @@
 package io.millrace.functions.stream;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.client.NewMessage;
 import io.millrace.client.QueueClient;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.SafeText;
 import io.millrace.functions.call.FailureRecords;
 import io.millrace.functions.call.KinesisEvents;
 import io.millrace.functions.call.WorkerContext;
@@ -68,7 +68,8 @@ final class FailureWriter {
                                     ObjectStore.Traits.NONE);
                 case DESTINATION_NOT_SET ->
                     LOG.warn(
-                            "Function {} has no failure destination and drops {} records of {} from offset {}: {}", SafeText.of(context.name()),
+                            "Function {} has no failure destination and drops {} records of {} from offset {}: {}",
+                            SafeText.of(context.name()),
                             step.records().size(),
                             shardId,
                             step.first().offset(),

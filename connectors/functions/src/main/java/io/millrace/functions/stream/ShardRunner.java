@@ -1,12 +1,12 @@
 package io.millrace.functions.stream;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.RecordDetails;
 import io.millrace.client.ShardProcessor;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.function.Functions;
 import io.millrace.functions.call.KinesisEvents;

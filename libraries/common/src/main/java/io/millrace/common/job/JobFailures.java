@@ -1,9 +1,9 @@
 package io.millrace.common.job;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.grpc.GrpcErrors;
 import java.time.Duration;
 import java.util.Collection;

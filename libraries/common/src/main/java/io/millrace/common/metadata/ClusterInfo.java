@@ -38,8 +38,26 @@ public record ClusterInfo(
 
     /** Creates the information of a cluster without a history of backups. */
     public ClusterInfo(
-            String clusterId, String tokenKeyHex, long nextUid, int featureLevel, ClusterTime time, int madeAtLevel, RestoreInfo restore, TierInfo tier, RunningBackups backups) {
-        this(clusterId, tokenKeyHex, nextUid, featureLevel, time, madeAtLevel, restore, tier, backups, BackupHistory.NONE);
+            String clusterId,
+            String tokenKeyHex,
+            long nextUid,
+            int featureLevel,
+            ClusterTime time,
+            int madeAtLevel,
+            RestoreInfo restore,
+            TierInfo tier,
+            RunningBackups backups) {
+        this(
+                clusterId,
+                tokenKeyHex,
+                nextUid,
+                featureLevel,
+                time,
+                madeAtLevel,
+                restore,
+                tier,
+                backups,
+                BackupHistory.NONE);
     }
 
     /** Creates the information of a cluster that was not restored. */
@@ -102,22 +120,26 @@ public record ClusterInfo(
 
     /** Returns a copy with the given feature level. */
     public ClusterInfo withFeatureLevel(int level) {
-        return new ClusterInfo(clusterId, tokenKeyHex, nextUid, level, time, madeAtLevel, restore, tier, backups, backupHistory);
+        return new ClusterInfo(
+                clusterId, tokenKeyHex, nextUid, level, time, madeAtLevel, restore, tier, backups, backupHistory);
     }
 
     /** Returns a copy with the given next UID. */
     public ClusterInfo withNextUid(long next) {
-        return new ClusterInfo(clusterId, tokenKeyHex, next, featureLevel, time, madeAtLevel, restore, tier, backups, backupHistory);
+        return new ClusterInfo(
+                clusterId, tokenKeyHex, next, featureLevel, time, madeAtLevel, restore, tier, backups, backupHistory);
     }
 
     /** Returns a copy with the given time. */
     public ClusterInfo withTime(ClusterTime now) {
-        return new ClusterInfo(clusterId, tokenKeyHex, nextUid, featureLevel, now, madeAtLevel, restore, tier, backups, backupHistory);
+        return new ClusterInfo(
+                clusterId, tokenKeyHex, nextUid, featureLevel, now, madeAtLevel, restore, tier, backups, backupHistory);
     }
 
     /** Returns a copy with the ID and the state of a restore. */
     public ClusterInfo restoredAs(String id, RestoreInfo state) {
-        return new ClusterInfo(id, tokenKeyHex, nextUid, featureLevel, time, madeAtLevel, state, tier, backups, backupHistory);
+        return new ClusterInfo(
+                id, tokenKeyHex, nextUid, featureLevel, time, madeAtLevel, state, tier, backups, backupHistory);
     }
 
     /** Returns whether the cluster was restored with a tier, and only reads the objects of earlier clusters. */
@@ -128,17 +150,28 @@ public record ClusterInfo(
     /** Returns a copy with the given tier. */
     public ClusterInfo withTier(TierInfo other) {
         return new ClusterInfo(
-                clusterId, tokenKeyHex, nextUid, featureLevel, time, madeAtLevel, restore, other, backups, backupHistory);
+                clusterId,
+                tokenKeyHex,
+                nextUid,
+                featureLevel,
+                time,
+                madeAtLevel,
+                restore,
+                other,
+                backups,
+                backupHistory);
     }
 
     /** Returns a copy with the given backups. */
     public ClusterInfo withBackups(RunningBackups others) {
-        return new ClusterInfo(clusterId, tokenKeyHex, nextUid, featureLevel, time, madeAtLevel, restore, tier, others, backupHistory);
+        return new ClusterInfo(
+                clusterId, tokenKeyHex, nextUid, featureLevel, time, madeAtLevel, restore, tier, others, backupHistory);
     }
 
     /** Returns a copy with the given history of backups. */
     public ClusterInfo withBackupHistory(BackupHistory other) {
-        return new ClusterInfo(clusterId, tokenKeyHex, nextUid, featureLevel, time, madeAtLevel, restore, tier, backups, other);
+        return new ClusterInfo(
+                clusterId, tokenKeyHex, nextUid, featureLevel, time, madeAtLevel, restore, tier, backups, other);
     }
 
     /** Returns the bytes of the secret, which are empty before the cluster exists. */

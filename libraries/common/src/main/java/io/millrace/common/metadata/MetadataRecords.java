@@ -1,6 +1,5 @@
 package io.millrace.common.metadata;
 
-import java.util.Optional;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.millrace.common.clock.ClusterTime;
@@ -36,6 +35,7 @@ import io.millrace.proto.storage.v1.StreamStage;
 import io.millrace.proto.storage.v1.StreamState;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.pcollections.TreePMap;
 
 /**
@@ -364,7 +364,9 @@ public final class MetadataRecords {
                         state.getRestore().getAdoptedMillis()),
                 TierInfo.of(state.getTier()),
                 new RunningBackups(state.getBackupsList()),
-                new BackupHistory(state.hasLastBackup() ? Optional.of(state.getLastBackup()) : Optional.empty(), state.getBackupsExpectedMillis()));
+                new BackupHistory(
+                        state.hasLastBackup() ? Optional.of(state.getLastBackup()) : Optional.empty(),
+                        state.getBackupsExpectedMillis()));
     }
 
     /** The cluster's time as it is written down: without doubts, which end with the controller that has them. */

@@ -1,15 +1,15 @@
 package io.millrace.common.tls;
 
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The order in which TLS shows certificates (RFC 5246, 7.4.2), whatever their order in a file is. */
 final class Chain {
@@ -41,7 +41,9 @@ final class Chain {
             X509Certificate current = next.get();
             path.add(current);
             rest.remove(current);
-            next = anchors.contains(current) ? Optional.empty() : issuer(current, anchors).or(() -> issuer(current, rest));
+            next = anchors.contains(current)
+                    ? Optional.empty()
+                    : issuer(current, anchors).or(() -> issuer(current, rest));
         }
         return path;
     }
@@ -56,7 +58,9 @@ final class Chain {
 
     private static Set<X509Certificate> lastingFirst(List<X509Certificate> certificates) {
         return certificates.stream()
-                .sorted(Comparator.comparing((X509Certificate certificate) -> certificate.getNotAfter().toInstant()).reversed())
+                .sorted(Comparator.comparing((X509Certificate certificate) ->
+                                certificate.getNotAfter().toInstant())
+                        .reversed())
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 

@@ -19,7 +19,12 @@ public record Expiry(Path file, String subject, Instant begins, Instant ends, bo
     private static final Duration MIN_NOTICE = Duration.ofMinutes(20);
 
     static Expiry of(Path file, X509Certificate certificate, boolean needed) {
-        return new Expiry(file, certificate.getSubjectX500Principal().getName(), certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant(), needed);
+        return new Expiry(
+                file,
+                certificate.getSubjectX500Principal().getName(),
+                certificate.getNotBefore().toInstant(),
+                certificate.getNotAfter().toInstant(),
+                needed);
     }
 
     /** Returns a sentence for operators if the end is near or has passed. */
@@ -27,8 +32,11 @@ public record Expiry(Path file, String subject, Instant begins, Instant ends, bo
         if (!isWithin(now, 4, MAX_WARNING)) {
             return Optional.empty();
         }
-        return Optional.of("The certificate '" + subject + "' in " + file + (now.isAfter(ends) ? " expired at " : " expires at ") + ends
-                + (needed ? ". Renew it." : ". Renew this authority, or remove it if no client or server depends on it."));
+        return Optional.of("The certificate '" + subject + "' in " + file
+                + (now.isAfter(ends) ? " expired at " : " expires at ") + ends
+                + (needed
+                        ? ". Renew it."
+                        : ". Renew this authority, or remove it if no client or server depends on it."));
     }
 
     /** Returns whether connections fail or are about to. */
@@ -39,6 +47,7 @@ public record Expiry(Path file, String subject, Instant begins, Instant ends, bo
     private boolean isWithin(Instant now, int partsOfLifetime, Duration max) {
         Duration left = Duration.between(now, ends);
         return left.compareTo(MIN_NOTICE) < 0
-                || (left.compareTo(max) < 0 && left.compareTo(Duration.between(begins, ends).dividedBy(partsOfLifetime)) < 0);
+                || (left.compareTo(max) < 0
+                        && left.compareTo(Duration.between(begins, ends).dividedBy(partsOfLifetime)) < 0);
     }
 }

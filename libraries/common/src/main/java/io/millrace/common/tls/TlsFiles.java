@@ -1,6 +1,5 @@
 package io.millrace.common.tls;
 
-import java.util.Comparator;
 import io.millrace.common.env.TimeSource;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -8,6 +7,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -142,25 +142,36 @@ public final class TlsFiles {
         List<Expiry> expiries = expiries();
         List<State> states = new ArrayList<>();
         own.ifPresent(pair -> states.add(state(pair.certificate(), pair.key().problem(), expiries)));
-        authorities().forEach(one -> states.add(state(one.file(), one.certificates().problem(), expiries)));
+        authorities()
+                .forEach(one -> states.add(state(one.file(), one.certificates().problem(), expiries)));
         return states;
     }
 
     private static State state(Path file, String problem, List<Expiry> expiries) {
-        return new State(file, expiries.stream().filter(expiry -> expiry.file().equals(file)).map(Expiry::ends).min(Comparator.naturalOrder()), problem);
+        return new State(
+                file,
+                expiries.stream()
+                        .filter(expiry -> expiry.file().equals(file))
+                        .map(Expiry::ends)
+                        .min(Comparator.naturalOrder()),
+                problem);
     }
 
     /** Returns when the certificates in use end: this side's own, those on which it depends, and the other authorities. */
     public List<Expiry> expiries() {
-        List<X509Certificate> trusted = trust.map(one -> one.certificates().value()).orElse(List.of());
-        List<X509Certificate> chain = own.map(pair -> pair.key().value().chain()).orElse(List.of());
+        List<X509Certificate> trusted =
+                trust.map(one -> one.certificates().value()).orElse(List.of());
+        List<X509Certificate> chain =
+                own.map(pair -> pair.key().value().chain()).orElse(List.of());
         List<X509Certificate> path = chain.isEmpty() ? List.of() : Chain.path(chain, trusted);
         List<Expiry> expiries = new ArrayList<>();
         own.ifPresent(pair -> path.stream()
                 .filter(chain::contains)
                 .forEach(certificate -> expiries.add(Expiry.of(pair.certificate(), certificate, true))));
-        authorities().forEach(one -> Chain.withoutRenewed(one.certificates().value())
-                .forEach(authority -> expiries.add(Expiry.of(one.file(), authority, path.contains(authority)))));
+        authorities()
+                .forEach(one -> Chain.withoutRenewed(one.certificates().value())
+                        .forEach(
+                                authority -> expiries.add(Expiry.of(one.file(), authority, path.contains(authority)))));
         return expiries;
     }
 

@@ -67,7 +67,8 @@ final class LostRecords {
         return replica.log().propose(ByteBuffer.wrap(entry)).thenApply(committed -> {
             response.getRangesList()
                     .forEach(range -> LOG.warn(
-                            "Stream {}, {}: an operator skipped {} lost records from sequence number {}", SafeText.of(stream.name()),
+                            "Stream {}, {}: an operator skipped {} lost records from sequence number {}",
+                            SafeText.of(stream.name()),
                             range.getShardId(),
                             range.getRecords(),
                             range.getFirstSequenceNumber()));

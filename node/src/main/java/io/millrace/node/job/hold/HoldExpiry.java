@@ -1,9 +1,9 @@
 package io.millrace.node.job.hold;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.job.JobFailures;
 import io.millrace.node.cluster.ClusterView;

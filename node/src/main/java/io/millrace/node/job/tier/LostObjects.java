@@ -86,7 +86,8 @@ final class LostObjects {
                                 .addAllRanges(lost)));
         corrupt.forget(object);
         LOG.warn(
-                "Stream {}: an operator skipped {} lost records of the object {}", SafeText.of(stream.name()),
+                "Stream {}: an operator skipped {} lost records of the object {}",
+                SafeText.of(stream.name()),
                 lost.stream()
                         .mapToLong(range -> range.getToOffset() - range.getFromOffset())
                         .sum(),

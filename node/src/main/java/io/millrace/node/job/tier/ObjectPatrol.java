@@ -1,11 +1,5 @@
 package io.millrace.node.job.tier;
 
-import io.millrace.node.tier.ObjectNames;
-import io.millrace.objectstore.ObjectStore;
-import java.util.TreeMap;
-import java.util.NavigableMap;
-import java.util.Collection;
-import java.util.List;
 import com.google.protobuf.ByteString;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
@@ -14,11 +8,17 @@ import io.millrace.common.id.GroupId;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.tier.Bucket;
 import io.millrace.node.tier.CorruptObjects;
+import io.millrace.node.tier.ObjectNames;
 import io.millrace.node.tier.TieredBlocks;
 import io.millrace.node.tierstate.TierRows;
+import io.millrace.objectstore.ObjectStore;
 import io.millrace.proto.storage.v1.ObjectRow;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -63,21 +63,26 @@ final class ObjectPatrol {
     void step(GroupReplica replica) {
         Position position = positions.getOrDefault(replica.group(), start);
         TierRows.Listing page = replica.tier().page(position.continuation(), ROWS_PER_STEP);
-        List<ObjectRow> objects = page.objects().stream().filter(object -> isOnlyCopy(replica, object)).toList();
+        List<ObjectRow> objects = page.objects().stream()
+                .filter(object -> isOnlyCopy(replica, object))
+                .toList();
         Map<String, NavigableMap<String, ObjectRow>> byFolder = new TreeMap<>();
         for (ObjectRow object : objects) {
             String key = ObjectNames.key(object);
-            byFolder.computeIfAbsent(key.substring(0, key.lastIndexOf('/') + 1), folder -> new TreeMap<>()).put(key, object);
+            byFolder.computeIfAbsent(key.substring(0, key.lastIndexOf('/') + 1), folder -> new TreeMap<>())
+                    .put(key, object);
         }
         byFolder.forEach((folder, expected) -> unconfirmed(folder, expected).forEach(object -> read(replica, object)));
         if (!position.sampled() && !objects.isEmpty()) {
             read(replica, objects.get(0));
         }
         boolean ended = page.continuation().isEmpty();
-        positions.put(replica.group(), new Position(
-                page.continuation(),
-                !ended && (position.sampled() || !objects.isEmpty()),
-                time.monotonicNanos() + (ended ? PERIOD.toNanos() : 0)));
+        positions.put(
+                replica.group(),
+                new Position(
+                        page.continuation(),
+                        !ended && (position.sampled() || !objects.isEmpty()),
+                        time.monotonicNanos() + (ended ? PERIOD.toNanos() : 0)));
     }
 
     /** Lists the range of a folder that has these keys, and returns the objects that are not there with their size. */
@@ -87,11 +92,14 @@ final class ObjectPatrol {
         String after = expected.firstKey().substring(0, expected.firstKey().length() - 1);
         while (after.compareTo(expected.lastKey()) < 0) {
             String from = after;
-            List<ObjectStore.Entry> entries = bucket.call(Bucket.Operation.READ, store -> store.entries(folder, from, ROWS_PER_STEP));
+            List<ObjectStore.Entry> entries =
+                    bucket.call(Bucket.Operation.READ, store -> store.entries(folder, from, ROWS_PER_STEP));
             for (ObjectStore.Entry entry : entries) {
                 open.computeIfPresent(entry.key(), (key, object) -> object.getBytes() == entry.size() ? null : object);
             }
-            after = entries.size() < ROWS_PER_STEP ? expected.lastKey() : entries.get(entries.size() - 1).key();
+            after = entries.size() < ROWS_PER_STEP
+                    ? expected.lastKey()
+                    : entries.get(entries.size() - 1).key();
         }
         return open.values();
     }

@@ -1,8 +1,8 @@
 package io.millrace.node.store.reclaim;
 
-import io.millrace.common.error.SafeText;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.file.SpaceBudget;
 import io.millrace.node.store.files.DamagedStoreException;
 import io.millrace.node.store.files.UnreadableStoreException;
@@ -174,7 +174,8 @@ public final class SpaceReclaimer implements AutoCloseable {
             if (stall.isEmpty()) {
                 LOG.warn(
                         "Store {}: packing records or freeing the space of deleted ones {}; it is retried",
-                        database.directories().base(), SafeText.of(obstacle.get()));
+                        database.directories().base(),
+                        SafeText.of(obstacle.get()));
             }
             schedule();
         }

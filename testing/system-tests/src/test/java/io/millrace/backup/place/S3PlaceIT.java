@@ -103,7 +103,8 @@ class S3PlaceIT extends BackupPlaceContractTest {
         // Copied on the store's disk: to put them all takes as long as all other tests of this class.
         try (Stream<Path> files =
                 Files.list(server.fileOf(prefix + "/many/" + first).getParent())) {
-            for (Path file : files.toList()) {
+            for (Path file : files.filter(it -> it.getFileName().toString().startsWith(first))
+                    .toList()) {
                 for (int i = 1; i <= S3_PAGE; i++) {
                     Files.copy(
                             file,
@@ -111,7 +112,7 @@ class S3PlaceIT extends BackupPlaceContractTest {
                 }
             }
         }
-        assertThat(place().files("many/")).hasSize(S3_PAGE + 1);
+        assertThat(place().files("many/file-")).hasSize(S3_PAGE + 1);
     }
 
     @Test
@@ -169,7 +170,7 @@ class S3PlaceIT extends BackupPlaceContractTest {
     void anObjectThatDisappearedMeanwhileIsNoticed() throws IOException {
         try (BackupDraft draft = place().begin("one", KeptFiles.NONE)) {
             draft.write("hash", new byte[] {7});
-            delete("one");
+            place().delete("one/hash");
             assertThatThrownBy(() -> draft.finish("last", new byte[0]))
                     .isInstanceOf(CommandFailure.class)
                     .hasMessageContaining("one/hash");

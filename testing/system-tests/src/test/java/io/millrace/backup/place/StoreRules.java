@@ -1,11 +1,5 @@
 package io.millrace.backup.place;
 
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CompletableFuture;
-import java.time.Instant;
-import java.util.Optional;
-import java.util.List;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.ByteArrayOutputStream;
@@ -17,9 +11,15 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Stands before a store of this machine and refuses what Amazon's refuses: what is sent to a bucket with object lock without a hash (User
@@ -200,7 +200,8 @@ public final class StoreRules implements AutoCloseable {
         }
         return response(
                 "200 OK",
-                "<Retention><Mode>COMPLIANCE</Mode><RetainUntilDate>" + lockOf(path) + "</RetainUntilDate></Retention>");
+                "<Retention><Mode>COMPLIANCE</Mode><RetainUntilDate>" + lockOf(path)
+                        + "</RetainUntilDate></Retention>");
     }
 
     private static String answer(String status, String code, String message) {

@@ -42,13 +42,20 @@ class AzureIT {
                             .start();
                     BackupPlace files = new PlaceOptions().open(azurite.address("files"))) {
                 cluster.streams().create(STREAM);
-                assertThat(Commands.millrace(cluster, "delivery create archive --stream orders --bucket files --format text --freshness 1s --from trim-horizon".split(" ")))
+                assertThat(Commands.millrace(
+                                cluster,
+                                "delivery create archive --stream orders --bucket files --format text --freshness 1s --from trim-horizon"
+                                        .split(" ")))
                         .startsWith("0: ");
                 RECORDS.forEach(record -> cluster.client().put(STREAM, "key", record.getBytes(UTF_8)));
                 Await.until(
                         "all records are delivered",
-                        () -> files.files("").values().stream().mapToLong(size -> size).sum()
-                                == RECORDS.stream().mapToLong(record -> record.length() + 1).sum());
+                        () -> files.files("").values().stream()
+                                        .mapToLong(size -> size)
+                                        .sum()
+                                == RECORDS.stream()
+                                        .mapToLong(record -> record.length() + 1)
+                                        .sum());
                 Await.until(
                         "all records have left the disk",
                         Duration.ofMinutes(4),
@@ -69,9 +76,15 @@ class AzureIT {
                                 "1"))
                         .startsWith("0: ");
             }
-            try (TestCluster restored = builder("restored", azurite.place("empty")).prepare()) {
+            try (TestCluster restored =
+                    builder("restored", azurite.place("empty")).prepare()) {
                 assertThat(Commands.run(
-                                "cluster", "restore", "--config", settings(restored, azurite.place("empty")), "--from", backups))
+                                "cluster",
+                                "restore",
+                                "--config",
+                                settings(restored, azurite.place("empty")),
+                                "--from",
+                                backups))
                         .startsWith("0: ");
                 restored.start();
                 assertThat(read(restored)).isEqualTo(RECORDS);
@@ -101,7 +114,10 @@ class AzureIT {
                                 .formatted(
                                         cluster.config(0).data().dir(),
                                         tier,
-                                        cluster.config(0).cluster().controllers().get(0)))
+                                        cluster.config(0)
+                                                .cluster()
+                                                .controllers()
+                                                .get(0)))
                 .toString();
     }
 }

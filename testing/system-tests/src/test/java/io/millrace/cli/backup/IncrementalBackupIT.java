@@ -1,6 +1,5 @@
 package io.millrace.cli.backup;
 
-import io.millrace.testkit.Azurite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +10,7 @@ import io.millrace.backup.place.StoredFile;
 import io.millrace.cli.Commands;
 import io.millrace.common.hash.MessageDigests;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.Azurite;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.S3Server;
 import io.millrace.testkit.Tool;
@@ -133,7 +133,9 @@ class IncrementalBackupIT {
 
     private long sharedBytes(String location) {
         try (BackupPlace place = TestPlaces.open(location, storeOptions)) {
-            return place.files(BackupPlace.SHARED).values().stream().mapToLong(size -> size).sum();
+            return place.files(BackupPlace.SHARED).values().stream()
+                    .mapToLong(size -> size)
+                    .sum();
         }
     }
 

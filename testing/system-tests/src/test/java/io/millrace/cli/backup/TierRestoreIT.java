@@ -1,13 +1,5 @@
 package io.millrace.cli.backup;
 
-import io.millrace.server.tier.TierConnection;
-import io.millrace.objectstore.Place;
-import io.millrace.testkit.SimulatedEnvironment;
-import io.millrace.testkit.Azurite;
-import io.millrace.testkit.Tool;
-import io.millrace.testkit.Needs;
-import org.junit.jupiter.api.Tag;
-import java.io.ByteArrayOutputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,11 +9,17 @@ import io.millrace.backup.place.PlaceOptions;
 import io.millrace.cli.MillraceCommand;
 import io.millrace.client.MillraceClient;
 import io.millrace.node.tier.TierOwners;
-import io.millrace.objectstore.DirectoryObjectStore;
 import io.millrace.objectstore.ObjectStore;
+import io.millrace.objectstore.Place;
 import io.millrace.proto.storage.v1.ObjectRow;
+import io.millrace.server.tier.TierConnection;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.Azurite;
+import io.millrace.testkit.Needs;
+import io.millrace.testkit.SimulatedEnvironment;
+import io.millrace.testkit.Tool;
 import io.millrace.testkit.cluster.TestCluster;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -37,11 +35,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -115,10 +113,7 @@ class TierRestoreIT {
         assertThat(run("cluster", "verify-backup", "--from", named, "--read-tier"))
                 .isZero();
 
-        assertThat(faultsWithoutKeys(named, own))
-                .singleElement()
-                .asString()
-                .contains("a data key that is newer");
+        assertThat(faultsWithoutKeys(named, own)).singleElement().asString().contains("a data key that is newer");
         assertThat(read(start("earlier", tier, named))).isEqualTo(RECORDS);
         open.pop().close();
         open.pop().close();

@@ -1,11 +1,9 @@
 package io.millrace.cli.backup;
 
-import java.io.UncheckedIOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.backup.Backup;
 import io.millrace.backup.place.BackupPlace;
-import io.millrace.backup.place.PlaceOptions;
 import io.millrace.backup.place.StoreRules;
 import io.millrace.backup.place.StoredFile;
 import io.millrace.cli.Commands;
@@ -18,6 +16,7 @@ import io.millrace.testkit.Tool;
 import io.millrace.testkit.cluster.TestCluster;
 import io.millrace.testkit.cluster.TestClusterBuilder;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** What a timer does to a tiered cluster, night after night. The bucket rejects checksum headers. */
 @Needs(Tool.NODE)
@@ -69,14 +67,21 @@ class UnattendedBackupIT {
             random.nextBytes(data);
             cluster.client().put(STREAM, "key", data);
         }
-        Await.until("all records have left the disk", Duration.ofMinutes(4), () -> cluster.client().operations().tier().streams().stream()
-                .anyMatch(it -> it.tieredBytes() > 0 && it.localBytes() == 0), () -> cluster.client().operations().tier().toString());
+        Await.until(
+                "all records have left the disk",
+                Duration.ofMinutes(4),
+                () -> cluster.client().operations().tier().streams().stream()
+                        .anyMatch(it -> it.tieredBytes() > 0 && it.localBytes() == 0),
+                () -> cluster.client().operations().tier().toString());
     }
 
     private TestClusterBuilder builder(String name) throws IOException {
         return TestCluster.builder(directory.resolve(name))
                 .setting("cluster.groups-per-three-nodes", "1")
-                .setting("tier.place", Files.createDirectories(directory.resolve(name + "-tier")).toString())
+                .setting(
+                        "tier.place",
+                        Files.createDirectories(directory.resolve(name + "-tier"))
+                                .toString())
                 .setting("tier.local-retention", "1s")
                 .setting("tier.object-size", "64KiB")
                 .setting("retention.interval", "200ms");
@@ -115,7 +120,9 @@ class UnattendedBackupIT {
         String to = "s3://backups/six";
         String[] options = {"--incremental", "--with-tier", "--keep", "2"};
         assertThat(backUp(to, options)).startsWith("0: ").contains(" verified");
-        assertThat(rules.requests("PUT", "/tier/")).as("uploads of tiered objects").isNotEmpty();
+        assertThat(rules.requests("PUT", "/tier/"))
+                .as("uploads of tiered objects")
+                .isNotEmpty();
         Optional<ClusterDescription.Backup> first = lastBackup();
         assertThat(first.orElseThrow().place()).startsWith(to);
 
@@ -135,8 +142,11 @@ class UnattendedBackupIT {
             for (int run = 0; run < 3; run++) {
                 assertThat(backUp(to, options)).startsWith("0: ").doesNotContain("unfinished", "warning");
             }
-            assertThat(rules.requests("PUT", "/tier/")).as("uploads and copies of tiered objects").isEmpty();
-            assertThat(lastBackup().orElseThrow().place()).isEqualTo(Backup.open(place).location());
+            assertThat(rules.requests("PUT", "/tier/"))
+                    .as("uploads and copies of tiered objects")
+                    .isEmpty();
+            assertThat(lastBackup().orElseThrow().place())
+                    .isEqualTo(Backup.open(place).location());
 
             List<String> named = new ArrayList<>();
             assertThat(backups(place)).hasSize(2);
@@ -147,7 +157,8 @@ class UnattendedBackupIT {
                             .startsWith("0: ");
                     restored.start();
                     assertThat(restored.streams().read(STREAM)).hasSize(RECORDS);
-                    assertThat(restored.client().admin().clusterStatus().lastBackup()).isEmpty();
+                    assertThat(restored.client().admin().clusterStatus().lastBackup())
+                            .isEmpty();
                 }
             }
             assertThat(place.files(BackupPlace.SHARED).keySet()).hasSameElementsAs(named);
@@ -197,7 +208,8 @@ class UnattendedBackupIT {
                         .isNotEqualTo(isDenied);
                 assertThat(made.manifest().shared().values())
                         .isNotEmpty()
-                        .allSatisfy(file -> assertThat(rules.lockOf("/backups/locked/" + file)).isEqualTo(until));
+                        .allSatisfy(file -> assertThat(rules.lockOf("/backups/locked/" + file))
+                                .isEqualTo(until));
             }
         }
     }
@@ -205,7 +217,8 @@ class UnattendedBackupIT {
     @Test
     void aDirectoryLosesItsDraftsButNoBackupToACorruptOne() throws IOException {
         Path to = directory.resolve("backups");
-        Path draft = Files.createDirectories(to.resolve("20200101T000000Z.partial/group-1")).getParent();
+        Path draft = Files.createDirectories(to.resolve("20200101T000000Z.partial/group-1"))
+                .getParent();
         assertThat(backUp(to.toString(), "--with-tier")).startsWith("0: ");
         assertThat(run("prune-backups", "--from", to.toString(), "--keep", "1"))
                 .startsWith("0: ")
@@ -217,11 +230,14 @@ class UnattendedBackupIT {
         Backup kept = Backup.open(open(to.toString()));
         StoredFile copy = kept.manifest().tier().copies().get(0);
         Files.write(Path.of(kept.location(), copy.name()), new byte[(int) copy.bytes()]);
-        assertThat(backUp(to.toString(), "--with-tier", "--keep", "1")).startsWith("1: ").contains("--full", copy.name());
+        assertThat(backUp(to.toString(), "--with-tier", "--keep", "1"))
+                .startsWith("1: ")
+                .contains("--full", copy.name());
         assertThat(Path.of(kept.location())).exists();
         assertThat(lastBackup()).isEqualTo(good);
 
-        assertThat(backUp(to.toString(), "--with-tier", "--keep", "1", "--full")).startsWith("0: ");
+        assertThat(backUp(to.toString(), "--with-tier", "--keep", "1", "--full"))
+                .startsWith("0: ");
         assertThat(to.toFile().list()).hasSize(1);
         assertThat(backUp(to.toString(), "--keep", "0")).startsWith("2: ");
         assertThat(backUp(to.toString(), "--keep", "1", "--from-tier")).startsWith("2: ");

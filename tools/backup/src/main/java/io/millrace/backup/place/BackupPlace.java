@@ -1,6 +1,5 @@
 package io.millrace.backup.place;
 
-import java.util.function.Consumer;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.objectstore.Content;
 import io.millrace.objectstore.ObjectStore;
@@ -12,6 +11,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -54,8 +54,8 @@ public abstract class BackupPlace implements AutoCloseable {
      * @param warnings hears why files are copied instead
      */
     public BackupDraft beginInSeries(String folder, KeptFiles before, Consumer<String> warnings) throws IOException {
-        throw CommandFailure.usage("--incremental is only for s3:// and azure://; leave it out, because the backups in " + locate("")
-                + " already share files through hard links");
+        throw CommandFailure.usage("--incremental is only for s3:// and azure://; leave it out, because the backups in "
+                + locate("") + " already share files through hard links");
     }
 
     /** Like {@link #read}, in the place of which this one is a folder. */

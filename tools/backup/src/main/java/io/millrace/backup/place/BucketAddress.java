@@ -1,9 +1,9 @@
 package io.millrace.backup.place;
 
-import io.millrace.objectstore.AzureAccount;
-import java.util.Optional;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.delivery.Buckets;
+import io.millrace.objectstore.AzureAccount;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

@@ -1,13 +1,11 @@
 package io.millrace.backup.place;
 
-import io.millrace.objectstore.ObjectStoreException;
-import io.millrace.objectstore.Problem;
-import java.util.function.Predicate;
-import java.util.function.Consumer;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.file.FileTree;
 import io.millrace.objectstore.Content;
 import io.millrace.objectstore.FileContent;
+import io.millrace.objectstore.ObjectStoreException;
+import io.millrace.objectstore.Problem;
 import io.millrace.raft.checkpoint.CheckpointCopy.Earlier;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,7 +15,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 
 /**
  * A {@link BackupDraft} in a bucket. Files are gathered in a local directory, one part at a time. Files that the previous backup contains
@@ -221,8 +221,9 @@ final class BucketDraft implements BackupDraft {
                     .map(Map.Entry::getKey)
                     .findFirst()
                     .orElse(folder);
-            throw CommandFailure.refused("the backup cannot be finished: " + place.locate(name)
-                    + " changed after it was written; check whether something deletes objects there, such as a later backup with --keep");
+            throw CommandFailure.refused(
+                    "the backup cannot be finished: " + place.locate(name)
+                            + " changed after it was written; check whether something deletes objects there, such as a later backup with --keep");
         }
         // A write that fails may still take effect, and then a pruner may rely on this backup.
         complete = true;

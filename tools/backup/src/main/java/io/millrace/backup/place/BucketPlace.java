@@ -1,10 +1,9 @@
 package io.millrace.backup.place;
 
-import java.util.function.Consumer;
 import io.millrace.objectstore.Remedies;
 import io.millrace.objectstore.StoreConnection;
-import io.millrace.objectstore.S3Connection;
 import java.io.IOException;
+import java.util.function.Consumer;
 
 /**
  * A {@link BackupPlace} in an S3 bucket or an Azure container. Objects cannot be renamed, so a backup has its final name from the start, and is complete once its

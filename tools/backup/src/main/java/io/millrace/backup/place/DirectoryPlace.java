@@ -1,7 +1,5 @@
 package io.millrace.backup.place;
 
-import java.nio.file.NoSuchFileException;
-import java.nio.file.StandardCopyOption;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.file.DurableFiles;
 import io.millrace.common.file.FileTree;
@@ -9,7 +7,9 @@ import io.millrace.objectstore.DirectoryObjectStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,11 +1,11 @@
 package io.millrace.backup.place;
 
-import io.millrace.objectstore.Problem;
 import io.millrace.cli.terminal.CommandFailure;
-import java.nio.file.Files;
-import java.util.regex.Pattern;
+import io.millrace.objectstore.Problem;
 import io.millrace.objectstore.S3Connection;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Mixin;
 
 /** The options of commands that use a place of backups. */

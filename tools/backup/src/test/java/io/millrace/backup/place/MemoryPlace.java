@@ -1,6 +1,5 @@
 package io.millrace.backup.place;
 
-import java.util.function.Consumer;
 import io.millrace.objectstore.Content;
 import io.millrace.objectstore.ObjectStore;
 import java.io.ByteArrayInputStream;
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** A bucket in memory, with the real drafts of a bucket. */
 public class MemoryPlace extends BackupPlace {

@@ -85,7 +85,8 @@ final class TableSetup {
             if (evolution.changes().isEmpty()) {
                 if (!evolution.dropped().isEmpty()) {
                     LOG.warn(
-                            "Delivery {} leaves out {}, because the table has dropped these columns; add them to the table to deliver them", SafeText.of(definition.delivery().getName()),
+                            "Delivery {} leaves out {}, because the table has dropped these columns; add them to the table to deliver them",
+                            SafeText.of(definition.delivery().getName()),
                             evolution.dropped());
                 }
                 return new TableLayout(evolution, base, definition.conversions());
