@@ -122,6 +122,11 @@ public final class FakeCluster implements Cluster, AdminClient {
     }
 
     @Override
+    public Optional<String> unfinishedRestore(String stream) {
+        return Optional.empty();
+    }
+
+    @Override
     public MillraceClient client() {
         throw new UnsupportedOperationException("connectors are tested against real servers");
     }

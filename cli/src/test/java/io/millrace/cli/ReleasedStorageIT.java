@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import com.google.common.collect.Sets;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
@@ -129,6 +131,48 @@ class ReleasedStorageIT {
                     assertFeaturesOfLevel8(cluster, client, topics);
                 }
             }
+        }
+    }
+
+    /** The objects come from the backup, because the cluster's tier is empty. */
+    @ParameterizedTest
+    @EnumSource(from = "FOURTH")
+    void restoresSingleTopicsFromTheBackup(Release release) throws Exception {
+        Path backup = directory.resolve("backup");
+        release.unpack("backup.zip", backup);
+        Files.createDirectory(directory.resolve("tier"));
+        Map<String, List<String>> expected = new TreeMap<>(Map.of(
+                "tiered", TIERED,
+                "compacted", List.of("1 b=1", "3 d=1", "5 c=null", "6 a=3", "7 e=1"),
+                "moved", MOVED,
+                "transfers", COMMITTED,
+                "moving", COMMITTED));
+        Map<String, Integer> counts =
+                release.hasPacks() ? Map.of("sorted", 120, "adopted", 40, "deleted", 1) : Map.of();
+        try (TestCluster cluster = ReleasedDataIT.serverIn(release, directory, SETTINGS)) {
+            cluster.start();
+            String config = Files.write(
+                            directory.resolve("server.yaml"),
+                            List.of(
+                                    "cluster.replication-factor: 1",
+                                    "cluster.secret: " + ReleasedDataIT.CLUSTER_SECRET,
+                                    "node.id: one",
+                                    "data.dir: " + directory.resolve("data")))
+                    .toString();
+            for (String topic : Sets.union(expected.keySet(), counts.keySet())) {
+                assertThat(Commands.millrace(
+                                cluster, "topic", "restore", topic, "--from", backup.toString(), "--config", config))
+                        .startsWith("0: ");
+            }
+
+            ReleasedTopics topics = new ReleasedTopics(release, cluster.bootstrap());
+            expected.forEach((topic, records) ->
+                    assertThat(topics.uncommitted(topic)).as(topic).isEqualTo(records));
+            counts.forEach((topic, count) ->
+                    assertThat(cluster.streams().read(topic)).as(topic).hasSize(count));
+            assertThat(cluster.client().topics().describe("compacted").configs())
+                    .containsEntry("cleanup.policy", "compact");
+            assertThat(topics.write("moving", "b", "new")).isGreaterThan(1_000_000_000L);
         }
     }
 

@@ -5,6 +5,7 @@ import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.controller.api.ControllerBackend;
 import io.millrace.controller.autoscale.NodeLoad;
 import io.millrace.controller.balance.Balancer;
@@ -107,6 +108,7 @@ record ControllerFace(
     public List<Finding> findings() {
         return Stream.of(
                         Kind.MIRROR.ofAll(controller.mirrors().problems(image())),
+                        Kind.RESTORE.ofAll(MirrorStreams.unfinishedRestores(image())),
                         Kind.BALANCER.ofAll(balancer.report().imbalances()),
                         Kind.PLACEMENT.ofAll(duties.imbalances()),
                         controller.purger().findings(image()),

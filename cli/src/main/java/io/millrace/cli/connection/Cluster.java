@@ -18,6 +18,7 @@ import io.millrace.client.StreamReader;
 import io.millrace.client.TopicClient;
 import io.millrace.client.TransactionClient;
 import io.millrace.client.registry.RegistryClient;
+import java.util.Optional;
 
 /** The cluster that a command works on; the part of the client SDK that commands use. */
 public interface Cluster extends AutoCloseable {
@@ -50,6 +51,9 @@ public interface Cluster extends AutoCloseable {
 
     /** Returns the whole client, for commands that hand it to a connector. */
     MillraceClient client();
+
+    /** Returns a warning if a stream is being restored from a backup, and the caller may learn that. */
+    Optional<String> unfinishedRestore(String stream);
 
     Producer producer(String stream, ProducerOptions options);
 

@@ -10,6 +10,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.ClusterContext;
 import io.millrace.common.net.Endpoint;
+import io.millrace.server.config.ServerConfig;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -153,6 +154,11 @@ public final class ConnectionOptions implements Confirmation.Target {
 
     CredentialOptions credentials() {
         return credentials;
+    }
+
+    /** Returns the settings that {@code --server-settings} names. */
+    public Optional<ServerConfig> serverSettings() {
+        return credentials.server(context.variables());
     }
 
     public CommandContext context() {

@@ -20,14 +20,21 @@ import io.millrace.client.StreamReader;
 import io.millrace.client.TopicClient;
 import io.millrace.client.TransactionClient;
 import io.millrace.client.registry.RegistryClient;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.ClusterContext;
+import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.common.net.Endpoint;
+import io.millrace.mirror.ClusterCalls;
+import io.millrace.proto.api.v1.DescribeLayoutRequest;
+import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
+import io.millrace.proto.api.v1.StreamLayout;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** A cluster reached through the client SDK. */
@@ -158,6 +165,21 @@ public final class SdkCluster implements Cluster {
     @Override
     public TopicClient topics() {
         return client.topics();
+    }
+
+    @Override
+    public Optional<String> unfinishedRestore(String stream) {
+        try {
+            StreamLayout layout = ClusterCalls.of(client())
+                    .call(
+                            MirrorStreamServiceGrpc.getDescribeLayoutMethod(),
+                            DescribeLayoutRequest.newBuilder()
+                                    .setStreamName(stream)
+                                    .build());
+            return MirrorStreams.unfinishedRestore(stream, layout.getOwner());
+        } catch (MillraceException deniedOrEarlierVersion) {
+            return Optional.empty();
+        }
     }
 
     @Override

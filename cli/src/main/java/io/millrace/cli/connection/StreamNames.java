@@ -2,6 +2,7 @@ package io.millrace.cli.connection;
 
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Human;
+import io.millrace.cli.terminal.NearestName;
 import io.millrace.client.StreamDescription;
 import io.millrace.common.error.MillraceException;
 import java.util.List;

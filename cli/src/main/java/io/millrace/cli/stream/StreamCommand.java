@@ -1,5 +1,6 @@
 package io.millrace.cli.stream;
 
+import io.millrace.cli.backup.RestoreStreamCommand;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.option.OutputOption;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Option;
             StreamCreateCommand.class,
             StreamDeleteCommand.class,
             StreamUndeleteCommand.class,
+            RestoreStreamCommand.class,
             StreamPurgeCommand.class,
             StreamScaleCommand.class,
             StreamSplitCommand.class,
@@ -85,6 +87,7 @@ public final class StreamCommand {
             throws IOException {
         return connection.runOn(stream.name(), cluster -> {
             StreamDescription description = cluster.admin().describeStream(stream.name());
+            cluster.unfinishedRestore(stream.name()).ifPresent(connection::warn);
             Map<String, String> tags = cluster.admin().listTags(stream.name());
             List<ShardDescription> shards = cluster.admin().listShards(stream.name());
             StreamLoad load = cluster.admin().describeStreamLoad(stream.name(), LoadViews.SHARDS);

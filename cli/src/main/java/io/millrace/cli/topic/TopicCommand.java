@@ -1,5 +1,6 @@
 package io.millrace.cli.topic;
 
+import io.millrace.cli.backup.RestoreStreamCommand;
 import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.input.Confirmation;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "topic",
         description = "Create, show, configure and delete Kafka topics. A topic is a stream as Kafka clients see it.",
+        subcommands = RestoreStreamCommand.class,
         synopsisSubcommandLabel = "COMMAND")
 public final class TopicCommand {
 
@@ -123,6 +125,7 @@ public final class TopicCommand {
             throws IOException {
         return connection.runOn(name, cluster -> {
             TopicDescription topic = withShardLeaders(cluster, cluster.topics().describe(name));
+            cluster.unfinishedRestore(name).ifPresent(connection::warn);
             Map<Integer, PartitionOffsets> offsets = offsets(cluster, connection, topic);
             Map<String, String> servers = cluster.topics().bootstrapServers();
             Map<String, Object> json = TopicViews.json(topic, offsets);

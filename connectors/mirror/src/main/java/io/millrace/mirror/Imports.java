@@ -1,9 +1,20 @@
 package io.millrace.mirror;
 
+import com.google.protobuf.ByteString;
+import io.millrace.common.batch.BatchBuilder;
+import io.millrace.common.batch.BatchCompression;
+import io.millrace.common.record.BatchBlocks;
+import io.millrace.common.record.Block;
+import io.millrace.common.record.BlockHeader;
+import io.millrace.common.record.StoredRecord;
 import io.millrace.proto.api.v1.DescribeImportsRequest;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
 import io.millrace.proto.api.v1.ImportServiceGrpc;
 import io.millrace.proto.api.v1.ImportState;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -40,5 +51,20 @@ public final class Imports {
                 .getShardsList()
                 .forEach(state -> states.put(state.getShardNumber(), state));
         return states;
+    }
+
+    /** Returns the records at some offsets of a plain block as a block of their own, without compression. */
+    public static ByteString part(byte[] block, int skip, int take) {
+        BlockHeader header = BlockHeader.read(ByteBuffer.wrap(block));
+        List<StoredRecord> records = new ArrayList<>();
+        Block.read(block).forEach(records::add);
+        records.removeIf(record -> record.index() < skip || record.index() - skip >= take);
+        if (!header.isBatch()) {
+            return ByteString.copyFrom(BatchBlocks.dense(records, BlockHeader.RECORDS, header.arrivalMillis()));
+        }
+        BatchBuilder batch = new BatchBuilder(
+                header.rawLength(), BatchBlocks.batchOf(ByteBuffer.wrap(block)).hasLogAppendTime());
+        records.forEach(record -> batch.add(record.index() - skip, Objects.requireNonNull(record.original())));
+        return ByteString.copyFrom(BatchBlocks.of(batch, BatchCompression.NONE, header.arrivalMillis()));
     }
 }

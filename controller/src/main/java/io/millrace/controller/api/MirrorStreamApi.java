@@ -168,10 +168,16 @@ public final class MirrorStreamApi extends MirrorStreamServiceGrpc.MirrorStreamS
      * @throws MillraceException RESOURCE_NOT_FOUND if it does not exist
      */
     public static StreamLayout layout(MetadataImage image, String name) {
-        StreamInfo stream = image.stream(name)
-                .orElseThrow(() -> CommandRefusals.streamNotFound(name).exception());
+        return layout(
+                image,
+                image.stream(name)
+                        .orElseThrow(() -> CommandRefusals.streamNotFound(name).exception()));
+    }
+
+    /** Describes a stream of an image, which may be a deleted one. */
+    public static StreamLayout layout(MetadataImage image, StreamInfo stream) {
         StreamLayout.Builder layout = StreamLayout.newBuilder()
-                .setStreamName(name)
+                .setStreamName(stream.name())
                 .setStreamUid(stream.uid())
                 .setReady(stream.status() == StreamStatus.ACTIVE && !Partitions.needNumbers(stream))
                 .setOwner(stream.mirror().getOwner())

@@ -29,7 +29,6 @@ final class MirrorSwitches {
     private static final int SKIPPED_SHARD_NUMBERS = 10_000;
 
     private static final int MAX_SKIPPED_TO = 1 << 30;
-    private static final long MAX_GAP = 1L << 41;
     private static final int MAX_OWNER = 256;
 
     private MirrorSwitches() {}
@@ -51,9 +50,9 @@ final class MirrorSwitches {
             return refusal.get();
         }
         long gap = command.getGap();
-        if (gap < 0 || gap > MAX_GAP) {
+        if (gap < 0 || gap > MirrorStreams.MAX_GAP) {
             return CommandRefusals.validation(
-                    "The gap must be at most " + MAX_GAP + ", not " + Long.toUnsignedString(gap) + ".");
+                    "The gap must be at most " + MirrorStreams.MAX_GAP + ", not " + Long.toUnsignedString(gap) + ".");
         }
         Lineage after = before.toBuilder()
                 .setPromotions(before.getPromotions() + 1)

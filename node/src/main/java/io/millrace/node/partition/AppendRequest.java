@@ -98,8 +98,7 @@ final class AppendRequest {
                 .filter(shard -> shard.mirror().importsOnly())
                 .isPresent()) {
             throw new PartitionException(
-                    PartitionError.PARTITION_ERROR_NOT_ENOUGH_REPLICAS,
-                    MirrorState.rejection("Stream " + partition.stream().name()));
+                    PartitionError.PARTITION_ERROR_NOT_ENOUGH_REPLICAS, MirrorState.rejection(partition.stream()));
         }
     }
 

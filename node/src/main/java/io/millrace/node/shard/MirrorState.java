@@ -1,5 +1,8 @@
 package io.millrace.node.shard;
 
+import io.millrace.common.metadata.MirrorStreams;
+import io.millrace.common.metadata.StreamInfo;
+
 /**
  * What a shard remembers if it is or was part of a mirror stream.
  *
@@ -14,5 +17,11 @@ public record MirrorState(boolean importsOnly, long fenceEpoch, String sourcePos
     public static String rejection(String subject) {
         return subject
                 + " is a mirror, which accepts only the records of its source. Write to the source, or promote the mirror.";
+    }
+
+    /** Returns the message for a producer of a stream that accepts only imports. */
+    public static String rejection(StreamInfo stream) {
+        return MirrorStreams.unfinishedRestore(stream.name(), stream.mirror().getOwner())
+                .orElseGet(() -> rejection("Stream " + stream.name()));
     }
 }

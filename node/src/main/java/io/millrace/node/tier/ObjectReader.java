@@ -51,6 +51,14 @@ public final class ObjectReader {
         read(store, object, index(store, object), (chunk, blocks) -> {});
     }
 
+    /** Reads an object from the chunk with an offset to its end, with one chunk in memory at a time. */
+    public static void readFrom(ObjectStore store, ObjectRow object, long offset, Receiver receiver) {
+        List<Chunk> chunks = index(store, object).stream()
+                .filter(chunk -> chunk.to() > offset)
+                .toList();
+        read(store, object, chunks, receiver);
+    }
+
     /** Reads a whole object, and returns the latest generation of a data key that it needs, or 0. */
     public static long latestKey(ObjectStore store, ObjectRow object) {
         long[] latest = {0};

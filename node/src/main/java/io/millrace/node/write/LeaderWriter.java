@@ -239,7 +239,7 @@ final class LeaderWriter {
     }
 
     private static MillraceException mirror(StreamInfo stream) {
-        return new MillraceException(ErrorCode.RESOURCE_IN_USE, MirrorState.rejection("Stream " + stream.name()));
+        return new MillraceException(ErrorCode.RESOURCE_IN_USE, MirrorState.rejection(stream));
     }
 
     private static MillraceException closed(ShardInfo shard) {

@@ -284,6 +284,7 @@ class ManualIT {
 
     private Map<String, String> places() {
         Map<String, String> places = cluster.places();
+        places.put("/backups/", directory.resolve("backups") + "/");
         places.put("https://search.example.com:9200", neighbours.url());
         places.put("https://splunk.example.com:8088", neighbours.url());
 

@@ -11,6 +11,9 @@ import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.common.file.DurableFiles;
 import io.millrace.common.hash.MessageDigests;
 import io.millrace.controller.restore.RestoredMetadata;
+import io.millrace.node.replica.offline.DecidedTransactions;
+import io.millrace.proto.storage.v1.TransactionOutcome;
+import io.millrace.proto.storage.v1.TransactionPhase;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,9 +24,13 @@ import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -228,6 +235,30 @@ public record Backup(BackupPlace place, String folder, BackupManifest manifest, 
         } catch (IllegalArgumentException e) {
             throw CommandFailure.refused(location() + ": " + e.getMessage());
         }
+    }
+
+    /** Returns what a backup's metadata says about transactions. */
+    public static DecidedTransactions decidedTransactions(RestoredMetadata metadata) {
+        Set<Long> undecided = new HashSet<>();
+        Set<Long> committing = new HashSet<>();
+        metadata.transactions().unfinished().forEach((number, state) -> {
+            boolean commits = state.getPhase() == TransactionPhase.TRANSACTION_ENDING
+                    && state.getOutcome() == TransactionOutcome.TRANSACTION_COMMITTED;
+            (commits ? committing : undecided).add(number);
+        });
+        return new DecidedTransactions(metadata.transactions().nextNumber(), undecided, committing);
+    }
+
+    /** Returns its copies of tiered objects, by their keys in the tier. {@link #copy(StoredFile, OutputStream)} reads them. */
+    public Map<String, StoredFile> tierCopies() {
+        BackupManifest.Tier tier = manifest.tier();
+        Map<String, StoredFile> copies = new HashMap<>();
+        if (tier != null) {
+            tier.copies()
+                    .forEach(copy ->
+                            copies.put(copy.name().substring(copy.name().indexOf('/') + 1), copy));
+        }
+        return copies;
     }
 
     private StoredFile metadataFile(String directory) {

@@ -21,7 +21,6 @@ import io.millrace.controller.MetadataStateMachine;
 import io.millrace.controller.restore.RestoredMetadata;
 import io.millrace.node.queue.leader.QueueDefinition;
 import io.millrace.node.replica.NodeStorage;
-import io.millrace.node.replica.offline.DecidedTransactions;
 import io.millrace.node.replica.offline.OfflineReplica;
 import io.millrace.node.replica.offline.PendingGaps;
 import io.millrace.node.replica.offline.RecordFiles;
@@ -30,8 +29,6 @@ import io.millrace.node.replica.repair.ShardDigest;
 import io.millrace.node.replica.repair.ShardDigestResult;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.proto.storage.v1.ObjectRow;
-import io.millrace.proto.storage.v1.TransactionOutcome;
-import io.millrace.proto.storage.v1.TransactionPhase;
 import io.millrace.raft.log.RestoredGroups;
 import io.millrace.server.config.Role;
 import io.millrace.server.config.ServerConfig;
@@ -245,22 +242,11 @@ public final class RestoreJob {
         replica.settleHolds(restored.image());
         ShardCorrections corrections = ShardCorrections.between(restored.image(), id, replica.shards());
         replica.correct(corrections);
-        replica.settleTransactions(decidedTransactions());
+        replica.settleTransactions(Backup.decidedTransactions(metadata));
         replica.cutQueues(shardEnds(restored.image()));
         gaps(restored.image(), id, replica.shards()).writeTo(dir);
         narrator.say("group " + id.value() + ": " + Human.count(group.shards().size(), "shard") + ", "
                 + Human.bytes(group.bytes()) + ", hashes verified" + words(corrections));
-    }
-
-    private DecidedTransactions decidedTransactions() {
-        Set<Long> undecided = new HashSet<>();
-        Set<Long> committing = new HashSet<>();
-        metadata.transactions().unfinished().forEach((number, state) -> {
-            boolean commits = state.getPhase() == TransactionPhase.TRANSACTION_ENDING
-                    && state.getOutcome() == TransactionOutcome.TRANSACTION_COMMITTED;
-            (commits ? committing : undecided).add(number);
-        });
-        return new DecidedTransactions(metadata.transactions().nextNumber(), undecided, committing);
     }
 
     /** Every open shard gets a gap, and so does the last shard of an idle Kafka partition, which a new shard may continue. */

@@ -1,22 +1,15 @@
 package io.millrace.mirror.cluster;
 
-import com.google.protobuf.ByteString;
-import io.millrace.common.batch.BatchBuilder;
-import io.millrace.common.batch.BatchCompression;
-import io.millrace.common.record.BatchBlocks;
-import io.millrace.common.record.Block;
 import io.millrace.common.record.BlockHeader;
-import io.millrace.common.record.StoredRecord;
+import io.millrace.mirror.Imports;
 import io.millrace.proto.api.v1.BlockSlice;
 import io.millrace.proto.api.v1.GetRecordsResponse;
 import io.millrace.proto.api.v1.ImportedBlock;
 import io.millrace.proto.api.v1.OffsetRange;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -44,7 +37,10 @@ record Page(List<ImportedBlock> blocks, long end, long missingBelow, long gapsBe
             blocks.add(ImportedBlock.newBuilder()
                     .setBaseOffset(start)
                     .setArrivalMillis(header.arrivalMillis())
-                    .setBlock(whole ? slice.getBlock() : part(slice, header))
+                    .setBlock(
+                            whole
+                                    ? slice.getBlock()
+                                    : Imports.part(slice.getBlock().toByteArray(), slice.getSkip(), slice.getTake()))
                     .build());
             covered.put(start, start + slice.getTake());
             gapsBelow = header.isDense() ? gapsBelow : start + slice.getTake();
@@ -68,21 +64,5 @@ record Page(List<ImportedBlock> blocks, long end, long missingBelow, long gapsBe
     /** Returns the first offset of the first block, or the end if there is none. */
     long start() {
         return blocks.isEmpty() ? end : blocks.get(0).getBaseOffset();
-    }
-
-    private static ByteString part(BlockSlice slice, BlockHeader header) {
-        byte[] block = slice.getBlock().toByteArray();
-        List<StoredRecord> records = new ArrayList<>();
-        Block.read(block).forEach(records::add);
-        records.removeIf(
-                record -> record.index() < slice.getSkip() || record.index() - slice.getSkip() >= slice.getTake());
-        if (!header.isBatch()) {
-            return ByteString.copyFrom(BatchBlocks.dense(records, BlockHeader.RECORDS, header.arrivalMillis()));
-        }
-        BatchBuilder batch = new BatchBuilder(
-                header.rawLength(), BatchBlocks.batchOf(ByteBuffer.wrap(block)).hasLogAppendTime());
-        records.forEach(
-                record -> batch.add(record.index() - slice.getSkip(), Objects.requireNonNull(record.original())));
-        return ByteString.copyFrom(BatchBlocks.of(batch, BatchCompression.NONE, header.arrivalMillis()));
     }
 }

@@ -4,6 +4,8 @@ import io.millrace.proto.api.v1.Lineage;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.proto.storage.v1.MirrorStreamState;
 import io.millrace.proto.storage.v1.ShardFence;
+import java.util.List;
+import java.util.Optional;
 
 /** Reads and writes the state of streams that are or were mirror streams. Pure. */
 public final class MirrorStreams {
@@ -15,12 +17,37 @@ public final class MirrorStreams {
     public static final String KEEP_THE_COPY = "Keep the copy, because it may have records that exist nowhere else."
             + " See 'Replace a copy' in docs/operate/disaster-recovery.md.";
 
+    /** The longest gap that a promotion accepts. */
+    public static final long MAX_GAP = 1L << 41;
+
+    /** The owner of a stream while it is being restored from a backup. It is stored. */
+    public static final String RESTORE_OWNER = "an unfinished restore from a backup";
+
     private MirrorStreams() {}
+
+    /** Returns a sentence about a stream whose restore has not finished, or empty for any other stream. */
+    public static Optional<String> unfinishedRestore(String name, String owner) {
+        return owner.equals(RESTORE_OWNER)
+                ? Optional.of("Stream " + name
+                        + " is incomplete and rejects writes, because it is being restored from a backup."
+                        + " If 'millrace stream restore' has stopped, run it again.")
+                : Optional.empty();
+    }
+
+    /** Returns a sentence about each stream whose restore has not finished. */
+    public static List<String> unfinishedRestores(MetadataImage image) {
+        return image.visibleStreams().values().stream()
+                .flatMap(stream ->
+                        unfinishedRestore(stream.name(), stream.mirror().getOwner()).stream())
+                .toList();
+    }
 
     /** Returns the message for a producer or an operator who tries to change a mirror stream. */
     public static String rejection(StreamInfo stream) {
-        return "Stream " + stream.name() + " is a read-only copy that belongs to "
-                + stream.mirror().getOwner() + ". Write to its source and reshard there, or promote this copy.";
+        return unfinishedRestore(stream.name(), stream.mirror().getOwner())
+                .orElseGet(() -> "Stream " + stream.name() + " is a read-only copy that belongs to "
+                        + stream.mirror().getOwner()
+                        + ". Write to its source and reshard there, or promote this copy.");
     }
 
     /** Returns whether the stream is or was a mirror stream. */

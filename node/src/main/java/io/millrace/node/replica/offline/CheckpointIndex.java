@@ -131,7 +131,7 @@ public final class CheckpointIndex {
         }
     }
 
-    private static RawBlock holding(Optional<RawBlock> found, long uid, long offset) {
+    static RawBlock holding(Optional<RawBlock> found, long uid, long offset) {
         return found.filter(block -> block.baseOffset() <= offset
                         && block.baseOffset() + block.header().span() > offset)
                 .orElseThrow(() ->

@@ -112,6 +112,11 @@ public final class OfflineReplica {
         return new CheckpointIndex(directory, storage, absent);
     }
 
+    /** Opens the shards of a stream for reading. No other method may be called until they are closed. */
+    public OfflineShards shardsOf(long streamUid, RecordFiles absent) {
+        return new OfflineShards(directory, storage, absent, streamUid);
+    }
+
     /** Returns the last entry that the store has applied. */
     public LogPosition position() {
         try (GroupStore store = new GroupStore(directory, storage.rocks())) {

@@ -1,4 +1,4 @@
-package io.millrace.cli.connection;
+package io.millrace.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

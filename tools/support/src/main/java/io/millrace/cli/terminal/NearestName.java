@@ -1,4 +1,4 @@
-package io.millrace.cli.connection;
+package io.millrace.cli.terminal;
 
 import java.util.Collection;
 import java.util.Comparator;
@@ -6,12 +6,12 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Finds the name that somebody most likely meant. */
-final class NearestName {
+public final class NearestName {
 
     private NearestName() {}
 
     /** The candidate with the fewest typing mistakes, if there are few enough to be one's meaning. */
-    static Optional<String> of(String typed, Collection<String> candidates) {
+    public static Optional<String> of(String typed, Collection<String> candidates) {
         int most = Math.max(1, typed.length() / 3);
         return candidates.stream()
                 .filter(candidate -> mistakes(typed, candidate) <= most || isPart(typed, candidate))

@@ -1,0 +1,174 @@
+package io.millrace.backup.stream;
+
+import io.millrace.backup.stream.TargetStream.State;
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.common.id.ShardId;
+import io.millrace.mirror.Parallel;
+import io.millrace.proto.api.v1.FollowSourceRequest;
+import io.millrace.proto.api.v1.ImportBlocksRequest;
+import io.millrace.proto.api.v1.Lineage;
+import io.millrace.proto.api.v1.MirroredSettings;
+import io.millrace.proto.api.v1.StreamLayout;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
+
+/**
+ * The steps of a restore in the cluster. Each reads from the stream what is left to do, so a run may be killed at any point.
+ *
+ * <ol>
+ *   <li>{@link #create} makes a mirror stream, which rejects producers and deletes nothing.
+ *   <li>{@link #fill} imports records and repeats reshards. An import is conditional on the end of its shard, so none is stored twice.
+ *   <li>{@link #finish} compares the offsets with the backup, appends a gap to each open shard, sets the final limits, and only then
+ *       makes the stream writable.
+ * </ol>
+ */
+final class StreamImport {
+
+    /** Servers replace a future time with their own. An older gap would expire early, with the positions that lie in it. */
+    private static final long NOW = Long.MAX_VALUE;
+
+    private final BackedUpStream stream;
+    private final BackupRecords records;
+    private final TargetStream target;
+    private final RestoreMark mark;
+
+    /** Ends the read of a shard that another run has moved on. */
+    private static final class Overtaken extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    StreamImport(BackedUpStream stream, BackupRecords records, TargetStream target, RestoreMark mark) {
+        this.stream = stream;
+        this.records = records;
+        this.target = target;
+        this.mark = mark;
+    }
+
+    void create(String keyId) {
+        var unused = target.follow(request()
+                .setSettings(RestoredSettings.whileUnfinished(stream.layout().getSettings()).toBuilder()
+                        .setEncryptionKeyId(keyId)));
+    }
+
+    /** @param progress gets the sizes of the parts that are stored, on any of the threads */
+    void fill(Executor threads, LongConsumer progress) throws IOException {
+        while (true) {
+            State state = target.state(mark);
+            if (!RestoreMark.isUnfinished(state.layout())) {
+                return;
+            }
+            requireEncryption(state.layout());
+            if (reshard(state)) {
+                continue;
+            }
+            List<SourceShard> due = records.shards().stream()
+                    .filter(shard -> state.isOpen(shard) && state.end(shard) < shard.end())
+                    .toList();
+            if (due.isEmpty()) {
+                return;
+            }
+            Parallel.each(records.prepare(due, state::end), threads, shard -> copy(state, shard, progress));
+        }
+    }
+
+    private void requireEncryption(StreamLayout copy) {
+        if (!stream.keyId().isEmpty() && copy.getSettings().getEncryptionKeyId().isEmpty()) {
+            throw CommandFailure.refused("The records of the backup are encrypted, but stream '" + target.name()
+                    + "' is not. Run 'millrace stream encrypt " + target.name() + "'.");
+        }
+    }
+
+    /** Returns whether the cluster has begun to replace complete parents with their children. */
+    private boolean reshard(State state) {
+        List<Integer> copied = records.shards().stream()
+                .filter(shard -> shard.layout().getClosed() && state.isOpen(shard) && state.end(shard) == shard.end())
+                .map(SourceShard::number)
+                .toList();
+        if (copied.isEmpty()) {
+            return false;
+        }
+        StreamLayout after = target.follow(request().addAllCopiedShards(copied));
+        return !after.getReady() || after.getShardsCount() != state.layout().getShardsCount();
+    }
+
+    private void copy(State state, SourceShard shard, LongConsumer progress) {
+        ImportPages pages = new ImportPages(state.end(shard), shard.first(), page -> {
+            if (!target.append(state, shard.number(), page)) {
+                throw new Overtaken();
+            }
+        });
+        try {
+            records.read(shard, pages, progress);
+        } catch (Overtaken expected) {
+            // The next round continues where the shard ends now.
+        }
+    }
+
+    /** Returns the writable stream. */
+    State finish(MirroredSettings settings) {
+        State filled = target.state(mark);
+        if (!RestoreMark.isUnfinished(filled.layout())) {
+            return filled;
+        }
+        requireComplete(filled);
+        long gap = mark.gap(stream.backup());
+        Map<Integer, Long> ends = new TreeMap<>();
+        for (SourceShard shard : records.shards()) {
+            if (filled.isOpen(shard)) {
+                ends.put(shard.number(), shard.end());
+                appendGap(filled, shard, gap);
+            }
+        }
+        var unused = target.follow(request().setSettings(settings));
+        target.promote(ends, gap);
+        return target.state(mark);
+    }
+
+    private void appendGap(State state, SourceShard shard, long gap) {
+        ImportBlocksRequest.Builder request = ImportBlocksRequest.newBuilder()
+                .setFromOffset(shard.end())
+                .setToOffset(shard.end() + gap)
+                .setGapArrivalMillis(NOW);
+        if (state.end(shard) != request.getToOffset() && !target.append(state, shard.number(), request)) {
+            throw CommandFailure.refused("Something else has imported records into " + new ShardId(shard.number())
+                    + " of stream '" + target.name() + "'.");
+        }
+    }
+
+    private void requireComplete(State state) {
+        Optional<SourceShard> wrong = records.shards().stream()
+                .filter(shard -> !hasRecords(state, shard)
+                        || state.isOpen(shard) == shard.layout().getClosed())
+                .findFirst();
+        if (wrong.isPresent()) {
+            SourceShard shard = wrong.get();
+            throw CommandFailure.refused("In the backup, " + new ShardId(shard.number()) + " has the offsets from "
+                    + shard.first() + " up to " + shard.end() + ", but in stream '" + target.name()
+                    + "' it has those from "
+                    + state.of(shard).getFirstOffset() + " up to " + state.end(shard)
+                    + ". Its records were deleted during the restore, or its reshards cannot be repeated.");
+        }
+    }
+
+    /** Returns whether a shard has all the offsets that it has in the backup. */
+    static boolean hasRecords(State state, SourceShard shard) {
+        return shard.isEmpty()
+                || (state.of(shard).getFirstOffset() == shard.first() && state.end(shard) >= shard.end());
+    }
+
+    private FollowSourceRequest.Builder request() {
+        StreamLayout source = stream.layout();
+        return FollowSourceRequest.newBuilder()
+                .setLineage(Lineage.newBuilder()
+                        .setOrigin(mark.origin())
+                        .setNewPartitionOffset(source.getLineage().getNewPartitionOffset()))
+                .addAllShards(records.shards().stream().map(SourceShard::layout).toList())
+                .putAllIdlePartitions(source.getIdlePartitionsMap())
+                .setNextShardNumber(source.getNextShardNumber());
+    }
+}

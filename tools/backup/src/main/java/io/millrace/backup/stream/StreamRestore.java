@@ -1,0 +1,307 @@
+package io.millrace.backup.stream;
+
+import io.millrace.backup.Backup;
+import io.millrace.backup.Narrator;
+import io.millrace.backup.place.BackupPlace;
+import io.millrace.backup.place.ScratchDirectory;
+import io.millrace.backup.stream.TargetStream.State;
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.terminal.Human;
+import io.millrace.cli.terminal.ProgressDisplay;
+import io.millrace.common.encryption.MasterKeys;
+import io.millrace.common.error.MillraceException;
+import io.millrace.mirror.Parallel;
+import io.millrace.objectstore.ObjectStoreException;
+import io.millrace.objectstore.Place;
+import io.millrace.proto.api.v1.StreamLayout;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+
+/**
+ * Restores one stream from a backup into a running cluster (ADR 0145). It checks what it can before it creates anything, lets a
+ * {@link StreamImport} store the {@link BackupRecords}, and tells the operator what differs from the original. One thread.
+ */
+public final class StreamRestore {
+
+    /** What the operator has asked for or accepted. */
+    public enum Option {
+        DRY_RUN,
+        ACCEPT_MISSING_RECORDS,
+        ALLOW_EMPTY,
+        WITHOUT_POLICY
+    }
+
+    /**
+     * What to restore.
+     *
+     * @param stream the name in the backup
+     * @param uid chooses among streams that had this name, or is 0
+     * @param keyId the master key of the restored stream, or empty for that of the original
+     * @param tier replaces the tier that the backup names
+     */
+    public record Request(String stream, long uid, String keyId, Optional<Place> tier, Set<Option> options) {}
+
+    /**
+     * What a restore needs from the outside.
+     *
+     * @param masterKeys is called only for a stream that has data keys
+     * @param threads read and import shards side by side
+     * @param scratch the directory in which the files of the backup are kept while they are read
+     */
+    public record Context(
+            Narrator narrator,
+            Consumer<String> warnings,
+            Supplier<MasterKeys> masterKeys,
+            Executor threads,
+            Path scratch) {}
+
+    private final Request request;
+    private final TargetStream target;
+    private final Context context;
+    private final Narrator narrator;
+
+    public StreamRestore(Request request, TargetStream target, Context context) {
+        this.request = request;
+        this.target = target;
+        this.context = context;
+        narrator = context.narrator();
+    }
+
+    /**
+     * Restores the stream, or continues its restore.
+     *
+     * @throws CommandFailure unless the stream then has all committed records of the backup
+     */
+    public void run(BackupPlace place) throws IOException {
+        Optional<StreamLayout> existing = target.find();
+        Optional<RestoreMark> earlier =
+                existing.map(found -> RestoreMark.of(found).orElseThrow(() -> exists("")));
+        boolean unfinished = existing.filter(RestoreMark::isUnfinished).isPresent();
+        Backup backup = unfinished ? backupOf(earlier.orElseThrow(), place) : Backup.open(place);
+        BackedUpStream stream = BackedUpStream.find(backup, request.stream(), request.uid());
+        RestoreMark mark =
+                earlier.orElseGet(() -> RestoreMark.of(backup, stream.info().uid(), nowMillis()));
+        if (!mark.manifestHash().equals(backup.manifestHash())
+                || mark.streamUid() != stream.info().uid()) {
+            throw unfinished ? belongsToAnother(mark) : exists("");
+        }
+        if (earlier.isEmpty()) {
+            requirePolicyDecision(stream);
+        }
+        StreamKeys keys = new StreamKeys(stream, context.masterKeys());
+        keys.check();
+        try (ScratchDirectory scratch = ScratchDirectory.in(context.scratch());
+                BackupGroups groups = new BackupGroups(stream, scratch.path(), narrator);
+                TieredObjects objects =
+                        new TieredObjects(backup, request.tier(), scratch.path(), narrator.environment())) {
+            BackupRecords.Losses losses =
+                    has(Option.ACCEPT_MISSING_RECORDS) ? BackupRecords.Losses.ACCEPT : BackupRecords.Losses.FAIL;
+            BackupRecords records = new BackupRecords(stream, groups, objects, keys, losses, context.warnings());
+            Optional<State> state = earlier.map(target::state);
+            if (state.isPresent() && !RestoreMark.isUnfinished(state.get().layout())) {
+                confirm(records, state.get());
+            } else {
+                restore(stream, records, mark, state);
+            }
+        }
+    }
+
+    /** A place may have got a newer backup since the restore began. */
+    private static Backup backupOf(RestoreMark mark, BackupPlace place) throws IOException {
+        Backup newest = Backup.open(place);
+        return !newest.folder().isEmpty() && place.folders().contains(mark.backupName())
+                ? Backup.open(place, mark.backupName())
+                : newest;
+    }
+
+    private CommandFailure exists(String detail) {
+        return CommandFailure.refused("Stream '" + target.name() + "' already exists" + detail
+                + ". A restore never overwrites a stream, so choose another name with --as.");
+    }
+
+    private CommandFailure belongsToAnother(RestoreMark mark) {
+        return CommandFailure.refused("Stream '" + target.name()
+                + "' belongs to an unfinished restore of the stream with the UID " + mark.streamUid()
+                + " from the backup " + mark.backupName()
+                + ". Name that stream and backup to continue, or choose another name with --as.");
+    }
+
+    private void requirePolicyDecision(BackedUpStream stream) throws IOException {
+        if (stream.hasDeny() && !has(Option.WITHOUT_POLICY)) {
+            throw CommandFailure.refused("Stream '" + stream.name()
+                    + "' had a resource policy with a Deny, which is not restored:\n"
+                    + stream.info().options().policy() + "\nDeny the same access to '" + target.name()
+                    + "' in the policies of its users or with an ACL, and add --without-policy.");
+        }
+    }
+
+    /** A run may have been killed after its last step. */
+    private void confirm(BackupRecords records, State state) {
+        if (!records.shards().stream().allMatch(shard -> StreamImport.hasRecords(state, shard))) {
+            throw exists(", and has deleted records since it was restored from this backup");
+        }
+        requireNoLoss(state);
+        narrator.result("Stream '" + target.name() + "' has already been restored from this backup.");
+    }
+
+    private void restore(BackedUpStream stream, BackupRecords records, RestoreMark mark, Optional<State> begun)
+            throws IOException {
+        ToLongFunction<SourceShard> start =
+                shard -> begun.map(state -> state.end(shard)).orElse(0L);
+        if (begun.isEmpty()) {
+            requireRecords(stream, records);
+        }
+        records.requireObjects(start);
+        RestorePlan plan = new RestorePlan(stream, records.shards(), target.name());
+        plan.lines().forEach(has(Option.DRY_RUN) ? narrator::result : narrator::say);
+        plan.warnings().forEach(context.warnings());
+        if (has(Option.DRY_RUN)) {
+            plan.settings(nowMillis()).notes().forEach(narrator::result);
+            rehearse(records, start);
+            return;
+        }
+        StreamImport steps = new StreamImport(stream, records, target, mark);
+        if (begun.isEmpty()) {
+            steps.create(request.keyId().isEmpty() ? stream.keyId() : request.keyId());
+        } else {
+            narrator.say("Continuing the restore that began at " + Instant.ofEpochMilli(mark.startedMillis()) + ".");
+        }
+        State finished;
+        try {
+            try (Progress progress = new Progress("restoring", records, start)) {
+                steps.fill(context.threads(), progress);
+            }
+            RestoredSettings settings = plan.settings(nowMillis());
+            finished = steps.finish(settings.settings());
+            settings.notes().forEach(narrator::result);
+        } catch (CommandFailure | MillraceException | ObjectStoreException | UncheckedIOException | IOException e) {
+            throw CommandFailure.refused(
+                    e.getMessage() + "\nThe restore of stream '" + target.name()
+                            + "' is unfinished. Run the same command again to continue it, or restore another backup under another name.",
+                    e);
+        }
+        warnOfGivenUp(records);
+        requireNoLoss(finished);
+        narrator.result("Stream '" + target.name() + "' is restored and accepts writes. " + cost(records)
+                + " New records skip " + Human.count(mark.gap(stream.backup()), "offset") + ".");
+    }
+
+    /** The newest backup is often from after the accident. */
+    private void requireRecords(BackedUpStream stream, BackupRecords records) {
+        if (records.shards().stream().allMatch(SourceShard::isEmpty) && !has(Option.ALLOW_EMPTY)) {
+            throw CommandFailure.refused("Stream '" + stream.name() + "' has no records in the backup "
+                    + stream.backup().location() + ", which was made at "
+                    + stream.backup().manifest().created()
+                    + ". To use an earlier backup, add its folder to --from."
+                    + (stream.namesakes().isEmpty()
+                            ? ""
+                            : " To restore a deleted stream with that name, add "
+                                    + BackedUpStream.options(stream.namesakes()) + ".")
+                    + " To restore only the shards and settings, add --allow-empty.");
+        }
+    }
+
+    /** Reads, verifies and decrypts all that a restore would import. */
+    private void rehearse(BackupRecords records, ToLongFunction<SourceShard> start) throws IOException {
+        Map<Integer, Long> ends = new ConcurrentHashMap<>();
+        ToLongFunction<SourceShard> end = shard -> ends.getOrDefault(shard.number(), start.applyAsLong(shard));
+        AtomicBoolean lost = new AtomicBoolean();
+        try (Progress progress = new Progress("verifying", records, start)) {
+            for (List<SourceShard> due = behind(records, end); !due.isEmpty(); due = behind(records, end)) {
+                Parallel.each(records.prepare(due, end), context.threads(), shard -> {
+                    ImportPages pages = new ImportPages(end.applyAsLong(shard), shard.first(), page -> {
+                        ends.put(shard.number(), page.getToOffset());
+                        lost.compareAndSet(false, page.getSourcePosition().equals(ImportPages.INCOMPLETE));
+                    });
+                    records.read(shard, pages, progress);
+                });
+            }
+        }
+        warnOfGivenUp(records);
+        if (lost.get()) {
+            throw CommandFailure.refused("The restored stream would lack records. Nothing was changed.");
+        }
+        narrator.result("The records are intact. " + cost(records) + " Nothing was changed.");
+    }
+
+    private static List<SourceShard> behind(BackupRecords records, ToLongFunction<SourceShard> end) {
+        return records.shards().stream()
+                .filter(shard -> end.applyAsLong(shard) < shard.end())
+                .toList();
+    }
+
+    private void warnOfGivenUp(BackupRecords records) {
+        if (records.givenUpOffsets() > 0) {
+            context.warnings()
+                    .accept("The restored stream has gaps at " + Human.count(records.givenUpOffsets(), "offset")
+                            + ", whose lost records were skipped before the backup.");
+        }
+    }
+
+    private void requireNoLoss(State state) {
+        String shards = state.shards().values().stream()
+                .filter(shard -> shard.getSourcePosition().equals(ImportPages.INCOMPLETE))
+                .map(shard -> String.valueOf(shard.getShardNumber()))
+                .collect(Collectors.joining(", "));
+        if (!shards.isEmpty()) {
+            throw CommandFailure.refused("Stream '" + target.name()
+                    + "' accepts writes, but it lacks the records of missing or corrupt objects in these shards: "
+                    + shards + ".");
+        }
+    }
+
+    private static String cost(BackupRecords records) {
+        return "This run has read " + Human.bytes(records.fetchedBytes()) + " of files and objects.";
+    }
+
+    private boolean has(Option option) {
+        return request.options().contains(option);
+    }
+
+    private long nowMillis() {
+        return narrator.environment().time().wallMillis();
+    }
+
+    /** Shows how many of the stream's bytes are done. Thread-safe. */
+    private final class Progress implements LongConsumer, AutoCloseable {
+        private final ProgressDisplay display;
+        private final long total;
+        private long done;
+
+        Progress(String label, BackupRecords records, ToLongFunction<SourceShard> start) {
+            display = narrator.bytes(label);
+            total = records.shards().stream()
+                    .mapToLong(shard -> shard.bytesFrom(0))
+                    .sum();
+            done = total
+                    - records.shards().stream()
+                            .mapToLong(shard -> shard.bytesFrom(start.applyAsLong(shard)))
+                            .sum();
+        }
+
+        @Override
+        public synchronized void accept(long bytes) {
+            done += bytes;
+            display.update(Math.min(done, total), total, "");
+        }
+
+        @Override
+        public void close() {
+            display.close();
+        }
+    }
+}
